@@ -109,7 +109,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         FindCredentials = logins.FindAsync,
         // Nodes serve the cluster's own image registry. Their certificates are signed by the cluster's CA, so trust
         // that CA.
-        TrustedRoots = () => [membership.Identity.Current.Authority],
+        TrustedRoots = () => membership.Identity.Current.Trusted.All,
     };
 
     private async Task ServeAsync(
@@ -129,6 +129,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         {
             Registry = registry,
             Volumes = engine.Volumes,
+            Authority = new(
+                membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
         };
         var session = new SessionLoop(
             new Dispatcher.DispatcherClient(servers), node, replicas, pulls, reports, lease, options.Time,

@@ -10,6 +10,6 @@ return await new Shell(Streams.OfProcess(), path =>
 {
     var context = AdminContext.Load(AdminContext.Find(path));
     var credentials = context.ToCredentials();
-    SystemCertificates.LeaveOut(credentials.Authority);
+    SystemCertificates.LeaveOut(credentials.Trusted.All[0]);
     return new ServerChannel(context.Servers, credentials);
 }).RunAsync(args);

@@ -35,12 +35,14 @@ internal sealed class Session(
         contextPath is not null
         || Environment.GetEnvironmentVariable(AdminContext.EnvironmentVariable) is { Length: > 0 };
 
-    public Api.ApiClient Api => new(_invoker ??= Connect());
+    public CallInvoker Servers => _invoker ??= Connect();
 
-    public Upgrades.UpgradesClient Upgrades => new(_invoker ??= Connect());
+    public Api.ApiClient Api => new(Servers);
+
+    public Upgrades.UpgradesClient Upgrades => new(Servers);
 
     /// <summary>The client for join tokens, context files of administrators, and revoked certificates.</summary>
-    public ClusterAccess.ClusterAccessClient Access => new(_invoker ??= Connect());
+    public ClusterAccess.ClusterAccessClient Access => new(Servers);
 
     /// <summary>The client for containers of this machine.</summary>
     public LocalContainers.LocalContainersClient Containers => new(Engine);
@@ -74,6 +76,13 @@ internal sealed class Session(
     /// <summary>Makes the next call use another server. Call this after a stream has broken because its server
     /// failed.</summary>
     public void MoveOn() => (_invoker as ServerChannel)?.MoveOn();
+
+    /// <summary>Makes the next call read the context file again, because it has a new certificate.</summary>
+    public void Disconnect()
+    {
+        (_invoker as IDisposable)?.Dispose();
+        _invoker = null;
+    }
 
     public void Warn<T>(IEnumerable<T> warnings) where T : notnull
     {

@@ -73,6 +73,8 @@ internal static class ChangeText
         ChangeAccess.KindOneofCase.PutAdministrator => $"make a context for {change.PutAdministrator.Name}",
         ChangeAccess.KindOneofCase.Revoke =>
             $"revoke {Word(change.Revoke.Kind, "Credential")} {change.Revoke.Name}",
+        ChangeAccess.KindOneofCase.AdvanceAuthority => "take a step in the rotation of the CA",
+        ChangeAccess.KindOneofCase.RenewAdministrator => $"renew the context of {change.RenewAdministrator.Name}",
         _ => "change credentials",
     };
 

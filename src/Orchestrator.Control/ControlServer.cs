@@ -93,7 +93,7 @@ public sealed class ControlServer : IAsyncDisposable
         // During the trial of an upgrade, this server may still return to its earlier release. So it must not accept a
         // format level that the earlier release cannot read.
         int Level() => _upgrade.IsInTrial ? Math.Min(store.State.FormatLevel, FormatLevel.Newest) : FormatLevel.Newest;
-        var look = new ServerLook(options.DataDirectory, Level);
+        var look = new ServerLook(options.DataDirectory, Level, identity);
         var levels = new ServerLevels(identity, Level);
         var info = new ClusterInfo(store, _proposals, levels, identity);
         _levelUpkeep = new LevelUpkeep(_servers, levels, store, _proposals, _logger);
@@ -110,7 +110,7 @@ public sealed class ControlServer : IAsyncDisposable
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store,
             new Api.Authorization(identity, refusals, revocations, calls, _admission), refusals, loggers, api,
-            new AccessEndpoint(store, _proposals, _servers, time),
+            new AccessEndpoint(store, _proposals, _servers, identity, time),
             new DispatcherEndpoint(
                 _leader, new ReplicaSecrets(store, Key), logins,
                 new UnlockedServers(directory.DataKey, identity, store)),
@@ -177,7 +177,7 @@ public sealed class ControlServer : IAsyncDisposable
         if (isMember && !directory.ContinuesAlone)
             await new Standing(directory, settings, identity).CheckAsync(cancellation);
         var refusals = new RefusalLog(loggers.CreateLogger("refused"), TimeProvider.System);
-        var revocations = new RevocationCheck();
+        var revocations = new RevocationCheck(identity);
         var tls = RaftTls.Of(identity, refusals, revocations);
         var store = await ReplicatedStore.OpenAsync(
             StoreOptions(directory, settings, identity, tls, loggers), cancellation);
@@ -242,7 +242,8 @@ public sealed class ControlServer : IAsyncDisposable
             ? await Restoring.PrepareAsync(
                 directory, settings, await RestoredBackup.ReadAsync(backup, cancellation), backup.File, cancellation)
             : Founding.Create(settings, (directory.DataKey.Current ?? directory.DataKey.Make()).Id, now);
-        return directory.SaveIdentity(Founding.Authority(cluster).Issue(Role.Server, cluster.Servers[0].Id, now));
+        var authority = CertificateAuthority.Of(cluster, Role.Server);
+        return directory.SaveIdentity(authority.Issue(Role.Server, cluster.Servers[0].Id, now));
     }
 
     private static StoreOptions StoreOptions(

@@ -51,6 +51,7 @@ public sealed class CertificateRenewal(Identity identity, CallInvoker servers, T
         var pending = new PendingCredentials();
         var answer = await new Membership.MembershipClient(servers).RenewAsync(
             new RenewRequest { CertificateRequest = Google.Protobuf.ByteString.CopyFrom(pending.Request) }, cancellationToken: cancellation);
-        identity.Replace(pending.Complete(answer.CertificatePem, identity.Current.AuthorityPem));
+        var trusted = answer.CaCertificatePem.Length > 0 ? answer.CaCertificatePem : identity.Current.AuthorityPem;
+        identity.Replace(pending.Complete(answer.CertificatePem, trusted));
     }
 }

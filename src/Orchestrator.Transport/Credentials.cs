@@ -5,20 +5,20 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Transport;
 
-/// <summary>A certificate with its key, the CA that signed it, and its subject.</summary>
+/// <summary>A certificate with its key, its subject, and the CAs that its holder trusts.</summary>
 public sealed class Credentials
 {
     private const string AuthorityFile = "ca.pem", IdentityFile = "identity.pem";
 
-    private Credentials(X509Certificate2 authority, X509Certificate2 certificate)
+    private Credentials(TrustedAuthorities trusted, X509Certificate2 certificate)
     {
-        (Authority, Certificate, Subject) = (authority, certificate, CertificateSubject.Of(certificate)
+        (Trusted, Certificate, Subject) = (trusted, certificate, CertificateSubject.Of(certificate)
             ?? throw new InvalidDataException(
                 $"this is not a certificate of a cluster: its subject '{certificate.Subject}' has no role (OU) and id "
                 + "(CN)"));
     }
 
-    public X509Certificate2 Authority { get; }
+    public TrustedAuthorities Trusted { get; }
     public X509Certificate2 Certificate { get; }
     public CertificateSubject Subject { get; }
     public Role Role => Subject.Role;
@@ -27,10 +27,11 @@ public sealed class Credentials
     /// <exception cref="CryptographicException">The text is not PEM, or the key does not belong to the
     /// certificate.</exception>
     public static Credentials FromPem(string authorityPem, string certificatePem, string keyPem) =>
-        new(X509Certificate2.CreateFromPem(authorityPem), X509Certificate2.CreateFromPem(certificatePem, keyPem));
+        new(TrustedAuthorities.Parse(authorityPem), X509Certificate2.CreateFromPem(certificatePem, keyPem));
 
     public static Credentials FromKey(string authorityPem, string certificatePem, ECDsa key) =>
-        new(X509Certificate2.CreateFromPem(authorityPem), X509Certificate2.CreateFromPem(certificatePem).CopyWithPrivateKey(key));
+        new(TrustedAuthorities.Parse(authorityPem),
+            X509Certificate2.CreateFromPem(certificatePem).CopyWithPrivateKey(key));
 
     public static bool Exist(string directory) => File.Exists(Path.Combine(directory, IdentityFile));
 
@@ -47,11 +48,17 @@ public sealed class Credentials
     public void Save(string directory)
     {
         DurableFile.MakeDirectory(directory);
-        DurableFile.Write(Path.Combine(directory, AuthorityFile), Encoding.UTF8.GetBytes(AuthorityPem + "\n"));
-        DurableFile.Write(Path.Combine(directory, IdentityFile), Encoding.UTF8.GetBytes($"{CertificatePem}\n{KeyPem}\n"));
+        (string Name, string Text)[] files =
+            [(AuthorityFile, AuthorityPem), (IdentityFile, $"{CertificatePem}\n{KeyPem}")];
+        // The file that marks the end is written last, so that a crash leads to another attempt. A machine has joined
+        // when it has an identity, and it has followed a rotation when it has the new list of CAs.
+        if (Exist(directory))
+            Array.Reverse(files);
+        foreach (var (name, text) in files)
+            DurableFile.Write(Path.Combine(directory, name), Encoding.UTF8.GetBytes(text + "\n"));
     }
 
-    public string AuthorityPem => Authority.ExportCertificatePem();
+    public string AuthorityPem => Trusted.ToPem();
     public string CertificatePem => Certificate.ExportCertificatePem();
     public string KeyPem => Certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
 
@@ -59,5 +66,5 @@ public sealed class Credentials
     /// Returns the subject of a peer's certificate, or null if the certificate has expired or this cluster's CA did not
     /// sign it.
     /// </summary>
-    public CertificateSubject? Verify(X509Certificate2? peer) => PeerVerification.Verify(peer, Authority);
+    public CertificateSubject? Verify(X509Certificate2? peer) => PeerVerification.Verify(peer, Trusted);
 }

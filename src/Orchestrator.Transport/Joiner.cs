@@ -60,8 +60,8 @@ public static class Joiner
         return TryRead(answer.CaCertificatePem) is { } authority && token.Pins(authority)
             ? authority
             : throw new JoinException(
-                $"the join token is for another cluster than that of the server {address}; get the token from that "
-                + "server with `orc cluster info --tokens`",
+                $"the join token is for another cluster than that of the server {address}, or for its former CA; get "
+                + "the token from that server with `orc cluster info --tokens`",
                 isFinal: true);
     }
 
@@ -69,7 +69,7 @@ public static class Joiner
         string address, X509Certificate2 authority, JoinToken token, string hostname, Credentials? former,
         CancellationToken cancellation)
     {
-        bool IsServer(X509Certificate2 peer) => PeerVerification.Verify(peer, authority)?.Role == Role.Server;
+        bool IsServer(X509Certificate2 peer) => PeerVerification.Verify(peer, new([authority]))?.Role == Role.Server;
         using var channel = Open(address, IsServer, former);
         var pending = new PendingCredentials();
         var request = new JoinRequest
@@ -79,7 +79,8 @@ public static class Joiner
             Hostname = hostname,
         };
         var answer = await new Joining.JoiningClient(channel).JoinAsync(request, deadline: DateTime.UtcNow + s_timeout, cancellationToken: cancellation);
-        return new Joined(pending.Complete(answer.CertificatePem, authority.ExportCertificatePem()), answer.ClusterId, [.. answer.ServerAddresses]);
+        var credentials = pending.Complete(answer.CertificatePem, answer.CaCertificatePem);
+        return new Joined(credentials, answer.ClusterId, [.. answer.ServerAddresses]);
     }
 
     private static X509Certificate2? TryRead(string pem)

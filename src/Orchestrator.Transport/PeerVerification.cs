@@ -9,13 +9,13 @@ namespace Orchestrator.Transport;
 public static class PeerVerification
 {
     /// <summary>Returns the holder of a certificate, or null if it has expired or this CA did not sign it.</summary>
-    public static CertificateSubject? Verify(X509Certificate2? peer, X509Certificate2 authority) =>
+    public static CertificateSubject? Verify(X509Certificate2? peer, TrustedAuthorities authority) =>
         peer is not null && !HasRunOut(peer, DateTime.UtcNow) && IsSignedBy(authority, peer) ? CertificateSubject.Of(peer) : null;
 
     /// <summary>
     /// Returns the holder of an expired certificate that this CA signed, or null for any other certificate.
     /// </summary>
-    public static CertificateSubject? Former(X509Certificate2? peer, X509Certificate2 authority) =>
+    public static CertificateSubject? Former(X509Certificate2? peer, TrustedAuthorities authority) =>
         peer is not null && HasRunOut(peer, DateTime.UtcNow) && IsSignedBy(authority, peer)
             ? CertificateSubject.Of(peer)
             : null;
@@ -24,31 +24,38 @@ public static class PeerVerification
     /// Returns the reason to refuse a peer, as a part of a sentence for people, or null if the peer is accepted.
     /// </summary>
     /// <param name="peer">The certificate that the peer shows.</param>
-    /// <param name="authority">The CA of this cluster.</param>
+    /// <param name="authority">The CAs of this cluster.</param>
     /// <param name="needed">The required role, or null if every role is accepted.</param>
-    public static string? Refusal(X509Certificate2? peer, X509Certificate2 authority, Role? needed = null)
+    public static string? Refusal(X509Certificate2? peer, TrustedAuthorities authority, Role? needed = null)
     {
         if (peer is null)
             return "no certificate";
         if (Verify(peer, authority) is { } subject)
             return needed is null || subject.Role == needed ? null : $"a certificate of {subject}";
         var now = DateTime.UtcNow;
-        return !IsSignedBy(authority, peer) ? "a certificate of another cluster"
+        return !IsSignedBy(authority, peer) ? Foreign(peer, authority)
             : HasRunOut(peer, now)
                 ? $"a certificate that expired on {peer.NotAfter.ToUniversalTime():u} (this machine's clock says "
                     + $"{now:u})"
             : "a certificate without a role";
     }
 
+    private static string Foreign(X509Certificate2 peer, TrustedAuthorities authority) =>
+        CertificateSubject.Of(peer) is { ClusterId: { Length: > 0 } cluster } && !authority.HasIssuerOf(peer)
+        && authority.All[0].Subject.Split(", ").Contains($"O={cluster}")
+            ? "a certificate of another CA of this cluster, so one side has missed a rotation of the CA (see "
+                + "docs/operating/access.md)"
+            : "a certificate of another cluster";
+
     private static bool HasRunOut(X509Certificate2 certificate, DateTime now) => certificate.NotAfter.ToUniversalTime() < now;
 
     // Checks only the signature, and ignores all dates. Callers check the expiry date. The start date may be wrong if
     // the signing server's clock was ahead. Only servers have the CA's key, so the signature is proof enough.
-    private static bool IsSignedBy(X509Certificate2 authority, X509Certificate2 peer)
+    private static bool IsSignedBy(TrustedAuthorities authority, X509Certificate2 peer)
     {
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.Add(authority);
+        chain.ChainPolicy.CustomTrustStore.AddRange(authority.All.ToArray());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;

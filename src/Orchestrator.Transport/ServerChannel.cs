@@ -22,6 +22,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     private IReadOnlyList<string> _addresses;
     private int _next;
     private GrpcChannel _channel;
+    private string _issuer;
 
     public ServerChannel(IReadOnlyList<string> addresses, Credentials credentials) : this(addresses, new Identity(credentials))
     {
@@ -30,7 +31,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     public ServerChannel(IReadOnlyList<string> addresses, Identity identity)
     {
         ArgumentOutOfRangeException.ThrowIfZero(addresses.Count);
-        (_addresses, _identity, _channel) = (addresses, identity, Open());
+        (_addresses, _identity, _issuer, _channel) = (addresses, identity, identity.Issuer, Open());
     }
 
     /// <summary>
@@ -108,7 +109,11 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         get
         {
             lock (_lock)
+            {
+                if (_identity.Issuer is var issuer && issuer != _issuer)
+                    (_issuer, _channel) = (issuer, Open());
                 return _channel;
+            }
         }
     }
 

@@ -42,7 +42,8 @@ public static class Tls
 
     /// <summary>Options for a client that accepts only servers of this cluster.</summary>
     public static SslClientAuthenticationOptions ToServer(Credentials mine) => ClientOptions(mine, peer =>
-        PeerVerification.Refusal(peer, mine.Authority, Role.Server) is { } refusal ? throw new PeerRefusedException($"it shows {refusal}") : true);
+        PeerVerification.Refusal(peer, mine.Trusted, Role.Server) is { } refusal
+            ? throw new PeerRefusedException($"it shows {refusal}") : true);
 
     /// <summary>
     /// Connects to a server within <paramref name="timeout"/>, including the TLS handshake. A server that accepts the

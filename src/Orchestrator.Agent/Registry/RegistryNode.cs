@@ -86,6 +86,10 @@ internal sealed class RegistryNode : IAsyncDisposable
             _copies.RunAsync(cancellation), certificate.RunAsync(cancellation), CleanRegularlyAsync(cancellation));
     }
 
+    /// <exception cref="Grpc.Core.RpcException">No server signed the certificate.</exception>
+    public Task RenewCertificateAsync(CancellationToken cancellation) =>
+        new ServingCertificate(_options, _servers, _logger).RenewAsync(cancellation);
+
     /// <summary>Deletes the content that no client has used for a day and no manifest needs.</summary>
     public void Clean()
     {

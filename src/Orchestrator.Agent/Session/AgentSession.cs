@@ -94,11 +94,7 @@ internal sealed class AgentSession(
                 lease.Receive();
             }
             else if (message.HeartbeatAck is { } acknowledged)
-            {
-                lease.Pauses.Hear(acknowledged.ClusterMs);
-                lease.Confirm(acknowledged.ConfirmedSentMs);
-                _isMeasuring = acknowledged.Measure;
-            }
+                Hear(acknowledged);
             else if (message.OpenStream is not null)
                 node.Serve(message.OpenStream);
             else if (message.Servers is { } servers)
@@ -111,6 +107,15 @@ internal sealed class AgentSession(
                     string.Join("; ", ignored.Reasons));
         }
         throw new IOException("the server ended the session");
+    }
+
+    private void Hear(HeartbeatAck acknowledged)
+    {
+        lease.Pauses.Hear(acknowledged.ClusterMs);
+        lease.Confirm(acknowledged.ConfirmedSentMs);
+        _isMeasuring = acknowledged.Measure;
+        if (node.FollowAuthority(acknowledged.AuthorityStep) != (register.Description?.AuthorityStep ?? 0))
+            throw new IOException("this node has followed the rotation of the CA, and connects again");
     }
 
     private void Answer(Ping ping)

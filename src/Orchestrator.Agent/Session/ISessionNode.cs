@@ -18,6 +18,10 @@ internal interface ISessionNode
     /// <summary>Saves the addresses of the servers, with which the next session begins.</summary>
     void Remember(IReadOnlyList<string> servers);
 
+    /// <summary>Starts to renew the node's certificates if the cluster's CA is at another step of a rotation.</summary>
+    /// <returns>The step of the certificate that the node has now.</returns>
+    int FollowAuthority(int step);
+
     /// <summary>Prepares the next session after one has failed, usually with another server.</summary>
     Task MoveOnAsync(Exception failure, CancellationToken cancellationToken);
 

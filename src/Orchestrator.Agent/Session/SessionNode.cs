@@ -23,6 +23,8 @@ internal sealed class SessionNode(
 
     public required VolumeStore Volumes { get; init; }
 
+    public required AuthorityFollower Authority { get; init; }
+
     public IEnumerable<string> Troubles => [.. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles];
 
     public Register Introduce()
@@ -35,6 +37,7 @@ internal sealed class SessionNode(
             Labels = { options.Labels.ToDictionary() },
         };
         register.Description.WireguardKey = dataPlane.Networks.TunnelKey ?? "";
+        register.Description.AuthorityStep = Authority.Step;
         _process.Introduce(register);
         return register;
     }
@@ -50,6 +53,12 @@ internal sealed class SessionNode(
     {
         membership.Remember([.. addresses]);
         servers.Addresses = membership.Servers;
+    }
+
+    public int FollowAuthority(int step)
+    {
+        Authority.Follow(step);
+        return Authority.Step;
     }
 
     public async Task MoveOnAsync(Exception failure, CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ internal static class ClusterCommands
     {
         Info(shell), ClusterSettings.Create(shell), LockCommands.Lock(shell), LockCommands.Unlock(shell),
         BackupCommand.Create(shell), TokenCommands.Create(shell), ContextCommands.Create(shell),
-        RevokeCommands.Revoke(shell), RevokeCommands.List(shell),
+        RevokeCommands.Revoke(shell), RevokeCommands.List(shell), AuthorityCommands.Create(shell),
     };
 
     private static Command Info(Shell shell)

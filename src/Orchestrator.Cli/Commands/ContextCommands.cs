@@ -21,6 +21,24 @@ internal static class ContextCommands
             Make(shell), List(shell), Refresh(shell),
         };
 
+    /// <summary>Renews the certificate and the CAs in the context file if they are from an earlier step of a rotation
+    /// of the CA.</summary>
+    public static async Task FollowAuthorityAsync(Session session, int step, CancellationToken cancellation)
+    {
+        var path = AdminContext.Find(session.ContextPath);
+        var context = step == 0 ? null : AdminContext.Load(path);
+        if (context is null)
+            return;
+        var identity = new Identity(context.ToCredentials());
+        if (identity.Current.Trusted.Step < step)
+        {
+            await new CertificateRenewal(identity, session.Servers, session.Time).RenewAsync(cancellation);
+            AdminContext.Of(identity.Current, context.Servers).Save(path);
+        }
+        // A server renews its own context file, so the file may be newer than the connection even without a renewal.
+        session.Disconnect();
+    }
+
     private static Command Make(Shell shell)
     {
         var name = new Argument<string>("NAME") { Description = "the administrator who gets the file, such as alice" };
@@ -71,10 +89,11 @@ internal static class ContextCommands
     });
 
     private static Command Refresh(Shell shell) => shell.On(
-        new Command("refresh", "Write the servers that the cluster has now into the context file"),
+        new Command("refresh", "Write the servers and the CA that the cluster has now into the context file"),
         async (session, _, cancellation) =>
     {
         var info = await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation);
+        await FollowAuthorityAsync(session, info.AuthorityStep, cancellation);
         var path = AdminContext.Find(session.ContextPath);
         (AdminContext.Load(path) with { Servers = [.. info.Servers.Select(s => s.ApiAddress)] }).Save(path);
         session.Out.WriteLine($"{path}: {string.Join(", ", info.Servers.Select(s => s.ApiAddress))}");

@@ -64,7 +64,7 @@ internal static class RegistryCommands
         new Command("ca", "Print the certificate with which Docker trusts the cluster's registry"), (session, _, _) =>
     {
         var pem = AdminContext.Load(AdminContext.Find(session.ContextPath)).Ca;
-        session.Out.WriteLine(pem.TrimEnd());
+        session.Out.WriteLine(pem[Math.Max(0, pem.IndexOf("-----", StringComparison.Ordinal))..].TrimEnd());
         return Task.FromResult(ExitCode.Done);
     });
 

@@ -3,10 +3,11 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Access;
 
-/// <summary>The gRPC service for join tokens, context files of administrators, and revoked certificates.</summary>
+/// <summary>The gRPC service for join tokens, context files of administrators, revocations and the CA.</summary>
 internal sealed class AccessEndpoint : ClusterAccess.ClusterAccessBase
 {
     private readonly ReplicatedStore _store;
@@ -14,12 +15,15 @@ internal sealed class AccessEndpoint : ClusterAccess.ClusterAccessBase
     private readonly JoinTokens _tokens;
     private readonly AdminContexts _contexts;
     private readonly Revoking _revoking;
+    private readonly AuthoritySteps _authority;
 
-    public AccessEndpoint(ReplicatedStore store, Proposals proposals, ServerList servers, TimeProvider time)
+    public AccessEndpoint(
+        ReplicatedStore store, Proposals proposals, ServerList servers, Identity identity, TimeProvider time)
     {
         (_store, _proposals) = (store, new AccessProposals(store, proposals));
-        (_tokens, _contexts) = (new JoinTokens(store, _proposals), new AdminContexts(_proposals, time));
+        (_tokens, _contexts) = (new JoinTokens(store, _proposals), new AdminContexts(store, _proposals, time));
         _revoking = new Revoking(store, _proposals, servers);
+        _authority = new AuthoritySteps(store, _proposals, identity);
     }
 
     public override async Task<ListAccessResponse> ListAccess(ListAccessRequest request, ServerCallContext context)
@@ -51,4 +55,12 @@ internal sealed class AccessEndpoint : ClusterAccess.ClusterAccessBase
 
     public override Task<RevokeResponse> Revoke(RevokeRequest request, ServerCallContext context) =>
         _revoking.RevokeAsync(request, Caller.Of(context), context.CancellationToken);
+
+    public override Task<AuthorityStatus> GetAuthorityStatus(
+        GetAuthorityStatusRequest request, ServerCallContext context) =>
+        _authority.StatusAsync(context.CancellationToken);
+
+    public override Task<AuthorityStatus> AdvanceAuthority(
+        AdvanceAuthorityRequest request, ServerCallContext context) =>
+        _authority.AdvanceAsync(request, Caller.Of(context), context.CancellationToken);
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Membership;
+using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -9,7 +10,7 @@ namespace Orchestrator.Control.Access;
 /// Signs certificates for administrators. A context file contains such a certificate and the servers' addresses, and
 /// <c>orc</c> connects with it.
 /// </summary>
-internal sealed class AdminContexts(AccessProposals proposals, TimeProvider time)
+internal sealed class AdminContexts(ReplicatedStore store, AccessProposals proposals, TimeProvider time)
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(366);
 
@@ -24,19 +25,21 @@ internal sealed class AdminContexts(AccessProposals proposals, TimeProvider time
         var record = new Administrator
         {
             Name = request.Name, ExpiresMs = (now + life).ToUnixTimeMilliseconds(), CreatedBy = caller.Id,
+            AuthorityStep = store.State.Cluster!.AuthorityStep,
         };
         var state = await proposals.ProposeAsync(new() { PutAdministrator = record }, caller, cancellation);
         RevocationCheck.CheckAgain(caller, state.Access);
         var cluster = state.Cluster!;
         var mark = state.Access.MarkOf(CredentialKind.CredentialAdmin, request.Name);
         var asked = request.CertificateRequest.ToByteArray();
-        var certificate = Founding.Authority(cluster).Sign(asked, Role.Admin, request.Name, now, mark, life)
+        var authority = CertificateAuthority.Of(cluster, Role.Admin);
+        var certificate = authority.Sign(asked, Role.Admin, request.Name, now, mark, life)
             ?? throw Refusals.Invalid(
                 "the certificate request is malformed: expected PKCS#10 in DER, signed by its own key");
         return new()
         {
             CertificatePem = certificate,
-            CaCertificatePem = cluster.CaCertificatePem,
+            CaCertificatePem = authority.TrustedPem,
             Servers = { cluster.Servers.Select(s => s.ApiAddress) },
         };
     }

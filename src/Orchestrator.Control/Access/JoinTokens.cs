@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
-using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -80,7 +79,7 @@ internal sealed class JoinTokens(ReplicatedStore store, AccessProposals proposal
             CredentialKind.CredentialServer => Role.Server,
             _ => throw Refusals.Invalid("a join token must be for agents or for servers"),
         };
-        using var authority = Founding.Authority(store.State.Cluster!).Certificate;
+        using var authority = CertificateAuthority.Of(store.State.Cluster!, Role.Server).Certificate;
         return JoinToken.Create(role, authority);
     }
 

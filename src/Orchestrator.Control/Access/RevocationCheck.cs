@@ -11,7 +11,7 @@ namespace Orchestrator.Control.Access;
 /// <summary>
 /// Finds out whether a certificate was revoked, according to this server's copy of the cluster's state.
 /// </summary>
-internal sealed class RevocationCheck
+internal sealed class RevocationCheck(Identity identity)
 {
     /// <summary>
     /// The store of the cluster's state. It is null until the store is open, because the store needs TLS options that
@@ -24,11 +24,13 @@ internal sealed class RevocationCheck
         caller.Role is null && !caller.IsFormerNode ? null : Find(caller.Role ?? Role.Agent, caller.Id, caller.Serial);
 
     /// <summary>
-    /// Returns a phrase for an error message if the certificate of a peer was revoked, or null if it was not.
+    /// Returns a phrase for an error message if the certificate of a peer was revoked or its CA was replaced.
+    /// Returns null otherwise.
     /// </summary>
     public string? RefusalOf(X509Certificate2? peer) =>
-        peer is not null && CertificateSubject.Of(peer) is { } subject && IsRevoked(subject.Role, subject.Id, peer)
-            ? $"a revoked certificate of {subject}" : null;
+        peer is null || CertificateSubject.Of(peer) is not { } subject ? null
+        : !identity.Current.Trusted.HasIssuerOf(peer) ? $"a certificate of {subject} from the cluster's former CA"
+        : IsRevoked(subject.Role, subject.Id, peer) ? $"a revoked certificate of {subject}" : null;
 
     public bool IsRevoked(Role role, string id, X509Certificate2 certificate) =>
         Find(role, id, certificate.SerialNumber) is not null;

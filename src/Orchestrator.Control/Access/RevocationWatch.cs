@@ -5,7 +5,8 @@ namespace Orchestrator.Control.Access;
 
 /// <summary>
 /// Ends the open calls of revoked certificates on this server. If the certificate in this server's own context file was
-/// revoked, writes a new file, so that root can always use the cluster.
+/// revoked, writes a new file, so that root can always use the cluster. It does the same after each step of a rotation
+/// of the CA.
 /// </summary>
 internal sealed class RevocationWatch(ReplicatedStore store, OpenCalls calls, Upkeep upkeep)
 {
@@ -16,9 +17,9 @@ internal sealed class RevocationWatch(ReplicatedStore store, OpenCalls calls, Up
         await calls.EndRevokedAsync(cancellation);
         while (true)
         {
-            var known = state.Access.Revocations;
+            var (known, step) = (state.Access.Revocations, state.Cluster?.AuthorityStep);
             state = await store.WaitForRevisionAfterAsync(state.Revision, cancellation);
-            if (ReferenceEquals(known, state.Access.Revocations))
+            if (ReferenceEquals(known, state.Access.Revocations) && step == state.Cluster?.AuthorityStep)
                 continue;
             if (state.Cluster is { } cluster)
                 upkeep.TryRenewIfDue(cluster);

@@ -47,8 +47,8 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
             [] when state.Cluster.AbandonedServers.Any(s => s.Id == name || s.Hostname == name) =>
                 throw Refusals.Precondition(
                     $"server '{name}' was given up as lost, so it cannot take part any more and need not be revoked; "
-                    + "if somebody else has its disk, create a new cluster, because the disk has the key of the "
-                    + "cluster's CA"),
+                    + "if somebody else has its disk, run `orc cluster ca rotate`, because the disk has the key of "
+                    + "the cluster's CA"),
             [] => throw Refusals.NotFound(
                 $"there is no server '{name}'; the servers are: {string.Join(", ", all.Select(s => s.Hostname))}"),
             var several => throw Refusals.Precondition(
@@ -83,8 +83,7 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
     }
 
     private static bool IsRevoked(ClusterState state, Administrator administrator) =>
-        state.Access.Revocations.Values.Any(r => r.Kind == CredentialKind.CredentialAdmin
-            && r.Name == administrator.Name && r.RevokedMs >= administrator.CreatedMs);
+        state.Access.IsRevokedSince(CredentialKind.CredentialAdmin, administrator.Name, administrator.CreatedMs);
 
     private static IEnumerable<string> Warnings(ClusterState state, CredentialKind kind, string name, long nowMs)
     {
@@ -103,6 +102,6 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
                 + "the passwords that its services use";
         if (kind == CredentialKind.CredentialServer)
             yield return "a server has the key of the cluster's CA and can read all secrets; if somebody else controls "
-                + "this machine, create a new cluster";
+                + "this machine, run `orc cluster ca rotate` and change all secrets";
     }
 }

@@ -62,7 +62,7 @@ internal sealed class ApiListener(Identity identity, RefusalLog refusals)
         {
             // Connections without a certificate are accepted, because a new machine needs them to join. A node may also
             // connect with an expired certificate, to renew it. `Authorization` then checks each call.
-            if (peer is null || PeerVerification.Former(peer, mine.Authority) is not null
+            if (peer is null || PeerVerification.Former(peer, mine.Trusted) is not null
                 || PeerCheck.Refusal(peer, mine) is not { } refusal)
                 return true;
             connection.Items[s_reason] = refusal;

@@ -71,7 +71,7 @@ internal sealed class Authorization(
 
     private string? RanOut(HttpContext context) =>
         context.Connection.ClientCertificate is { } certificate
-        && PeerVerification.Former(certificate, identity.Current.Authority) is { } former
+        && PeerVerification.Former(certificate, identity.Current.Trusted) is { } former
             ? RanOutWords.Of(former, certificate.NotAfter.ToUniversalTime(), DateTime.UtcNow)
             : null;
 }

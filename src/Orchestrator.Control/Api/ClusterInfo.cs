@@ -79,6 +79,7 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
             Unreachable = { Unreachable(cluster) },
             FormatLevel = state.FormatLevel,
             KnownLevel = FormatLevel.Newest,
+            AuthorityStep = cluster.AuthorityStep,
             AbandonedServers = { cluster.AbandonedServers },
             OlderServers = { state.FormatLevel < FormatLevel.Newest ? levels.Older.Select(s => s.Id) : [] },
         };

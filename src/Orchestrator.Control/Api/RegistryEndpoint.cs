@@ -1,11 +1,11 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
-using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Validation;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Api;
 
@@ -106,7 +106,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
         var id = Caller.Of(context).Id;
         var node = state.Nodes.GetValueOrDefault(id)
             ?? throw Refusals.Precondition($"node {id} is not in the cluster; its agent must register first");
-        var certificate = Founding.Authority(cluster)
+        var certificate = CertificateAuthority.Of(cluster, Role.Server)
             .SignServing(request.SigningRequest.ToByteArray(), ServedHosts.Of(state, node), time.GetUtcNow())
             ?? throw Refusals.Invalid(
                 "the certificate request is malformed: expected PKCS#10 in DER, signed by its own key");

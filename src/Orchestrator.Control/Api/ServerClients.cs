@@ -7,9 +7,10 @@ namespace Orchestrator.Control.Api;
 internal sealed class ServerClients(Identity identity) : IDisposable
 {
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(1);
-    private readonly ConcurrentDictionary<string, HttpMessageInvoker> _clients = new();
+    private readonly ConcurrentDictionary<(string Address, string Issuer), HttpMessageInvoker> _clients = new();
 
-    public HttpMessageInvoker For(string address) => _clients.GetOrAdd(address, Open);
+    public HttpMessageInvoker For(string address) =>
+        _clients.GetOrAdd((address, identity.Issuer), key => Open(key.Address));
 
     public void Dispose()
     {

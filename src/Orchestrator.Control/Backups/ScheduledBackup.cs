@@ -30,6 +30,7 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
             if (!_storing.IsCompleted)
                 throw new IOException("it has not answered since an earlier backup");
             var (state, stop) = (store.State, limit.Token);
+            report.AuthorityStep = state.Cluster!.AuthorityStep;
             report.Name = BackupNames.Of(BackupNames.IdOf(state.Cluster!), now);
             // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled.
             // So the backup runs on another thread, and the leader stops waiting for it after the time limit.

@@ -88,7 +88,7 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
     ];
 
     private static string FormerNode(X509Certificate2? certificate, Credentials mine) =>
-        PeerVerification.Former(certificate, mine.Authority) is { Role: Transport.Role.Agent } node ? node.Id : "";
+        PeerVerification.Former(certificate, mine.Trusted) is { Role: Transport.Role.Agent } node ? node.Id : "";
 
     private static DateTimeOffset End(X509Certificate2? certificate) =>
         certificate?.NotAfter.ToUniversalTime() ?? default(DateTimeOffset);

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Model;
 using Orchestrator.Model.Indexes;
 using Orchestrator.Transport;
 
@@ -12,8 +13,9 @@ public sealed class CertificateAuthority
 {
     public static readonly TimeSpan Life = CertificateLife.Whole;
 
-    // The CA is never renewed, because join tokens contain its digest. Its security depends on the key, not on the
-    // date.
+    private const string Name = "orchestrator CA";
+
+    // The CA does not expire, because only administrators know when all clients can follow a rotation.
     private static readonly DateTimeOffset s_end = new(2200, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly OidCollection s_usages = [new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")];
 
@@ -24,18 +26,40 @@ public sealed class CertificateAuthority
     private readonly X509Certificate2 _certificate;
     private readonly string _clusterId;
 
-    private CertificateAuthority(X509Certificate2 certificate, string clusterId) => (_certificate, _clusterId) = (certificate, clusterId);
+    private CertificateAuthority(X509Certificate2 certificate, string clusterId, string? trustedPem = null) =>
+        (_certificate, _clusterId, TrustedPem) =
+            (certificate, clusterId, trustedPem ?? certificate.ExportCertificatePem());
+
+    /// <summary>The CAs that the holder of a new certificate must trust.</summary>
+    public string TrustedPem { get; }
 
     public X509Certificate2 Certificate => _certificate;
     public string CertificatePem => _certificate.ExportCertificatePem();
     public string KeyPem => _certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
 
-    public static CertificateAuthority Create(string clusterId)
+    /// <summary>Returns the CA that signs the certificates of a role now.</summary>
+    public static CertificateAuthority Of(Cluster cluster, Role role)
+    {
+        var rotation = cluster.Rotation;
+        var signer = rotation is { Phase: RotationPhase.RotationPrepared } && role != Role.Server
+            ? X509Certificate2.CreateFromPem(rotation.OtherCertificatePem, rotation.OtherKeyPem)
+            : X509Certificate2.CreateFromPem(cluster.CaCertificatePem, cluster.CaKeyPem);
+        string[] all = rotation is null ? [cluster.CaCertificatePem]
+            : [cluster.CaCertificatePem, rotation.OtherCertificatePem];
+        return new(signer, cluster.Id, TrustedAuthorities.ToPem(all, cluster.AuthorityStep));
+    }
+
+    /// <summary>Creates the next CA of a cluster. Its name is new, because open connections are told apart by the name
+    /// of their certificate's issuer.</summary>
+    public static CertificateAuthority CreateNext(string clusterId) =>
+        Create(clusterId, $"{Name} {RandomNumberGenerator.GetHexString(8, lowercase: true)}");
+
+    public static CertificateAuthority Create(string clusterId, string commonName = Name)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var name = new X500DistinguishedNameBuilder();
         name.AddOrganizationName(clusterId);
-        name.AddCommonName("orchestrator CA");
+        name.AddCommonName(commonName);
         var request = new CertificateRequest(name.Build(), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
@@ -105,7 +129,7 @@ public sealed class CertificateAuthority
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var certificate = Sign(new PublicKey(key), role, id, now + (life ?? Life), mark);
-        return Credentials.FromPem(CertificatePem, certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+        return Credentials.FromPem(TrustedPem, certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
     private X509Certificate2 Sign(PublicKey key, Role role, string id, DateTimeOffset end, ulong mark)

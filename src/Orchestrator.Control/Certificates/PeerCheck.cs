@@ -8,5 +8,6 @@ namespace Orchestrator.Control.Certificates;
 /// </summary>
 internal static class PeerCheck
 {
-    public static string? Refusal(X509Certificate2? peer, Credentials mine, Role? needed = null) => PeerVerification.Refusal(peer, mine.Authority, needed);
+    public static string? Refusal(X509Certificate2? peer, Credentials mine, Role? needed = null) =>
+        PeerVerification.Refusal(peer, mine.Trusted, needed);
 }

@@ -103,12 +103,13 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     /// Answers a heartbeat. If too many messages wait to be sent, the answer is dropped. With
     /// <paramref name="measure"/>, the agent must report the resource use of its replicas.
     /// </summary>
-    public void Acknowledge(Heartbeat heartbeat, bool measure, long clusterMs) =>
+    public void Acknowledge(Heartbeat heartbeat, bool measure, long clusterMs, int authorityStep = 0) =>
         _outbox.Writer.TryWrite(new ServerMessage
         {
             HeartbeatAck = new()
             {
                 ConfirmedSentMs = Beat.Hear(heartbeat.SentMs), Measure = measure, ClusterMs = clusterMs,
+                AuthorityStep = authorityStep,
             },
         });
 

@@ -7,6 +7,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Examining;
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Rules;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Examining;
@@ -39,7 +40,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             Findings =
             {
                 work.Sessions.Claims.Refused.Select(c => c.ToFinding()), UnclaimedReplicas.Findings(state),
-                BackupChecks.Of(state, NowMs), ClusterChecks.Of(nodes, await servers),
+                BackupChecks.Of(state, NowMs), RotationRules.Findings(state), ClusterChecks.Of(nodes, await servers),
             },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

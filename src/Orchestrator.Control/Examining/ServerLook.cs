@@ -9,7 +9,8 @@ namespace Orchestrator.Control.Examining;
 /// </summary>
 /// <param name="dataDirectory">The data directory of this server.</param>
 /// <param name="knownLevel">Returns the highest format level of the Raft log that this server accepts.</param>
-internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel)
+/// <param name="identity">The identity of this server.</param>
+internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Identity identity)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
@@ -24,6 +25,7 @@ internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel)
             Disks = { new DiskFacts { Path = dataDirectory, TotalBytes = disk.TotalSize, FreeBytes = disk.AvailableFreeSpace } },
             Tried = { tried },
             KnownLevel = knownLevel(),
+            AuthorityStep = identity.Current.Trusted.Step,
             TookMs = (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds,
         };
     }

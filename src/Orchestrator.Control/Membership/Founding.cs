@@ -33,9 +33,6 @@ internal static class Founding
         };
     }
 
-    public static CertificateAuthority Authority(Cluster cluster) =>
-        CertificateAuthority.FromPem(cluster.Id, cluster.CaCertificatePem, cluster.CaKeyPem);
-
     /// <summary>
     /// Writes the cluster's record to the replicated state, and tries again until this succeeds. If the state comes
     /// from a backup, it already has a record of the cluster. This server then continues that cluster alone, and the

@@ -34,7 +34,8 @@ internal sealed class JoiningEndpoint(
         var id = FormerId(Caller.Of(context), role) ?? NewId();
         var mark = access.MarkOf(RevocationCheck.KindOf(role), id);
         var asked = request.CertificateRequest.ToByteArray();
-        var certificate = Founding.Authority(cluster).Sign(asked, role, id, time.GetUtcNow(), mark)
+        var authority = CertificateAuthority.Of(cluster, role);
+        var certificate = authority.Sign(asked, role, id, time.GetUtcNow(), mark)
             ?? throw Refusals.Invalid("the certificate request is malformed: expected PKCS#10 in DER, signed by its own key");
         var hostname = ShortText.Line(request.Hostname, HostnameMost);
         logger.LogInformation("{Role} {Id} ({Hostname}) got a certificate", role.Name(), id, hostname);
@@ -42,7 +43,7 @@ internal sealed class JoiningEndpoint(
         {
             NodeId = id,
             CertificatePem = certificate,
-            CaCertificatePem = cluster.CaCertificatePem,
+            CaCertificatePem = authority.TrustedPem,
             ServerAddresses = { cluster.Servers.Select(s => s.ApiAddress) },
             ClusterId = cluster.Id,
         };

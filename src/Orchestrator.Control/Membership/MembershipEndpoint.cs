@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Access;
 using Orchestrator.Control.Api;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Examining;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
@@ -89,12 +90,20 @@ internal sealed class MembershipEndpoint(
         // this end.
         var isPersonal = role == Role.Admin && caller.Id != AccessRules.ServersAdministrator;
         TimeSpan? life = isPersonal ? caller.Until - now : null;
-        var certificate = Founding.Authority(cluster).Sign(asked, role, caller.Id, now, mark, life)
+        var authority = CertificateAuthority.Of(cluster, role);
+        var certificate = authority.Sign(asked, role, caller.Id, now, mark, life)
             ?? throw Refusals.Invalid("the certificate request is malformed: expected PKCS#10 in DER, signed by its own key");
         if (caller.Role is null or Role.Agent)
             await _renewals.AdmitAsync(caller, Logger(context), context.CancellationToken);
-        return new RenewResponse { CertificatePem = certificate };
+        if (isPersonal && cluster.AuthorityStep > 0)
+            await NoteRenewalAsync(caller, cluster, context.CancellationToken);
+        return new RenewResponse { CertificatePem = certificate, CaCertificatePem = authority.TrustedPem };
     }
+
+    private Task<ClusterState> NoteRenewalAsync(Caller caller, Cluster cluster, CancellationToken cancellation) =>
+        new AccessProposals(store, proposals).ProposeAsync(
+            new() { RenewAdministrator = new() { Name = caller.Id, AuthorityStep = cluster.AuthorityStep } }, caller,
+            cancellation);
 
     public override async Task<LeaveClusterResponse> LeaveCluster(
         LeaveClusterRequest request, ServerCallContext context)

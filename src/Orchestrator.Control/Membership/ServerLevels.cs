@@ -33,17 +33,24 @@ internal sealed class ServerLevels(Identity identity, Func<int> ownLevel)
     {
         if (server.Id == identity.Current.Id)
             return ownLevel();
+        return await FactsOfAsync(server, identity, cancellation) is { } facts
+            ? Math.Max(FormatLevel.First, facts.KnownLevel) : 0;
+    }
+
+    /// <summary>Asks another server about itself. Returns null if it does not answer.</summary>
+    public static async Task<ServerFacts?> FactsOfAsync(
+        ServerMember server, Identity identity, CancellationToken cancellation)
+    {
         try
         {
             using var channel = new ServerChannel([server.ApiAddress], identity) { Patience = TimeSpan.Zero };
-            var facts = await new Model.Membership.MembershipClient(channel).ExamineServerAsync(
+            return await new Model.Membership.MembershipClient(channel).ExamineServerAsync(
                 new ExamineServerRequest(), deadline: DateTime.UtcNow + s_attempt, cancellationToken: cancellation);
-            return Math.Max(FormatLevel.First, facts.KnownLevel);
         }
         catch (RpcException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return 0;
+            return null;
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Access;
+using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Validation;
@@ -58,6 +59,9 @@ internal sealed class Upkeep(ServerDirectory directory, ServerSettings settings,
     {
         lock (_lock)
         {
+            // A server that starts reads old states first. With the CA of such a state, the others would refuse it.
+            if (cluster.AuthorityStep < identity.Current.Trusted.Step)
+                return;
             RenewOwn(cluster);
             RenewContext(cluster);
         }
@@ -65,7 +69,7 @@ internal sealed class Upkeep(ServerDirectory directory, ServerSettings settings,
 
     private void RenewOwn(Cluster cluster)
     {
-        if (IsDue(identity.Current, _renewAtShare))
+        if (IsDue(identity.Current, cluster, _renewAtShare))
         {
             identity.Replace(Issue(cluster, Role.Server, identity.Current.Id));
             logger.LogInformation("this server's certificate is renewed until {Until:u}", identity.Current.Certificate.NotAfter.ToUniversalTime());
@@ -76,15 +80,15 @@ internal sealed class Upkeep(ServerDirectory directory, ServerSettings settings,
     {
         IReadOnlyList<string> servers = [settings.ApiAddress, .. cluster.Servers.Select(s => s.ApiAddress).Where(a => a != settings.ApiAddress)];
         var known = LoadContext();
-        var kept = known is { Admin: { } credentials } && IsOfThisCluster(credentials) && !IsDue(credentials, 0.5)
-            && !IsRevoked(credentials) ? credentials : null;
+        var kept = known is { Admin: { } credentials } && IsOfThisCluster(credentials)
+            && !IsDue(credentials, cluster, 0.5) && !IsRevoked(credentials) ? credentials : null;
         if (kept is not null && known!.Value.Servers.SequenceEqual(servers))
             return;
         var admin = kept ?? Issue(cluster, Role.Admin, AccessRules.ServersAdministrator);
         AdminContext.Of(admin, servers).Save(directory.AdminContext);
     }
 
-    private Credentials Issue(Cluster cluster, Role role, string id) => Founding.Authority(cluster).Issue(
+    private Credentials Issue(Cluster cluster, Role role, string id) => CertificateAuthority.Of(cluster, role).Issue(
         role, id, time.GetUtcNow(), mark: store.State.Access.MarkOf(RevocationCheck.KindOf(role), id));
 
     private bool IsRevoked(Credentials credentials) => store.State.Access.Find(
@@ -110,5 +114,7 @@ internal sealed class Upkeep(ServerDirectory directory, ServerSettings settings,
     // Returns whether the context file belongs to this cluster. It may come from an earlier cluster on this machine.
     private bool IsOfThisCluster(Credentials credentials) => identity.Current.Verify(credentials.Certificate)?.Role == Role.Admin;
 
-    private bool IsDue(Credentials credentials, double share) => CertificateLife.IsDue(credentials.Certificate, share, time.GetUtcNow());
+    private bool IsDue(Credentials credentials, Cluster cluster, double share) =>
+        credentials.Trusted.Step != cluster.AuthorityStep
+        || CertificateLife.IsDue(credentials.Certificate, share, time.GetUtcNow());
 }

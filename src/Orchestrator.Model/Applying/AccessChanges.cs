@@ -26,6 +26,9 @@ internal static class AccessChanges
             ChangeAccess.KindOneofCase.PutAdministrator => PutAdministrator(draft, change.PutAdministrator),
             ChangeAccess.KindOneofCase.Revoke =>
                 Revoke(draft, change.Revoke.Kind, change.Revoke.Name, barred: true),
+            ChangeAccess.KindOneofCase.AdvanceAuthority => AuthorityChanges.Advance(draft, change.AdvanceAuthority),
+            ChangeAccess.KindOneofCase.RenewAdministrator =>
+                AuthorityChanges.NoteRenewal(draft, change.RenewAdministrator),
             _ => Refuse.Invalid("the change of credentials is of a kind that this server does not know"),
         };
 
@@ -73,6 +76,14 @@ internal static class AccessChanges
         }
     }
 
+    public static void SetToken(Cluster cluster, PermanentToken token, long nowMs)
+    {
+        if (token.Joins == CredentialKind.CredentialServer)
+            (cluster.ServerToken, cluster.ServerTokenHash, cluster.ServerTokenMs) = (token.Token, token.Hash, nowMs);
+        else
+            (cluster.AgentToken, cluster.AgentTokenHash, cluster.AgentTokenMs) = (token.Token, token.Hash, nowMs);
+    }
+
     private static ulong MarkOf(Draft draft) =>
         ((ulong)draft.NowMs << RevisionBits) | (draft.Revision & ((1UL << RevisionBits) - 1));
 
@@ -106,10 +117,7 @@ internal static class AccessChanges
         if (draft.Cluster is not { } cluster)
             return Refuse.NotFound("cluster: there is none yet");
         var next = cluster.Clone();
-        if (change.Joins == CredentialKind.CredentialServer)
-            (next.ServerToken, next.ServerTokenHash, next.ServerTokenMs) = (change.Token, change.Hash, draft.NowMs);
-        else
-            (next.AgentToken, next.AgentTokenHash, next.AgentTokenMs) = (change.Token, change.Hash, draft.NowMs);
+        SetToken(next, change, draft.NowMs);
         draft.Put(next);
         return null;
     }

@@ -21,7 +21,10 @@ internal static class BackupChanges
             (next.Backups.Plan, next.Backups.Failed) = (set.Plan?.Clone(), null);
         }
         else
+        {
             Report(next.Backups, operation.ReportBackup.Backup);
+            next.Backups.HasOldAuthority &= next.Backups.Done?.AuthorityStep != next.AuthorityStep;
+        }
         draft.Put(next);
         return null;
     }

@@ -26,6 +26,14 @@ public static class BackupChecks
                     $"the last backup failed: {failed.Error}; {AgeOf(record, nowMs)}",
                     "correct the problem; the cluster tries again every ten minutes"),
             ];
+        if (record.HasOldAuthority)
+            return
+            [
+                Finding(
+                    "the CA has changed since the last backup, so workers would refuse a cluster that is restored "
+                    + "from it",
+                    record.Plan is null ? "orc cluster backup FILE" : "wait for the backup that has just begun"),
+            ];
         var lastMs = record.Done?.AtMs ?? cluster.CreatedMs;
         if (BackupTimes.NextMs(record) is { } nextMs)
             return nextMs > 0 && nowMs > nextMs + HourMs

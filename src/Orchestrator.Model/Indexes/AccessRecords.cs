@@ -74,4 +74,8 @@ public sealed record AccessRecords
     private static ImmutableSortedDictionary<string, T> All<T>(IEnumerable<T> records, Func<T, string> key)
         where T : class, Google.Protobuf.IDeepCloneable<T> =>
         ClusterState.ById<T>().AddRange(records.Select(r => KeyValuePair.Create(key(r), r.Clone())));
+
+    /// <summary>True if an administrator has revoked the holder's certificates at or after this time.</summary>
+    public bool IsRevokedSince(CredentialKind kind, string name, long timeMs) =>
+        Revocations.GetValueOrDefault(KeyOf(kind, name)) is { Barred: true } found && found.RevokedMs >= timeMs;
 }

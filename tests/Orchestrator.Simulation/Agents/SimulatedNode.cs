@@ -28,6 +28,8 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
     {
     }
 
+    public int FollowAuthority(int step) => 0;
+
     public Task MoveOnAsync(Exception failure, CancellationToken cancellationToken)
     {
         servers.MoveOn();

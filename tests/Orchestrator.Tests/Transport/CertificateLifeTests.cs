@@ -34,7 +34,7 @@ public sealed class CertificateLifeTests
         using var root = request.CreateSelfSigned(s_now.AddHours(4), s_now.AddYears(20));
         var leaf = new CertificateRequest("O=c, OU=server, CN=s", key, HashAlgorithmName.SHA256);
         using var early = leaf.Create(root, s_now.AddHours(4), s_now.AddDays(90), [1]);
-        Assert.Equal("s", PeerVerification.Verify(early, root)?.Id);
+        Assert.Equal("s", PeerVerification.Verify(early, new([root]))?.Id);
         Assert.True(CertificateLife.IsDue(early, 0.5, s_now));
 
         var authority = CertificateAuthority.FromPem("c", root.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());

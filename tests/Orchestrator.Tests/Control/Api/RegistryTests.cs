@@ -130,8 +130,8 @@ public sealed class RegistryTests : IAsyncLifetime
             new() { SigningRequest = ByteString.CopyFrom(request.CreateSigningRequest()) }, Options);
         using var certificate = X509Certificate2.CreateFromPem(signed.Certificate);
         using var authority = X509Certificate2.CreateFromPem(signed.Authority);
-        Assert.Null(PeerVerification.Verify(certificate, authority));
-        Assert.Equal("a certificate without a role", PeerVerification.Refusal(certificate, authority));
+        Assert.Null(PeerVerification.Verify(certificate, new([authority])));
+        Assert.Equal("a certificate without a role", PeerVerification.Refusal(certificate, new([authority])));
         Assert.True(certificate.MatchesHostname("host-a") && certificate.MatchesHostname("localhost"));
         Assert.False(certificate.MatchesHostname("bank.example"));
         Assert.True(certificate.NotAfter < DateTime.Now + CertificateLife.Whole + TimeSpan.FromDays(1));
