@@ -47,7 +47,8 @@ public static class BackupCheck
         var key = new DataKey(backup.Head.DataKey.ToByteArray());
         if (cluster.DataKeyId.Length > 0 && cluster.DataKeyId != key.Id)
             return ["the key for the secrets is that of another cluster"];
-        return backup.State.Secrets.Values.Where(s => key.Open(s) is null)
+        return backup.State.Secrets.Values.Concat(cluster.VolumeSchedules.Select(s => s.Secrets).OfType<Secret>())
+            .Where(s => key.Open(s) is null)
             .Select(s => $"{s.Kind.ToString().ToLowerInvariant()} {s.Name} cannot be decrypted");
     }
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Model;
 
@@ -22,10 +21,7 @@ public static class BackupFile
     /// <param name="now">The time of the backup.</param>
     public static void Write(Stream output, ClusterState state, byte[]? dataKey, string password, DateTimeOffset now)
     {
-        var salt = RandomNumberGenerator.GetBytes(EncryptionKey.SaltBytes);
-        output.Write(Magic);
-        output.Write(salt);
-        using var key = new EncryptionKey(password, salt);
+        using var key = EncryptionKey.WriteStart(output, Magic, password);
         using var content = new EncryptedStream(output, key);
         new BackupHead
         {
@@ -40,11 +36,8 @@ public static class BackupFile
     /// <exception cref="InvalidDataException">The file is no backup or damaged, or the password is wrong.</exception>
     public static Backup Read(Stream input, string password)
     {
-        var start = new byte[Magic.Length + EncryptionKey.SaltBytes];
-        if (input.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) < start.Length
-            || !start.AsSpan().StartsWith(Magic))
-            throw new InvalidDataException("this file is not a backup of a cluster");
-        using var key = new EncryptionKey(password, start.AsSpan(Magic.Length));
+        using var key = EncryptionKey.ReadStart(input, Magic, password)
+            ?? throw new InvalidDataException("this file is not a backup of a cluster");
         using var content = new DecryptedStream(input, key);
         var head = BackupHead.Parser.ParseDelimitedFrom(content);
         if (head.Format != Format)

@@ -21,6 +21,23 @@ internal sealed class EncryptionKey : IDisposable
         CryptographicOperations.ZeroMemory(key);
     }
 
+    /// <summary>Writes the beginning of a file, which is its magic and a new salt. Returns the file's key.</summary>
+    public static EncryptionKey WriteStart(Stream output, ReadOnlySpan<byte> magic, string password)
+    {
+        var salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        output.Write(magic);
+        output.Write(salt);
+        return new(password, salt);
+    }
+
+    /// <summary>Reads the beginning of a file, and returns its key. Returns null if it has another magic.</summary>
+    public static EncryptionKey? ReadStart(Stream input, ReadOnlySpan<byte> magic, string password)
+    {
+        var start = new byte[magic.Length + SaltBytes];
+        return input.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length
+            && start.AsSpan().StartsWith(magic) ? new(password, start.AsSpan(magic.Length)) : null;
+    }
+
     /// <summary>Returns the encrypted part, followed by its authentication tag.</summary>
     public byte[] Encrypt(ReadOnlySpan<byte> part, long number, bool isLast)
     {

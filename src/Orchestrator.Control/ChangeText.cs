@@ -59,6 +59,8 @@ internal static class ChangeText
         Operation.KindOneofCase.UpdateCluster => "change the cluster's settings",
         Operation.KindOneofCase.ReportBackup => "back up the cluster",
         Operation.KindOneofCase.SetBackupPlan => "change the schedule of backups",
+        Operation.KindOneofCase.PutVolumeSchedule =>
+            $"change the schedule of backups of volume {operation.PutVolumeSchedule.Volume}",
         Operation.KindOneofCase.LockDataKey => "change the cluster's lock",
         _ => Word(operation.KindCase, ""),
     };

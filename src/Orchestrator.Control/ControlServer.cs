@@ -97,16 +97,20 @@ public sealed class ControlServer : IAsyncDisposable
         var levels = new ServerLevels(identity, Level);
         var info = new ClusterInfo(store, _proposals, levels, identity);
         _levelUpkeep = new LevelUpkeep(_servers, levels, store, _proposals, _logger);
+        var transfers = new VolumeTransfers(store, _proposals, _leader);
         var api = new PublicApi(
             store, new Stacks(store, _proposals, images, Key, _leader), new Services(store, _proposals, _leader), new Nodes(store, _proposals, _leader),
             info, new Logs(store, _leader), new Exec(store, _leader),
             new Runs(store, _proposals, images, _leader), new Secrets(_proposals, Key, registries),
-            new ClusterLock(directory.DataKey, identity, store, _proposals), new VolumeList(store, _proposals, _leader), new VolumeTransfers(store, _proposals, _leader),
+            new ClusterLock(directory.DataKey, identity, store, _proposals),
+            new VolumeList(store, _proposals, _leader), transfers,
             new Networks(store, _proposals, _leader), new Endpoints(store, _leader),
             new Examination(store, _leader, look, identity),
             new RegistryImages(_proposals), new RegistryAccounts(store, _proposals),
             new ClusterBackup(store, _proposals, directory.DataKey, time),
-            new BackupSchedule(store, _proposals, _leader, Key, time));
+            new BackupSchedule(store, _proposals, _leader, Key, time),
+            new VolumeScheduling(store, _proposals, _leader, Key),
+            new StoredVolumeBackups(store, transfers, Key, time));
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store,
             new Api.Authorization(identity, refusals, revocations, calls, _admission), refusals, loggers, api,

@@ -18,7 +18,7 @@ internal sealed class PublicApi(
     ReplicatedStore store, Stacks stacks, Services services, Nodes nodes, ClusterInfo cluster, Logs logs, Exec exec, Runs runs, Secrets secrets,
     ClusterLock clusterLock, VolumeList volumes, VolumeTransfers transfers, Networks networks, Endpoints endpoints,
     Examination examination, RegistryImages images, RegistryAccounts accounts, ClusterBackup backup,
-    BackupSchedule schedule)
+    BackupSchedule schedule, VolumeScheduling volumeSchedules, StoredVolumeBackups volumeBackups)
     : Model.Api.ApiBase
 {
     public override Task<PlanStackResponse> PlanStack(PlanStackRequest request, ServerCallContext context) =>
@@ -127,6 +127,22 @@ internal sealed class PublicApi(
 
     public override Task<BackupRecord> ScheduleBackups(ScheduleBackupsRequest request, ServerCallContext context) =>
         schedule.HandleAsync(request, Caller.Of(context), context.CancellationToken);
+
+    public override Task<VolumeSchedule> ScheduleVolumeBackups(
+        ScheduleVolumeRequest request, ServerCallContext context) =>
+        volumeSchedules.ScheduleAsync(request, Caller.Of(context), context.CancellationToken);
+
+    public override Task<VolumeSchedule> BackupVolume(VolumeScheduleName request, ServerCallContext context) =>
+        volumeSchedules.BackupNowAsync(request, context.CancellationToken);
+
+    public override Task<ListVolumeBackupsResponse> ListVolumeBackups(
+        VolumeScheduleName request, ServerCallContext context) =>
+        volumeBackups.ListAsync(request, context.CancellationToken);
+
+    public override Task RestoreVolumeBackup(
+        RestoreVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responseStream,
+        ServerCallContext context) =>
+        volumeBackups.RestoreAsync(request, responseStream, Caller.Of(context), context.CancellationToken);
 
     public override Task<ListEndpointsResponse> ListEndpoints(ListEndpointsRequest request, ServerCallContext context) =>
         endpoints.ListAsync(request, context.CancellationToken);

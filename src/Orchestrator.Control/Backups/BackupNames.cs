@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Model;
+using Orchestrator.Model.Schedules;
 
 namespace Orchestrator.Control.Backups;
 
@@ -8,13 +9,31 @@ namespace Orchestrator.Control.Backups;
 /// by time. Several clusters may store backups in one directory or bucket, so a name contains the beginning of the
 /// cluster's id.
 /// </summary>
-internal static class BackupNames
+/// <param name="Start">The text with which all names begin.</param>
+internal sealed record BackupNames(string Start)
 {
-    /// <summary>The text with which all names begin.</summary>
-    public const string Start = "cluster-";
-
     private const string End = ".backup", Time = "yyyyMMdd'T'HHmmss'Z'";
     private const int IdCharacters = 8, TimeCharacters = 16, ShownMost = 5;
+
+    public static BackupNames OfCluster { get; } = new("cluster-");
+
+    /// <summary>
+    /// Returns the names of a volume's backups. They also contain the first id of the cluster, so that a restored
+    /// cluster finds its earlier backups, and never those of another cluster.
+    /// </summary>
+    public static BackupNames OfVolume(VolumeSchedule schedule, Cluster cluster)
+    {
+        var name = VolumeSchedules.NameOf(schedule)
+            .Select(c => char.IsAsciiLetterOrDigit(c) || "_.-@".Contains(c, StringComparison.Ordinal) ? c : '_');
+        return new($"volume-{string.Concat(name)}-{Short(cluster.Id)}-");
+    }
+
+    public static DateTimeOffset TimeOf(string name) =>
+        DateTimeOffset.ParseExact(TimeIn(name), Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
+
+    /// <summary>Returns the backups among the files, newest first.</summary>
+    public IEnumerable<string> All(IEnumerable<string> names, DateTimeOffset now) =>
+        NewestFirst(names.Where(IsBackup), now);
 
     /// <summary>
     /// Returns the id that the names of a cluster's backups contain. A restored cluster has a new id there, because the
@@ -22,14 +41,14 @@ internal static class BackupNames
     /// </summary>
     public static string IdOf(Cluster cluster) => cluster.RestoreId.Length > 0 ? cluster.RestoreId : cluster.Id;
 
-    public static string Of(string id, DateTimeOffset at) =>
+    public string Of(string id, DateTimeOffset at) =>
         $"{PrefixOf(id)}{at.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{End}";
 
     /// <summary>
     /// Returns the backups to delete after a new one was made at <paramref name="madeAt"/>. The new backup is never
     /// deleted.
     /// </summary>
-    public static IEnumerable<string> Outdated(
+    public IEnumerable<string> Outdated(
         IEnumerable<string> names, string id, int keep, DateTimeOffset madeAt)
     {
         var (prefix, made) = (PrefixOf(id), Of(id, madeAt));
@@ -39,7 +58,7 @@ internal static class BackupNames
 
     /// <summary>Returns the name of the newest backup.</summary>
     /// <exception cref="InvalidDataException">There is none, or there are backups of several clusters.</exception>
-    public static string Newest(IEnumerable<string> names, string place, DateTimeOffset now)
+    public string Newest(IEnumerable<string> names, string place, DateTimeOffset now)
     {
         var clusters = names.Where(IsBackup).GroupBy(n => n[..^(TimeCharacters + End.Length)])
             .Select(c => NewestFirst(c, now).First()).ToList();
@@ -56,20 +75,22 @@ internal static class BackupNames
 
     // A server with a wrong clock may have made backups with a time in the future. They are sorted last, because
     // otherwise they would be kept instead of newer backups.
-    private static IEnumerable<string> NewestFirst(IEnumerable<string> names, DateTimeOffset now)
+    private IEnumerable<string> NewestFirst(IEnumerable<string> names, DateTimeOffset now)
     {
         var latest = TimeIn(Of("", now.AddDays(1)));
         return names.OrderByDescending(n => string.CompareOrdinal(TimeIn(n), latest) <= 0)
             .ThenByDescending(TimeIn, StringComparer.Ordinal);
     }
 
-    private static string PrefixOf(string id) => $"{Start}{id[..Math.Min(IdCharacters, id.Length)]}-";
+    private string PrefixOf(string id) => $"{Start}{Short(id)}-";
+
+    private static string Short(string id) => id[..Math.Min(IdCharacters, id.Length)];
 
     private static string TimeIn(string name) => name[^(TimeCharacters + End.Length)..^End.Length];
 
     // Returns whether a file is a scheduled backup. Other files must never be deleted, such as copies with similar
     // names that people made.
-    private static bool IsBackup(string name) =>
+    private bool IsBackup(string name) =>
         name.Length == Start.Length + IdCharacters + 1 + TimeCharacters + End.Length
         && name.StartsWith(Start, StringComparison.Ordinal) && name.EndsWith(End, StringComparison.Ordinal)
         && DateTime.TryParseExact(TimeIn(name), Time, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);

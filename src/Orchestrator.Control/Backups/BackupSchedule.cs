@@ -30,8 +30,8 @@ internal sealed class BackupSchedule(
             throw Refusals.Invalid(error);
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
             .Or(BackupSecrets.Of(store.State, key()));
-        if (secrets.Password.Length < ClusterBackup.PasswordMin)
-            throw Refusals.Invalid($"the password of a backup needs at least {ClusterBackup.PasswordMin} characters");
+        if (secrets.Error is { } wrong)
+            throw Refusals.Invalid(wrong);
         var report = await new ScheduledBackup(store, time).MakeAsync(request.Plan, key(), () => secrets, cancellation);
         if (report.Error.Length > 0)
             throw Refusals.Precondition(

@@ -12,6 +12,8 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
     private const string PasswordName = "cluster-backup-password", S3Name = "cluster-backup-s3",
         AccessKeyLabel = "access-key";
 
+    private const int LengthMost = 4096;
+
     /// <exception cref="InvalidDataException">The secrets cannot be read.</exception>
     public static BackupSecrets Of(ClusterState state, DataKey? key)
     {
@@ -19,6 +21,26 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
         var accessKey = s3?.Labels.GetValueOrDefault(AccessKeyLabel) ?? "";
         return new(Open(Find(state, PasswordName), key), accessKey, Open(s3, key));
     }
+
+    /// <summary>Returns the secrets of a volume's schedule. They are empty if there is no schedule.</summary>
+    /// <exception cref="InvalidDataException">The secrets cannot be read.</exception>
+    public static BackupSecrets Of(VolumeSchedule? schedule, DataKey? key) =>
+        Open(schedule?.Secrets, key).Split('\0', 3) is [var accessKey, var secretKey, var password]
+            ? new(password, accessKey, secretKey) : new("", "", "");
+
+    /// <summary>Encrypts the secrets for a volume's schedule.</summary>
+    public Secret Seal(DataKey key, string volume) => key.Seal(
+        SecretKind.Secret, "", $"backup-of-{volume}", Encoding.UTF8.GetBytes($"{AccessKey}\0{SecretKey}\0{Password}"),
+        template: false);
+
+    /// <summary>Returns the reason why backups cannot be made with these secrets, or null if they can.</summary>
+    public string? Error =>
+        Password.Length < ClusterBackup.PasswordMin
+            ? $"the password of a backup needs at least {ClusterBackup.PasswordMin} characters"
+        : new[] { Password, AccessKey, SecretKey }.Any(s => s.Length > LengthMost)
+            ? $"the password and the key for S3 may have at most {LengthMost} characters"
+        : (AccessKey + SecretKey).Any(char.IsControl) ? "the key for S3 contains a control character"
+        : null;
 
     /// <summary>
     /// Returns a copy of these secrets, in which missing ones are taken from <paramref name="known"/>.

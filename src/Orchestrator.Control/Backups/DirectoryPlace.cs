@@ -17,7 +17,8 @@ internal sealed class DirectoryPlace : IBackupPlace
         _path = path;
     }
 
-    public async Task PutAsync(string name, Stream content, CancellationToken cancellation)
+    public async Task<long> PutAsync(
+        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
     {
         var (path, unfinished) = (Path.Combine(_path, name), Path.Combine(_path, name + ".part"));
         try
@@ -29,7 +30,8 @@ internal sealed class DirectoryPlace : IBackupPlace
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             }))
             {
-                await content.CopyToAsync(file, cancellation);
+                await foreach (var piece in content.WithCancellation(cancellation))
+                    await file.WriteAsync(piece, cancellation);
                 file.Flush(flushToDisk: true);
             }
             cancellation.ThrowIfCancellationRequested();
@@ -40,6 +42,7 @@ internal sealed class DirectoryPlace : IBackupPlace
             File.Delete(unfinished);
         }
         DeleteUnfinished(name[..name.LastIndexOf('-')]);
+        return new FileInfo(path).Length;
     }
 
     // Deletes incomplete backups of servers that were killed. Files of the last day are kept, because another server
@@ -51,8 +54,9 @@ internal sealed class DirectoryPlace : IBackupPlace
                 File.Delete(file);
     }
 
-    public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation) =>
-        Task.FromResult<IReadOnlyList<string>>([.. Directory.EnumerateFiles(_path).Select(f => Path.GetFileName(f)!)]);
+    public Task<IReadOnlyList<string>> ListAsync(string start, CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<string>>(
+            [.. Directory.EnumerateFiles(_path, start + "*").Select(f => Path.GetFileName(f)!)]);
 
     public Task<Stream> ReadAsync(string name, CancellationToken cancellation) =>
         Task.FromResult<Stream>(File.OpenRead(Path.Combine(_path, name)));

@@ -3,12 +3,13 @@ namespace Orchestrator.Control.Backups;
 /// <summary>A directory or bucket in which the cluster stores its backups.</summary>
 internal interface IBackupPlace : IDisposable
 {
-    /// <summary>Stores a file. If this fails, no incomplete file with this name is left.</summary>
-    Task PutAsync(string name, Stream content, CancellationToken cancellation);
+    /// <summary>Stores a file, and returns its size. If this fails, no incomplete file with its name is left.</summary>
+    Task<long> PutAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation);
 
-    /// <summary>Returns the names of all backups, in any order. The names of other files may be among them.</summary>
-    Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellation);
+    /// <summary>Returns the names of the files that begin with <paramref name="start"/>, in any order.</summary>
+    Task<IReadOnlyList<string>> ListAsync(string start, CancellationToken cancellation);
 
+    /// <summary>Opens a file. The stream can be read until the place is disposed.</summary>
     Task<Stream> ReadAsync(string name, CancellationToken cancellation);
 
     Task DeleteAsync(string name, CancellationToken cancellation);

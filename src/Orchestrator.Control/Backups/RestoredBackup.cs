@@ -15,7 +15,7 @@ internal static class RestoredBackup
             await using var content = await OpenAsync(restore, cancellation);
             return BackupFile.Read(content, restore.Password);
         }
-        catch (Exception e) when (e is NotSupportedException || ScheduledBackup.IsOfPlace(e))
+        catch (Exception e) when (e is NotSupportedException || BackupPlaces.IsFailure(e))
         {
             throw new ServerStartException($"--restore {restore.File}: {e.Message}");
         }
@@ -33,7 +33,8 @@ internal static class RestoredBackup
             ? (restore.File[..restore.File.LastIndexOf('/')], restore.File[(restore.File.LastIndexOf('/') + 1)..])
             : (restore.File, null);
         using IBackupPlace place = isS3 ? new S3Place(path, restore.Server) : new DirectoryPlace(path);
-        name ??= BackupNames.Newest(await place.ListAsync(cancellation), path, DateTimeOffset.UtcNow);
+        var names = BackupNames.OfCluster;
+        name ??= names.Newest(await place.ListAsync(names.Start, cancellation), path, DateTimeOffset.UtcNow);
         await using var content = await place.ReadAsync(name, cancellation);
         var whole = new MemoryStream();
         await content.CopyToAsync(whole, cancellation);

@@ -12,11 +12,6 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
 
     private Task<long> _storing = Task.FromResult(0L);
 
-    public static IBackupPlace Open(BackupPlan plan, BackupSecrets secrets) =>
-        plan.Place.StartsWith(S3Place.Scheme, StringComparison.Ordinal)
-            ? new S3Place(plan.Place, new(plan.Endpoint, plan.Region, secrets.AccessKey, secrets.SecretKey))
-            : new DirectoryPlace(plan.Place);
-
     /// <returns>A report. If the backup has failed, the report contains the error.</returns>
     public async Task<ClusterBackupReport> MakeAsync(
         BackupPlan plan, DataKey? key, Func<BackupSecrets> secrets, CancellationToken cancellation)
@@ -31,7 +26,7 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
                 throw new IOException("it has not answered since an earlier backup");
             var (state, stop) = (store.State, limit.Token);
             report.AuthorityStep = state.Cluster!.AuthorityStep;
-            report.Name = BackupNames.Of(BackupNames.IdOf(state.Cluster!), now);
+            report.Name = BackupNames.OfCluster.Of(BackupNames.IdOf(state.Cluster!), now);
             // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled.
             // So the backup runs on another thread, and the leader stops waiting for it after the time limit.
             _storing = Task.Run(() => StoreAsync(plan, state, key, secrets, now, stop), stop);
@@ -41,48 +36,34 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
         {
             report.Error = $"{plan.Place} did not accept the backup within {s_longest.TotalMinutes:0} minutes";
         }
-        catch (Exception e) when (IsOfPlace(e))
+        catch (Exception e) when (BackupPlaces.IsFailure(e))
         {
             report.Error = $"{plan.Place}: {e.Message}";
         }
         return report;
     }
 
-    /// <summary>
-    /// Returns whether an error comes from the directory or bucket of the backups, or from its settings.
-    /// </summary>
-    public static bool IsOfPlace(Exception e) => e is IOException or UnauthorizedAccessException or InvalidDataException
-        or HttpRequestException or System.Xml.XmlException;
-
     private static async Task<long> StoreAsync(
         BackupPlan plan, ClusterState state, DataKey? key, Func<BackupSecrets> secrets, DateTimeOffset now,
         CancellationToken cancellation)
     {
         var (id, known) = (BackupNames.IdOf(state.Cluster!), secrets());
-        using var place = Open(plan, known);
-        using var content = Write(state, key, known.Password, now);
-        var bytes = content.Length;
-        await place.PutAsync(BackupNames.Of(id, now), content, cancellation);
-        foreach (var old in BackupNames.Outdated(await place.ListAsync(cancellation), id, plan.Keep, now))
-        {
-            // If a file system or S3 server answers only after the time limit, another server may have made newer
-            // backups. Then this list of old ones is outdated.
-            cancellation.ThrowIfCancellationRequested();
-            await place.DeleteAsync(old, cancellation);
-        }
+        using var place = BackupPlaces.Open(plan, known);
+        ReadOnlyMemory<byte>[] content = [Write(state, key, known.Password, now)];
+        var bytes = await place.PutAsync(BackupNames.OfCluster.Of(id, now), content.ToAsyncEnumerable(), cancellation);
+        await place.PruneAsync(BackupNames.OfCluster, id, plan.Keep, now, cancellation);
         return bytes;
     }
 
     // The backup is written to memory first. It is compressed, so it is much smaller than the state, which is in memory
     // anyway.
-    private static MemoryStream Write(ClusterState state, DataKey? key, string password, DateTimeOffset now)
+    private static byte[] Write(ClusterState state, DataKey? key, string password, DateTimeOffset now)
     {
         if (password.Length == 0)
             throw new InvalidDataException("the password of the backups is missing; schedule them again");
-        var content = new MemoryStream();
+        using var content = new MemoryStream();
         var dataKey = state.Cluster is { LockedKey.IsEmpty: false } ? null : key?.ToBytes();
         BackupFile.Write(content, state, dataKey, password, now);
-        content.Position = 0;
-        return content;
+        return content.ToArray();
     }
 }

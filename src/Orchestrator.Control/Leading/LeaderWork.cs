@@ -48,6 +48,9 @@ internal sealed class LeaderWork
         _autoscaling = new AutoscalingLoop(store, proposals, Uses, clock, logger);
         _registry = new RegistryLoop(store, proposals, clock);
         _backups = new BackupLoop(store, proposals, key, clock, loggers.CreateLogger("backups"));
+        VolumeBackups = new VolumeBackupLoop(
+            store, proposals, Streams, new(store, new(proposer, this, Actors.Leader), Streams), key, clock,
+            loggers.CreateLogger("backups"), lost);
         Certificates = new CertificateOrders(store, proposals, key, time, loggers.CreateLogger("certificates"));
     }
 
@@ -56,6 +59,7 @@ internal sealed class LeaderWork
     public ReplicaUses Uses { get; }
     public Heartbeats Heartbeats { get; }
     public CertificateOrders Certificates { get; }
+    public VolumeBackupLoop VolumeBackups { get; }
     public CancellationToken Lost { get; }
     public ulong Term { get; }
 
@@ -67,7 +71,7 @@ internal sealed class LeaderWork
             await _proposals.ProposeAsync(_held, cancellation);
         await Together.RunAsync(
             cancellation, _clock.RunAsync, ReconcileAsync, _liveness.RunAsync, _autoscaling.RunAsync,
-            _registry.RunAsync, _backups.RunAsync, Certificates.RunAsync, Sessions.RunAsync);
+            _registry.RunAsync, _backups.RunAsync, VolumeBackups.RunAsync, Certificates.RunAsync, Sessions.RunAsync);
     }
 
     private async Task ReconcileAsync(CancellationToken cancellation)

@@ -22,11 +22,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var changes = new VolumeProposals(proposals, work, caller.Actor);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
-        var (volume, copy, node) = VolumeLookup.Copy(store.State, request.Name, request.Node);
-        await using var hold = request.Stop
-            ? await HoldAsync(changes, volume.Name, node, "is being backed up", stop: true, stop.Token) : null;
-        using var source = await new VolumeStreams(work.Streams).OpenAsync(node, Read(volume, copy, request.Stop), stop.Token);
-        await foreach (var data in VolumeStreams.ReadAsync(node, source, stop.Token))
+        await foreach (var data in new VolumeSnapshots(store, changes, work.Streams).ReadAsync(request, stop.Token))
             await responses.WriteAsync(data, stop.Token);
     }
 
@@ -52,7 +48,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var hold = request.Stop ? null : await HoldMovedAsync();
         try
         {
-            var read = Read(volume, copy, unused: !request.Stop);
+            var read = VolumeSnapshots.Read(volume, copy, unused: !request.Stop);
             read.Passes = request.Stop;
             var sum = await DeclinedOnFailureAsync(work, to, volume.Name, arrival, async () =>
             {
@@ -92,6 +88,15 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     {
         if (!await requests.MoveNext(cancellation) || requests.Current.Start is not { } start)
             throw Refusals.Invalid("the first message of a restore must have the field start");
+        var tar = requests.ReadAllAsync(cancellation).Select(r => r.Data).TakeWhile(data => data is not null);
+        await RestoreAsync(start, tar, responses, caller, cancellation);
+    }
+
+    /// <summary>Replaces the files of a volume. Nothing changes unless <paramref name="tar"/> has its end.</summary>
+    public async Task RestoreAsync(
+        SnapshotVolumeRequest start, IAsyncEnumerable<VolumeData> tar, IServerStreamWriter<VolumeProgress> responses,
+        Caller caller, CancellationToken cancellation)
+    {
         var work = await leader.CurrentAsync(cancellation);
         var changes = new VolumeProposals(proposals, work, caller.Actor);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
@@ -105,7 +110,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var arrival = Guid.NewGuid().ToString("N");
         var sum = await DeclinedOnFailureAsync(work, place.Node, place.Volume, arrival, async () =>
         {
-            var written = await ReceiveAsync(streams, place, arrival, requests, progress, stop.Token);
+            var written = await ReceiveAsync(streams, place, arrival, tar, progress, stop.Token);
             await (hold is null ? RecordArrivalAsync(changes, place, arrival)
                 : place.Replaces == place.Node ? hold.ReplaceAsync(arrival)
                 : hold.MoveAsync(place.Node.Id, arrival));
@@ -134,16 +139,16 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
                 + "no replica could run there with the volume");
     }
 
-    private static VolumeCall Read(Volume volume, VolumeCopy copy, bool unused) =>
-        new() { Name = volume.Name, Verb = VolumeVerb.VolumeRead, Arrival = copy.Arrival, Unused = unused };
-
     private static async Task<VolumeSum> ReceiveAsync(
-        VolumeStreams streams, RestorePlace place, string arrival, IAsyncStreamReader<RestoreVolumeRequest> requests, TransferProgress progress, CancellationToken cancellation)
+        VolumeStreams streams, RestorePlace place, string arrival, IAsyncEnumerable<VolumeData> tar,
+        TransferProgress progress, CancellationToken cancellation)
     {
         using var target = await streams.OpenAsync(place.Node, new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeWrite, Arrival = arrival }, cancellation);
         var answer = VolumeStreams.AnswerAsync(place.Node, target, cancellation);
-        while (!answer.IsCompleted && await requests.MoveNext(cancellation) && requests.Current.Data is { } data)
+        await using var pieces = tar.GetAsyncEnumerator(cancellation);
+        while (!answer.IsCompleted && await pieces.MoveNextAsync())
         {
+            var data = pieces.Current;
             await progress.ReportAsync(data, cancellation);
             if (data.KindCase is VolumeData.KindOneofCase.Tar or VolumeData.KindOneofCase.End)
                 await VolumeStreams.WriteAsync(place.Node, target, data, cancellation);

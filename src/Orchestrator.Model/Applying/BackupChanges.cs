@@ -3,29 +3,62 @@ using Orchestrator.Model.Schedules;
 
 namespace Orchestrator.Model.Applying;
 
-/// <summary>Applies changes of the backup schedule, and records the results of backups.</summary>
+/// <summary>Applies changes of the backup schedules, and records the results of backups.</summary>
 internal static class BackupChanges
 {
     public static Refusal? Apply(Draft draft, Operation operation)
     {
         if (draft.Level < FormatLevel.Second)
-            return Refuse.Conflict("a server of an earlier release cannot make backups; upgrade all servers first");
-        if (draft.Cluster is not { } cluster)
+            return Refuse.Conflict(BackupTimes.LevelError);
+        if (draft.Cluster?.Clone() is not { } next)
             return Refuse.NotFound("cluster: there is none yet");
-        var next = cluster.Clone();
-        next.Backups ??= new();
-        if (operation.SetBackupPlan is { } set)
+        var refusal = operation.KindCase switch
         {
-            if (set.Plan is not null && BackupTimes.Error(set.Plan) is { } error)
+            Operation.KindOneofCase.SetBackupPlan => SetPlan(next.Backups ??= new(), operation.SetBackupPlan.Plan),
+            Operation.KindOneofCase.ReportBackup => ReportCluster(next, operation.ReportBackup.Backup),
+            Operation.KindOneofCase.PutVolumeSchedule => PutSchedule(next, operation.PutVolumeSchedule),
+            _ => ReportVolume(next, operation.ReportVolumeBackup),
+        };
+        if (refusal is null)
+            draft.Put(next);
+        return refusal;
+    }
+
+    private static Refusal? SetPlan(BackupRecord record, BackupPlan? plan)
+    {
+        if (plan is not null && BackupTimes.Error(plan) is { } error)
+            return Refuse.Invalid(error);
+        (record.Plan, record.Failed) = (plan?.Clone(), null);
+        return null;
+    }
+
+    private static Refusal? ReportCluster(Cluster cluster, ClusterBackupReport report)
+    {
+        Report(cluster.Backups ??= new(), report);
+        cluster.Backups.HasOldAuthority &= cluster.Backups.Done?.AuthorityStep != cluster.AuthorityStep;
+        return null;
+    }
+
+    private static Refusal? PutSchedule(Cluster cluster, VolumeSchedule put)
+    {
+        var all = cluster.VolumeSchedules.Where(s => (s.Volume, s.Node) != (put.Volume, put.Node)).ToList();
+        if (put.Record?.Plan is not null)
+        {
+            if (VolumeSchedules.Error(put, cluster) is { } error)
                 return Refuse.Invalid(error);
-            (next.Backups.Plan, next.Backups.Failed) = (set.Plan?.Clone(), null);
+            all.Add(put.Clone());
         }
-        else
-        {
-            Report(next.Backups, operation.ReportBackup.Backup);
-            next.Backups.HasOldAuthority &= next.Backups.Done?.AuthorityStep != next.AuthorityStep;
-        }
-        draft.Put(next);
+        cluster.VolumeSchedules.Clear();
+        cluster.VolumeSchedules.AddRange(
+            all.OrderBy(s => s.Volume, StringComparer.Ordinal).ThenBy(s => s.Node, StringComparer.Ordinal));
+        return null;
+    }
+
+    // A user may have ended the schedule while the backup ran. The report is then dropped.
+    private static Refusal? ReportVolume(Cluster cluster, ReportVolumeBackup report)
+    {
+        if (VolumeSchedules.Find(cluster, report.Schedule.Volume, report.Schedule.Node) is { } schedule)
+            Report(schedule.Record, report.Backup);
         return null;
     }
 

@@ -95,7 +95,8 @@ internal static class ChangeApplication
         Operation.KindOneofCase.Digest => null,
         Operation.KindOneofCase.AdoptReplica or Operation.KindOneofCase.AdoptVolumes
             or Operation.KindOneofCase.EndReturn => Adoption.Apply(draft, operation),
-        Operation.KindOneofCase.SetBackupPlan or Operation.KindOneofCase.ReportBackup =>
+        Operation.KindOneofCase.SetBackupPlan or Operation.KindOneofCase.ReportBackup
+            or Operation.KindOneofCase.PutVolumeSchedule or Operation.KindOneofCase.ReportVolumeBackup =>
             BackupChanges.Apply(draft, operation),
         _ => RegistryChanges.Apply(draft, operation),
     };

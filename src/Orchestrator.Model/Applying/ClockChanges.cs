@@ -29,7 +29,8 @@ internal static class ClockChanges
         if (draft.Cluster?.Clone() is { } cluster)
         {
             cluster.ClockShiftMs += byMs;
-            ClusterBackupReport?[] backups = [cluster.Backups?.Done, cluster.Backups?.Failed];
+            var backups = cluster.VolumeSchedules.Select(s => s.Record).Append(cluster.Backups)
+                .SelectMany(record => new[] { record?.Done, record?.Failed });
             foreach (var backup in backups.OfType<ClusterBackupReport>())
                 backup.AtMs = Moved(backup.AtMs, byMs);
             draft.Put(cluster);

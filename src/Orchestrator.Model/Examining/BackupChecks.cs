@@ -3,7 +3,7 @@ using Orchestrator.Model.Schedules;
 
 namespace Orchestrator.Model.Examining;
 
-/// <summary>Warns in <c>orc doctor</c> if the cluster has no backup, or only an old one.</summary>
+/// <summary>Warns in <c>orc doctor</c> if the cluster or a volume has no backup, or only an old one.</summary>
 public static class BackupChecks
 {
     // Without a schedule, the warning appears only after some days. The cluster may be new, or somebody may make
@@ -13,19 +13,46 @@ public static class BackupChecks
     private const string Remedy =
         "orc cluster backup schedule PLACE makes backups regularly; see docs/operating/backup.md";
 
+    private const string OfVolumes = "orc volume backup schedule VOLUME PLACE; see docs/operating/volume-backups.md",
+        Retries = "correct the problem; the cluster tries again every ten minutes",
+        LookIntoLog = "look into the log of the leading server";
+
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs)
     {
         // Below level 2, the state cannot record backups, so nobody knows whether there are some.
-        if (state.Cluster is not { } cluster || state.Stacks.IsEmpty || state.FormatLevel < FormatLevel.Second)
+        if (state.Cluster is not { } cluster || state.FormatLevel < FormatLevel.Second)
             return [];
+        return
+        [
+            .. state.Stacks.IsEmpty ? [] : OfCluster(cluster, nowMs),
+            .. cluster.VolumeSchedules.SelectMany(s => OfVolume(s, nowMs)),
+            .. HasForgottenVolumes(state, cluster, nowMs)
+                ? [Finding("no volume has scheduled backups, and those of the cluster contain no volumes", OfVolumes)]
+                : Array.Empty<Finding>(),
+        ];
+    }
+
+    // People who schedule the backups of the cluster may believe that these contain the volumes. Those who have
+    // scheduled some volume know better, and may have left out the others on purpose.
+    private static bool HasForgottenVolumes(ClusterState state, Cluster cluster, long nowMs) =>
+        cluster is { Backups.Plan: not null, VolumeSchedules.Count: 0 }
+        && state.Volumes.Values.Any(v => v.Copies.Any(c => c.Users.Count > 0 && nowMs - c.CreatedMs > DayMs));
+
+    private static IEnumerable<Finding> OfVolume(VolumeSchedule schedule, long nowMs)
+    {
+        var (name, record) = (VolumeSchedules.NameOf(schedule), schedule.Record);
+        if (record.Failed is { } failed)
+            yield return Finding(
+                $"the last backup of volume {name} failed: {failed.Error}; {AgeOf(record, nowMs)}", Retries);
+        else if (nowMs > BackupTimes.NextMs(record) + schedule.TimeoutMs + HourMs)
+            yield return Finding($"a backup of volume {name} is overdue; {AgeOf(record, nowMs)}", LookIntoLog);
+    }
+
+    private static IEnumerable<Finding> OfCluster(Cluster cluster, long nowMs)
+    {
         var record = cluster.Backups ?? new();
         if (record.Failed is { } failed)
-            return
-            [
-                Finding(
-                    $"the last backup failed: {failed.Error}; {AgeOf(record, nowMs)}",
-                    "correct the problem; the cluster tries again every ten minutes"),
-            ];
+            return [Finding($"the last backup failed: {failed.Error}; {AgeOf(record, nowMs)}", Retries)];
         if (record.HasOldAuthority)
             return
             [
@@ -37,7 +64,7 @@ public static class BackupChecks
         var lastMs = record.Done?.AtMs ?? cluster.CreatedMs;
         if (BackupTimes.NextMs(record) is { } nextMs)
             return nextMs > 0 && nowMs > nextMs + HourMs
-                ? [Finding($"a backup is overdue; {AgeOf(record, nowMs)}", "look into the log of the leading server")]
+                ? [Finding($"a backup is overdue; {AgeOf(record, nowMs)}", LookIntoLog)]
                 : [];
         return record.Done is null && nowMs - lastMs > DayMs ? [Finding("the cluster has no backup", Remedy)]
             : nowMs - lastMs > ByHandMs ? [Finding(AgeOf(record, nowMs), Remedy)] : [];

@@ -1,9 +1,11 @@
 namespace Orchestrator.Model.Schedules;
 
-/// <summary>Calculates the times of the cluster's scheduled backups.</summary>
+/// <summary>Calculates the times of scheduled backups.</summary>
 public static class BackupTimes
 {
     public const int KeepMost = 10_000;
+
+    public const string LevelError = "a server of an earlier release cannot make backups; upgrade all servers first";
 
     private const long MinuteMs = 60_000, RetryMs = 10 * MinuteMs, LeastMs = MinuteMs;
 

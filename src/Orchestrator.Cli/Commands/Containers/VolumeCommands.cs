@@ -10,7 +10,9 @@ internal static class VolumeCommands
 {
     public static Command Create(Shell shell) => new("volume", "Manage volumes of the cluster and of this machine")
     {
-        List(shell), Inspect(shell), Remove(shell), Prune(shell), VolumeTransferCommands.Move(shell), VolumeTransferCommands.Snapshot(shell), VolumeTransferCommands.Restore(shell), Make(shell),
+        List(shell), Inspect(shell), Remove(shell), Prune(shell), VolumeTransferCommands.Move(shell),
+        VolumeTransferCommands.Snapshot(shell), VolumeTransferCommands.Restore(shell),
+        VolumeBackupCommands.Create(shell), Make(shell),
     };
 
     private static Command Make(Shell shell)

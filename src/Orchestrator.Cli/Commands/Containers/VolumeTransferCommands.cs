@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Backups;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -58,19 +59,28 @@ internal static class VolumeTransferCommands
         var (volume, node, stop) = (Volume(), Node(), Stop());
         var file = new Argument<string>("FILE")
         {
-            Description = "archive from `orc volume snapshot`; - is standard input",
+            Description = "archive from `orc volume snapshot`, or a scheduled backup; - is standard input",
         };
+        var password = BackupCommand.PasswordFile();
         return shell.On(
-            new Command("restore", "Replace the data of a volume with an archive") { volume, file, node, stop },
+            new Command("restore", "Replace the data of a volume with an archive")
+            { volume, file, node, stop, password },
             async (session, parse, cancellation) =>
         {
             var (name, path) = (parse.GetRequiredValue(volume), parse.GetRequiredValue(file));
             await using var tar = path == "-" ? null : File.OpenRead(path);
+            var input = tar ?? session.Streams.In;
+            using var backup = parse.GetValue(password) is not null
+                || (tar is { CanSeek: true } && VolumeBackupFile.IsOne(tar))
+                ? VolumeBackupFile.Open(
+                    input, await BackupCommand.ReadPasswordAsync(session, parse.GetValue(password), cancellation))
+                : null;
             using var call = session.Api.RestoreVolume(cancellationToken: cancellation);
             var start = new SnapshotVolumeRequest { Name = name, Node = parse.GetValue(node) ?? "", Stop = parse.GetValue(stop) };
             await call.RequestStream.WriteAsync(new RestoreVolumeRequest { Start = start }, cancellation);
             var shown = new TransferView(session, name).ShowAsync(call.ResponseStream, cancellation);
-            await SendAsync(call.RequestStream, tar ?? session.Streams.In, tar?.Length ?? 0, shown, cancellation);
+            var size = backup is null && tar is { CanSeek: true } ? tar.Length : 0;
+            await SendAsync(call.RequestStream, backup?.Tar ?? input, size, shown, cancellation);
             await shown;
             return ExitCode.Done;
         });

@@ -5,10 +5,12 @@ namespace Orchestrator.Tests.Control.Backups;
 
 public sealed class BackupNamesTests
 {
+    private static readonly BackupNames s_cluster = BackupNames.OfCluster;
+
     private static readonly string[] s_names =
     [
         .. Enumerable.Range(1, 5)
-            .Select(day => BackupNames.Of("0123456789ab", new(2026, 12, day, 2, 0, 0, TimeSpan.Zero))),
+            .Select(day => s_cluster.Of("0123456789ab", new(2026, 12, day, 2, 0, 0, TimeSpan.Zero))),
         "cluster-01234567-notes.txt", "cluster-01234567-before-upgrade.backup", "photos.backup",
     ];
 
@@ -17,39 +19,39 @@ public sealed class BackupNamesTests
     [Fact]
     public void Only_older_backups_of_the_same_cluster_are_outdated()
     {
-        string[] all = [.. s_names, BackupNames.Of("ffff56789ab", DateTimeOffset.UnixEpoch)];
+        string[] all = [.. s_names, s_cluster.Of("ffff56789ab", DateTimeOffset.UnixEpoch)];
         Assert.Equal(
             [
                 "cluster-01234567-20261203T020000Z.backup", "cluster-01234567-20261202T020000Z.backup",
                 "cluster-01234567-20261201T020000Z.backup",
             ],
-            BackupNames.Outdated(all, "0123456789ab", keep: 2, s_fifth));
+            s_cluster.Outdated(all, "0123456789ab", keep: 2, s_fifth));
     }
 
     [Fact]
     public void Backups_of_a_wrong_clock_displace_no_newer_ones()
     {
-        string[] all = [.. s_names, BackupNames.Of("0123456789ab", s_fifth.AddYears(3))];
+        string[] all = [.. s_names, s_cluster.Of("0123456789ab", s_fifth.AddYears(3))];
         Assert.Equal(
             ["cluster-01234567-20261201T020000Z.backup", "cluster-01234567-20291205T020000Z.backup"],
-            BackupNames.Outdated(all, "0123456789ab", keep: 4, s_fifth));
-        Assert.Equal(BackupNames.Of("0123456789ab", s_fifth), BackupNames.Newest(all, "/mnt", s_fifth));
+            s_cluster.Outdated(all, "0123456789ab", keep: 4, s_fifth));
+        Assert.Equal(s_cluster.Of("0123456789ab", s_fifth), s_cluster.Newest(all, "/mnt", s_fifth));
     }
 
     [Fact]
     public void A_restored_copy_of_a_cluster_leaves_the_backups_of_the_original()
     {
         var copy = BackupNames.IdOf(new() { Id = "0123456789ab", RestoreId = "ba9876543210" });
-        Assert.Empty(BackupNames.Outdated(s_names, copy, keep: 1, s_fifth));
+        Assert.Empty(s_cluster.Outdated(s_names, copy, keep: 1, s_fifth));
     }
 
     [Fact]
     public void The_newest_backup_is_found_unless_two_clusters_share_the_place()
     {
-        Assert.Equal("cluster-01234567-20261205T020000Z.backup", BackupNames.Newest(s_names, "/mnt", s_fifth));
-        string[] two = [.. s_names, BackupNames.Of("ffff56789ab", DateTimeOffset.UnixEpoch)];
-        var refusal = Assert.Throws<InvalidDataException>(() => BackupNames.Newest(two, "/mnt", s_fifth));
+        Assert.Equal("cluster-01234567-20261205T020000Z.backup", s_cluster.Newest(s_names, "/mnt", s_fifth));
+        string[] two = [.. s_names, s_cluster.Of("ffff56789ab", DateTimeOffset.UnixEpoch)];
+        var refusal = Assert.Throws<InvalidDataException>(() => s_cluster.Newest(two, "/mnt", s_fifth));
         Assert.Contains("several clusters", refusal.Message, StringComparison.Ordinal);
-        Assert.Throws<InvalidDataException>(() => BackupNames.Newest([], "/mnt", s_fifth));
+        Assert.Throws<InvalidDataException>(() => s_cluster.Newest([], "/mnt", s_fifth));
     }
 }

@@ -9,6 +9,8 @@ namespace Orchestrator.Tests.Control.Backups;
 
 public sealed class BackupScheduleTests : IDisposable
 {
+    private static readonly BackupNames s_cluster = BackupNames.OfCluster;
+
     private const string Password = "correct horse";
 
     private readonly DirectoryInfo _place = Directory.CreateTempSubdirectory("orc-place-");
@@ -21,9 +23,9 @@ public sealed class BackupScheduleTests : IDisposable
         await using var group = await ServerGroup.StartAsync(1);
         var api = new Orchestrator.Model.Api.ApiClient(group.Channel(Role.Admin));
         var id = group.Servers[0].Store.State.Cluster!.Id;
-        foreach (var old in Enumerable.Range(0, 4).Select(i => BackupNames.Of(id, DateTimeOffset.UnixEpoch.AddDays(i))))
+        foreach (var old in Enumerable.Range(0, 4).Select(i => s_cluster.Of(id, DateTimeOffset.UnixEpoch.AddDays(i))))
             await File.WriteAllTextAsync(Path.Combine(_place.FullName, old), "old", ServerGroup.Deadline);
-        var unfinished = Path.Combine(_place.FullName, BackupNames.Of(id, DateTimeOffset.UnixEpoch) + ".part");
+        var unfinished = Path.Combine(_place.FullName, s_cluster.Of(id, DateTimeOffset.UnixEpoch) + ".part");
         await File.WriteAllTextAsync(unfinished, "half", ServerGroup.Deadline);
         File.SetLastWriteTimeUtc(unfinished, DateTime.UnixEpoch);
 
@@ -66,11 +68,12 @@ public sealed class BackupScheduleTests : IDisposable
         request.SecretKey = S3TestServer.SecretKey;
         var server = new S3Server(s3.Url, "", S3TestServer.AccessKey, S3TestServer.SecretKey);
         using var place = new S3Place(request.Plan.Place, server);
-        var old = BackupNames.Of(group.Servers[0].Store.State.Cluster!.Id, DateTimeOffset.UnixEpoch);
-        await place.PutAsync(old, new MemoryStream(new byte[20 << 20]), ServerGroup.Deadline);
+        var old = s_cluster.Of(group.Servers[0].Store.State.Cluster!.Id, DateTimeOffset.UnixEpoch);
+        ReadOnlyMemory<byte>[] content = [new byte[20 << 20]];
+        await place.PutAsync(old, content.ToAsyncEnumerable(), ServerGroup.Deadline);
         request.Plan.Keep = 1;
         var record = await api.ScheduleBackupsAsync(request, cancellationToken: ServerGroup.Deadline);
-        Assert.Equal([record.Done.Name], await place.ListAsync(ServerGroup.Deadline));
+        Assert.Equal([record.Done.Name], await place.ListAsync("", ServerGroup.Deadline));
         Assert.DoesNotContain(S3TestServer.SecretKey, record.ToString(), StringComparison.Ordinal);
         await RestoreAsync(group, new RestoreOptions(request.Plan.Place, Password) { Server = server });
     }

@@ -1,0 +1,32 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Opens the directory or bucket of a schedule, and limits the number of backups there.</summary>
+internal static class BackupPlaces
+{
+    public static IBackupPlace Open(BackupPlan plan, BackupSecrets secrets) =>
+        plan.Place.StartsWith(S3Place.Scheme, StringComparison.Ordinal)
+            ? new S3Place(plan.Place, new(plan.Endpoint, plan.Region, secrets.AccessKey, secrets.SecretKey))
+            : new DirectoryPlace(plan.Place);
+
+    /// <summary>
+    /// Returns whether an error comes from the directory or bucket of the backups, or from its settings.
+    /// </summary>
+    public static bool IsFailure(Exception e) => e is IOException or UnauthorizedAccessException or InvalidDataException
+        or HttpRequestException or System.Xml.XmlException;
+
+    /// <summary>Deletes the oldest backups after a new one was stored.</summary>
+    public static async Task PruneAsync(
+        this IBackupPlace place, BackupNames names, string id, int keep, DateTimeOffset madeAt,
+        CancellationToken cancellation)
+    {
+        foreach (var old in names.Outdated(await place.ListAsync(names.Start, cancellation), id, keep, madeAt))
+        {
+            // If a file system or S3 server answers only after the time limit, another server may have made newer
+            // backups. Then this list of old ones is outdated.
+            cancellation.ThrowIfCancellationRequested();
+            await place.DeleteAsync(old, cancellation);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Lists the backups of a volume in the place of its schedule, and restores one of them.</summary>
+internal sealed class StoredVolumeBackups(
+    ReplicatedStore store, VolumeTransfers transfers, Func<DataKey> key, TimeProvider time)
+{
+    private const int PieceBytes = 256 << 10;
+
+    private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(2);
+
+    public async Task<ListVolumeBackupsResponse> ListAsync(VolumeScheduleName name, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var state = store.State;
+        if (name.Volume.Length == 0)
+            return Overview(state);
+        var schedule = VolumeScheduling.Find(state, name.Volume, name.Node);
+        using var place = await OpenAsync(schedule, cancellation);
+        var names = await NamesAsync(schedule, place, cancellation);
+        return new()
+        {
+            Schedules = { VolumeScheduling.WithoutSecrets(schedule) },
+            Backups =
+            {
+                names.Select(n => new StoredBackup { Name = n, AtMs = BackupNames.TimeOf(n).ToUnixTimeMilliseconds() }),
+            },
+        };
+    }
+
+    public async Task RestoreAsync(
+        RestoreVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
+        CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var schedule = VolumeScheduling.Find(store.State, request.Schedule?.Volume ?? "", request.Schedule?.Node ?? "");
+        using var place = await OpenAsync(schedule, cancellation);
+        var name = Choose(await NamesAsync(schedule, place, cancellation), request.Backup, schedule);
+        // The file is opened before replicas are stopped, so that a wrong password stops nothing.
+        await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
+        var password = BackupSecrets.Of(schedule, key()).Password;
+        using var file = await WithinAsync(
+            name, _ => Task.FromResult(VolumeBackupFile.Open(input, password)), cancellation);
+        await responses.WriteAsync(new() { Step = $"gets the files of {name}" }, cancellation);
+        var target = new SnapshotVolumeRequest
+        {
+            Name = request.To.Length > 0 ? request.To : schedule.Volume,
+            Node = request.Node.Length > 0 || request.To.Length > 0 ? request.Node : schedule.Node,
+            Stop = request.Stop,
+        };
+        await transfers.RestoreAsync(target, ReadAsync(name, file, cancellation), responses, caller, cancellation);
+    }
+
+    private static ListVolumeBackupsResponse Overview(ClusterState state) => new()
+    {
+        Schedules = { state.Cluster!.VolumeSchedules.Select(VolumeScheduling.WithoutSecrets) },
+        Unscheduled =
+        {
+            state.Volumes.Keys.Except(state.Cluster.VolumeSchedules.Select(s => s.Volume))
+                .Order(StringComparer.Ordinal),
+        },
+    };
+
+    private static string Choose(List<string> names, string wanted, VolumeSchedule schedule) =>
+        names.Find(name => wanted.Length == 0 || name == wanted) ?? throw Refusals.NotFound(
+            $"{schedule.Record.Plan.Place} has no backup {wanted}".TrimEnd()
+            + $" of volume {schedule.Volume}; `orc volume backup ls {schedule.Volume}` lists the backups");
+
+    private Task<IBackupPlace> OpenAsync(VolumeSchedule schedule, CancellationToken cancellation) => WithinAsync(
+        schedule.Record.Plan.Place,
+        _ => Task.FromResult(BackupPlaces.Open(schedule.Record.Plan, BackupSecrets.Of(schedule, key()))), cancellation);
+
+    private async Task<List<string>> NamesAsync(
+        VolumeSchedule schedule, IBackupPlace place, CancellationToken cancellation)
+    {
+        var names = BackupNames.OfVolume(schedule, store.State.Cluster!);
+        var files = await WithinAsync(
+            schedule.Record.Plan.Place, stop => place.ListAsync(names.Start, stop), cancellation);
+        return [.. names.All(files, time.GetUtcNow())];
+    }
+
+    private static async IAsyncEnumerable<VolumeData> ReadAsync(
+        string name, VolumeBackupFile file, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var buffer = new byte[PieceBytes];
+        Task<int> Read(CancellationToken _) =>
+            Task.FromResult(file.Tar.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
+        while (await WithinAsync(name, Read, cancellation) is var read and > 0)
+            yield return new() { Tar = ByteString.CopyFrom(buffer, 0, read) };
+        yield return new() { End = true };
+    }
+
+    // The work runs on another thread, because a network file system may block it for ever.
+    private static async Task<T> WithinAsync<T>(
+        string subject, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Task.Run(() => work(cancellation), cancellation).WaitAsync(s_silence, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            throw Refusals.Precondition($"{subject}: no answer within {s_silence.TotalMinutes:0} minutes");
+        }
+        catch (Exception e) when (BackupPlaces.IsFailure(e))
+        {
+            throw Refusals.Precondition($"{subject}: {e.Message}");
+        }
+    }
+}

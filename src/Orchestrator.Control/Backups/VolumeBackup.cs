@@ -1,0 +1,109 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Makes one backup of a volume, with its commands, and then deletes the oldest backups.</summary>
+internal sealed class VolumeBackup(
+    Cluster cluster, VolumeSchedule schedule, BackupSecrets secrets, VolumeSnapshots snapshots,
+    BackupCommands? commands, DateTimeOffset now)
+{
+    private static readonly TimeSpan s_afterPatience = TimeSpan.FromMinutes(10);
+
+    private readonly BackupNames _names = BackupNames.OfVolume(schedule, cluster);
+    private readonly BackupPlan _plan = schedule.Record.Plan;
+    private volatile bool _hasBegun;
+
+    public string Name => _names.Of(BackupNames.IdOf(cluster), now);
+
+    /// <param name="cancellation">Ends the backup, but not the command after it.</param>
+    /// <param name="lost">Ends everything, because this server no longer leads.</param>
+    /// <returns>The size of the backup.</returns>
+    /// <exception cref="RpcException">The backup has failed.</exception>
+    public async Task<long> MakeAsync(CancellationToken cancellation, CancellationToken lost)
+    {
+        var patience = TimeSpan.FromMilliseconds(schedule.TimeoutMs);
+        var storing = WithinAsync(patience, "the backup", StoreAsync, cancellation);
+        await ((Task)storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // The second command also runs after a failure, because it may have to release a lock of the first one.
+        var after = WithinAsync(s_afterPatience, "the command of --after", AfterAsync, lost);
+        await ((Task)after).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var bytes = await storing;
+        await after;
+        await WithinAsync(s_afterPatience, "the deletion of old backups", PruneAsync, cancellation);
+        return bytes;
+    }
+
+    // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled. So the
+    // work runs on another thread, and the leader stops waiting for it after the time limit.
+    private async Task<long> WithinAsync(
+        TimeSpan patience, string what, Func<CancellationToken, Task<long>> work, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(patience);
+        var stop = limit.Token;
+        try
+        {
+            return await Task.Run(() => work(stop), stop).WaitAsync(stop);
+        }
+        catch (Exception) when (stop.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            throw Refusals.Precondition($"{what} did not end within {patience.TotalSeconds:0} s");
+        }
+        catch (Exception e) when (BackupPlaces.IsFailure(e))
+        {
+            throw Refusals.Precondition($"{_plan.Place}: {e.Message}");
+        }
+    }
+
+    private async Task<long> StoreAsync(CancellationToken cancellation)
+    {
+        using var place = BackupPlaces.Open(_plan, secrets);
+        // The place is tried first, so that a failed one does not cause a dump or a stop at each new attempt.
+        await place.ListAsync(_names.Start, cancellation);
+        cancellation.ThrowIfCancellationRequested();
+        _hasBegun = true;
+        if (commands is not null)
+            await commands.RunAsync("--before", schedule.Before, cancellation);
+        var head = new BackupHead
+        {
+            ClusterId = cluster.Id, CreatedMs = now.ToUnixTimeMilliseconds(), Volume = schedule.Volume,
+        };
+        var content = VolumeBackupFile.WriteAsync(head, secrets.Password, TarAsync(cancellation), cancellation);
+        return await place.PutAsync(Name, content, cancellation);
+    }
+
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> TarAsync(
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var request = new SnapshotVolumeRequest { Name = schedule.Volume, Node = schedule.Node, Stop = schedule.Stop };
+        VolumeSum? sum = null;
+        await foreach (var data in snapshots.ReadAsync(request, cancellation))
+        {
+            hash.AppendData(data.Tar.Span);
+            sum = data.Sum ?? sum;
+            yield return data.Tar.Memory;
+        }
+        if (sum?.Sha256 != Convert.ToHexStringLower(hash.GetHashAndReset()))
+            throw Refusals.Precondition("the node of the volume did not send all of its files");
+    }
+
+    private async Task<long> AfterAsync(CancellationToken cancellation)
+    {
+        if (commands is not null && _hasBegun)
+            await commands.RunAsync("--after", schedule.After, cancellation);
+        return 0;
+    }
+
+    private async Task<long> PruneAsync(CancellationToken cancellation)
+    {
+        using var place = BackupPlaces.Open(_plan, secrets);
+        await place.PruneAsync(_names, BackupNames.IdOf(cluster), _plan.Keep, now, cancellation);
+        return 0;
+    }
+}

@@ -1,0 +1,94 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.Schedules;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Lets users schedule backups of a volume. The first backup is made at once, so a wrong setting is refused
+/// and changes nothing.</summary>
+internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposals, Leader leader, Func<DataKey> key)
+{
+    /// <summary>Finds a schedule by the names that a user gives.</summary>
+    /// <exception cref="Grpc.Core.RpcException">There is none, or there are several.</exception>
+    public static VolumeSchedule Find(ClusterState state, string volume, string node)
+    {
+        var all = state.Cluster!.VolumeSchedules.Where(s => s.Volume == volume.Replace('/', '_')).ToList();
+        return all.Find(s => s.Node == node) ?? all switch
+        {
+            [] => throw Refusals.NotFound(
+                $"volume '{volume}' has no scheduled backups; `orc volume backup ls` lists the volumes that have some"),
+            [var only] when node.Length == 0 => only,
+            _ => throw Refusals.Precondition(
+                $"volume {volume} has these schedules: {string.Join(", ", all.Select(VolumeSchedules.NameOf))}; write "
+                + "one of these names"),
+        };
+    }
+
+    public static VolumeSchedule WithoutSecrets(VolumeSchedule schedule) => new(schedule) { Secrets = null };
+
+    public async Task<VolumeSchedule> ScheduleAsync(
+        ScheduleVolumeRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        await store.ReadBarrierAsync(cancellation);
+        var asked = request.Schedule ?? new();
+        if (asked.Record?.Plan is null)
+        {
+            var ended = Find(store.State, asked.Volume, asked.Node);
+            return await PutAsync(new() { Volume = ended.Volume, Node = ended.Node }, caller, cancellation);
+        }
+        var schedule = Complete(store.State, request);
+        using var reservation = work.VolumeBackups.Reserve(schedule);
+        schedule.Record.Done = await work.VolumeBackups.MakeAsync(schedule, cancellation);
+        return schedule.Record.Done.Error is { Length: > 0 } error
+            ? throw Refusals.Precondition($"the backups were not scheduled, because the first one failed: {error}")
+            : await PutAsync(schedule, caller, cancellation);
+    }
+
+    public async Task<VolumeSchedule> BackupNowAsync(VolumeScheduleName name, CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        await store.ReadBarrierAsync(cancellation);
+        var schedule = Find(store.State, name.Volume, name.Node);
+        using var reservation = work.VolumeBackups.Reserve(schedule);
+        var report = await work.VolumeBackups.MakeAndRecordAsync(schedule, cancellation);
+        return report.Error.Length > 0
+            ? throw Refusals.Precondition($"the backup of volume {schedule.Volume} failed: {report.Error}")
+            : WithoutSecrets(Find(store.State, schedule.Volume, schedule.Node));
+    }
+
+    private VolumeSchedule Complete(ClusterState state, ScheduleVolumeRequest request)
+    {
+        if (state.FormatLevel < FormatLevel.Second)
+            throw Refusals.Precondition(BackupTimes.LevelError);
+        var schedule = new VolumeSchedule(request.Schedule) { Record = new() { Plan = request.Schedule.Record.Plan } };
+        (schedule.Volume, schedule.Node) = NamesOf(state, schedule);
+        var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
+            .Or(BackupSecrets.Of(VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node), key()));
+        if ((VolumeSchedules.Error(schedule, state.Cluster!) ?? secrets.Error) is { } error)
+            throw Refusals.Invalid(error);
+        schedule.Secrets = secrets.Seal(key(), schedule.Volume);
+        return schedule;
+    }
+
+    private static (string Volume, string Node) NamesOf(ClusterState state, VolumeSchedule asked)
+    {
+        var volume = VolumeLookup.Volume(state, asked.Volume);
+        if (asked.Node.Length == 0 && volume.Copies.Where(c => !c.LeftBehind).ToList() is { Count: > 1 } copies)
+            throw Refusals.Precondition(
+                $"volume {volume.Name} has different files on {VolumeLookup.Nodes(state, copies)}; schedule each of "
+                + $"them as {volume.Name}@NODE");
+        return (volume.Name,
+            asked.Node.Length == 0 ? "" : VolumeLookup.Copy(state, volume.Name, asked.Node).Node.Hostname);
+    }
+
+    private async Task<VolumeSchedule> PutAsync(VolumeSchedule schedule, Caller caller, CancellationToken cancellation)
+    {
+        var result = await proposals.ProposeAsync(
+            new Operation { PutVolumeSchedule = schedule }, "", caller.Actor, cancellation);
+        return result.Refusal is null ? WithoutSecrets(schedule) : throw Refusals.Of(result.Refusal);
+    }
+}

@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>Reads the files of a volume from its node, as they are at one moment.</summary>
+internal sealed class VolumeSnapshots(ReplicatedStore store, VolumeProposals changes, AgentStreams streams)
+{
+    /// <exception cref="Grpc.Core.RpcException">The volume is unknown, or its node has failed.</exception>
+    public async IAsyncEnumerable<VolumeData> ReadAsync(
+        SnapshotVolumeRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (volume, copy, node) = VolumeLookup.Copy(store.State, request.Name, request.Node);
+        await using var hold = request.Stop
+            ? await VolumeHold.TakeAsync(changes, store, volume.Name, node, "is being backed up", true, cancellation)
+            : null;
+        using var source = await new VolumeStreams(streams).OpenAsync(
+            node, Read(volume, copy, request.Stop), cancellation);
+        await foreach (var data in VolumeStreams.ReadAsync(node, source, cancellation))
+            yield return data;
+    }
+
+    public static VolumeCall Read(Volume volume, VolumeCopy copy, bool unused) =>
+        new() { Name = volume.Name, Verb = VolumeVerb.VolumeRead, Arrival = copy.Arrival, Unused = unused };
+}
