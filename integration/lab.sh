@@ -11,6 +11,7 @@
 #   lab.sh stop DIR HOST                 end its orcd by SIGTERM
 #   lab.sh power-off DIR HOST            lose orcd, containers and network at once
 #   lab.sh blackout DIR                  lose the power of all hosts at once; only their disks remain
+#   lab.sh new-servers DIR FLAGS...      make three more hosts, and start a cluster on them; the first gets the flags
 #   lab.sh cut DIR HOST | heal DIR HOST  disconnect its network, and connect it again
 #   lab.sh orc DIR ARGS...               run the CLI outside the hosts
 #   lab.sh run DIR HOST|client CMD...    run a command in the network of a host or of the CLI
@@ -127,9 +128,12 @@ start() {
   shift
   read -ra settings <<<"${ORC_LAB_FLAGS:-}$(case $host in server*) echo " ${ORC_LAB_SERVER_FLAGS:-}" ;; esac)"
   case $host in
-    server1) ;;
-    server*) join=(--join 10.99.0.1:4600 --token "$(token server)") ;;
-    agent*) join=(--join "$(seq -s, -f '10.99.0.%g:4600' 1 "$(ls -d "$dir"/server* | wc -l)")" --token "$(token agent)" --run-dir "$dir/$host/run" --cgroup-parent "$(prefix)-$host") ;;
+    "server$(first_server)") ;;
+    server*) join=(--join "10.99.0.$(first_server):4600" --token "$(token server)") ;;
+    agent*)
+      join=(--join "$(seq -s, -f '10.99.0.%g:4600' "$(first_server)" "$(last_server)")" --token "$(token agent)"
+        --run-dir "$dir/$host/run" --cgroup-parent "$(prefix)-$host")
+      ;;
   esac
   [ -e "$dir/$host/data/joined" ] && case $host in server*) join=() ;; esac
   if [ -d "$dir/$host/bin" ]; then
@@ -144,20 +148,36 @@ token() { ask cluster info --tokens -o json | sed -n "s/.*\"${1}Token\": *\"\([^
 servers_are() { [ "$(ask cluster info -o json | grep -c '"raftAddress"')" -eq "$1" ]; }
 nodes_ready_are() { [ "$(ask node ls -o json | grep -c 'NODE_READY')" -eq "$1" ]; }
 
-up() { # SERVERS AGENTS
-  local servers=$1 agents=$2 host
-  make_network "$servers" "$agents"
-  start server1
-  await 20 "server1's cluster" test -s "$dir/server1/data/admin.json"
-  cp "$dir/server1/data/admin.json" "$dir/admin.json"
-  await 20 "server1 to answer" servers_are 1
-  touch "$dir/server1/data/joined"
-  for host in $(seq -f 'server%g' 2 "$servers"); do
+first_server() { cat "$dir/first-server" 2>/dev/null || echo 1; }
+last_server() { ls -d "$dir"/server* | wc -l; }
+
+start_servers() { # FLAGS of the first server...
+  local first host count=1
+  first=server$(first_server)
+  start "$first" "$@"
+  await 20 "$first's cluster" test -s "$dir/$first/data/admin.json"
+  cp "$dir/$first/data/admin.json" "$dir/admin.json"
+  await 20 "$first to answer" servers_are 1
+  touch "$dir/$first/data/joined"
+  for host in $(seq -f 'server%g' $(($(first_server) + 1)) "$(last_server)"); do
     start "$host"
-    await 30 "$host to join" servers_are "${host#server}"
+    await 30 "$host to join" servers_are $((++count))
     touch "$dir/$host/data/joined"
   done
-  [ "$servers" -eq 1 ] || orc cluster context refresh >/dev/null 2>&1 || true
+  [ "$count" -eq 1 ] || orc cluster context refresh >/dev/null 2>&1 || true
+}
+
+new_servers() { # FLAGS...
+  local first=$(($(last_server) + 1)) host
+  echo $first >"$dir/first-server"
+  for host in $(seq -f 'server%g' $first $((first + 2))); do make_host "$host"; done
+  start_servers "$@"
+}
+
+up() { # SERVERS AGENTS
+  local agents=$2 host
+  make_network "$1" "$agents"
+  start_servers
   for host in $(seq -f 'agent%g' 1 "$agents"); do start "$host"; done
   await 30 "$agents ready nodes" nodes_ready_are "$agents"
 }
@@ -242,6 +262,7 @@ case $verb in
   stop) kill_orcd "$1" TERM ;;
   power-off) power_off "$1" ;;
   blackout) blackout ;;
+  new-servers) new_servers "$@" ;;
   cut) cut_cable "$1" ;;
   heal) heal_cable "$1" ;;
   orc) orc "$@" ;;

@@ -99,7 +99,7 @@ follow agent1 $install 3
 follow server2 $upgrade 4
 await "upgraded server" server1 "! orc cluster info | grep unreachable"
 follow server1 $doctor 1
-for number in 1 2 3 4; do follow server1 $access $number; done
+for number in 1 2 3 4 8 9; do follow server1 $access $number; done
 follow agent2 $failures 2
 await "departure of a worker" server1 'test "$(orc node ls -o json | grep -c NODE_READY)" = 1'
 

@@ -80,16 +80,7 @@ public sealed class ControlServer : IAsyncDisposable
         StateMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Count ?? 0);
         _metrics = options.Metrics is { } address ? metrics.ServerOn(address) : null;
         var images = new Images(_registry) { Nodes = () => _leader.Current?.Sessions.Images.Nodes };
-        _upgrade = new MachineUpgrade(
-            new(Path.GetFullPath(options.DataDirectory), options.RestartProgram),
-            new OtherServers(store, identity).ReadReleaseAsync)
-        {
-            Revision = () => store.State.Revision,
-            Question = () => new()
-            {
-                FormatLevel = store.State.FormatLevel, Stacks = { store.State.Stacks.Values.Select(s => s.Spec) },
-            },
-        };
+        _upgrade = UpgradeOf(options, store, identity);
         // During the trial of an upgrade, this server may still return to its earlier release. So it must not accept a
         // format level that the earlier release cannot read.
         int Level() => _upgrade.IsInTrial ? Math.Min(store.State.FormatLevel, FormatLevel.Newest) : FormatLevel.Newest;
@@ -250,6 +241,17 @@ public sealed class ControlServer : IAsyncDisposable
         return directory.SaveIdentity(authority.Issue(Role.Server, cluster.Servers[0].Id, now));
     }
 
+    private static MachineUpgrade UpgradeOf(ServerOptions options, ReplicatedStore store, Identity identity) => new(
+        new(Path.GetFullPath(options.DataDirectory), options.RestartProgram),
+        new OtherServers(store, identity).ReadReleaseAsync)
+    {
+        Revision = () => store.State.Revision,
+        Question = () => new()
+        {
+            FormatLevel = store.State.FormatLevel, Stacks = { store.State.Stacks.Values.Select(s => s.Spec) },
+        },
+    };
+
     private static StoreOptions StoreOptions(
         ServerDirectory directory, ServerSettings settings, Identity identity, StoreTls tls,
         ILoggerFactory loggers) => new()
@@ -297,11 +299,19 @@ public sealed class ControlServer : IAsyncDisposable
 
     private IReadOnlyList<string> WelcomeTo(Cluster cluster) =>
     [
-        $"Cluster {cluster.Id} begins with this server at {ApiAddress}.",
+        .. _store.State.Cluster is { RestoreId.Length: > 0 } ? RestoredLines(cluster)
+            : [$"Cluster {cluster.Id} begins with this server at {ApiAddress}."],
         "",
         .. _showsTokens ? JoinLines(cluster) : ["To add servers and workers: `orc cluster info --tokens` on this machine prints the commands."],
         "",
         $"The administrator's context for orc: {_directory.AdminContext}",
+    ];
+
+    private string[] RestoredLines(Cluster cluster) =>
+    [
+        $"Cluster {cluster.Id} is restored, and continues with this server at {ApiAddress}.",
+        "If its workers do not know this address, stop their agents, and start each one with:",
+        $"  orcd agent --join {ApiAddress}",
     ];
 
     private string[] JoinLines(Cluster cluster) =>

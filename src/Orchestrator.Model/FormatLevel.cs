@@ -11,8 +11,9 @@ public static class FormatLevel
     /// <summary>
     /// The second level. It adds the operations RenewNode, PrepareReplica, SetPrepared, ShiftTimes and
     /// RaiseFormatLevel. It also adds new records to the state: failed starts of nodes, volumes of removed nodes,
-    /// reasons of replicas, the cluster's registry, revoked certificates, the schedule of backups, and replicas that
-    /// are newer than a restored backup. The new fields of specs are in <see cref="Validation.LevelRules"/>.
+    /// reasons of replicas, the cluster's registry, revoked certificates, the rotation of the CA, the schedules of
+    /// backups, and replicas that are newer than a restored backup. The new fields of specs are in
+    /// <see cref="Validation.LevelRules"/>.
     /// </summary>
     public const int Second = 2;
 

@@ -13,7 +13,7 @@ public static class BackupChecks
     private const string Remedy =
         "orc cluster backup schedule PLACE makes backups regularly; see docs/operating/backup.md";
 
-    private const string OfVolumes = "orc volume backup schedule VOLUME PLACE; see docs/operating/volume-backups.md",
+    private const string OfVolumes = "orc volume backup schedule VOLUME PLACE; see docs/guides/volume-backups.md",
         Retries = "correct the problem; the cluster tries again every ten minutes",
         LookIntoLog = "look into the log of the leading server";
 

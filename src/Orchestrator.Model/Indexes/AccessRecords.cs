@@ -44,6 +44,10 @@ public sealed record AccessRecords
     public ulong MarkOf(CredentialKind kind, string holder) =>
         Revocations.GetValueOrDefault(KeyOf(kind, holder))?.Mark ?? 0;
 
+    /// <summary>True if an administrator has revoked the holder's certificates at or after this time.</summary>
+    public bool IsRevokedSince(CredentialKind kind, string name, long timeMs) =>
+        Revocations.GetValueOrDefault(KeyOf(kind, name)) is { Barred: true } found && found.RevokedMs >= timeMs;
+
     /// <summary>
     /// Returns a serial number in the form that the records use. Users may copy it from programs that write colons or
     /// leave out the zeros at the beginning.
@@ -74,8 +78,4 @@ public sealed record AccessRecords
     private static ImmutableSortedDictionary<string, T> All<T>(IEnumerable<T> records, Func<T, string> key)
         where T : class, Google.Protobuf.IDeepCloneable<T> =>
         ClusterState.ById<T>().AddRange(records.Select(r => KeyValuePair.Create(key(r), r.Clone())));
-
-    /// <summary>True if an administrator has revoked the holder's certificates at or after this time.</summary>
-    public bool IsRevokedSince(CredentialKind kind, string name, long timeMs) =>
-        Revocations.GetValueOrDefault(KeyOf(kind, name)) is { Barred: true } found && found.RevokedMs >= timeMs;
 }

@@ -46,6 +46,22 @@ public sealed class BackupNamesTests
     }
 
     [Fact]
+    public void A_restored_cluster_finds_the_earlier_backups_of_its_volume_but_deletes_none()
+    {
+        static BackupNames Of(string volume, string cluster) =>
+            BackupNames.OfVolume(new() { Volume = volume }, new() { Id = cluster });
+        var names = Of("data", "0123456789ab");
+        var (before, after) = (names.Of("0123456789ab", s_fifth.AddDays(-1)), names.Of("ba9876543210", s_fifth));
+        string[] all =
+        [
+            before, after, Of("data-01234567", "0123456789ab").Of("0123456789ab", s_fifth),
+            Of("data", "ffff456789ab").Of("ffff456789ab", s_fifth),
+        ];
+        Assert.Equal([after, before], names.All(all, s_fifth));
+        Assert.Empty(names.Outdated(all, "ba9876543210", keep: 1, s_fifth));
+    }
+
+    [Fact]
     public void The_newest_backup_is_found_unless_two_clusters_share_the_place()
     {
         Assert.Equal("cluster-01234567-20261205T020000Z.backup", s_cluster.Newest(s_names, "/mnt", s_fifth));

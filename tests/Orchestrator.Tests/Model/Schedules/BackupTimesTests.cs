@@ -53,13 +53,50 @@ public sealed class BackupTimesTests
         Assert.Empty(Problems(StartMs + (2 * DayMs), FormatLevel.First));
     }
 
-    private IEnumerable<string> Problems(long nowMs, int level = FormatLevel.Newest)
+    [Fact]
+    public void Doctor_names_a_volume_whose_backup_is_overdue_or_has_failed()
+    {
+        var volume = Volume("data", StartMs - (3 * DayMs));
+        Assert.Contains("volume data is overdue", Assert.Single(Problems(StartMs + DayMs, volume: volume)));
+        volume.TimeoutMs = 3 * DayMs;
+        Assert.Empty(Problems(StartMs + DayMs, volume: volume));
+        volume.Record.Failed = new() { AtMs = StartMs, Error = "disk full" };
+        Assert.Contains("volume data failed: disk full", Assert.Single(Problems(StartMs + DayMs, volume: volume)));
+    }
+
+    [Fact]
+    public void The_volume_that_has_waited_longest_is_backed_up_first()
+    {
+        var cluster = new Cluster
+        {
+            VolumeSchedules = { Volume("a", StartMs - DayMs), Volume("b", StartMs), Volume("c", DayMs) },
+        };
+        Assert.Equal(["c", "a"], VolumeSchedules.Due(cluster, StartMs + HourMs).Select(s => s.Volume));
+    }
+
+    [Fact]
+    public void A_backup_with_an_old_CA_is_reported_and_repeated_at_once()
+    {
+        _record.HasOldAuthority = true;
+        Assert.Equal(0, BackupTimes.NextMs(_record));
+        Assert.Contains("the CA has changed", Assert.Single(Problems(StartMs + HourMs)));
+    }
+
+    private VolumeSchedule Volume(string name, long doneMs) =>
+        new()
+        {
+            Volume = name, TimeoutMs = HourMs, Record = new() { Plan = _record.Plan, Done = new() { AtMs = doneMs } },
+        };
+
+    private IEnumerable<string> Problems(long nowMs, int level = FormatLevel.Newest, VolumeSchedule? volume = null)
     {
         var cluster = new FakeCluster();
         cluster.Do(new Operation
         {
             PutCluster = new() { Id = "c", FormatLevel = level, CreatedMs = StartMs, Backups = _record },
         });
+        if (volume is not null)
+            cluster.Do(new Operation { PutVolumeSchedule = volume });
         cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))));
         return BackupChecks.Of(cluster.State, nowMs).Select(f => f.Problem);
     }
