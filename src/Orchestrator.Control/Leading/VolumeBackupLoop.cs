@@ -69,6 +69,8 @@ internal sealed class VolumeBackupLoop(
         {
             // Every failure becomes a report, because an exception would restart all tasks of the leader.
             report.Error = e is RpcException refusal ? refusal.Status.Detail : e.Message;
+            // The pause before the next attempt begins now, even if this one has taken hours.
+            report.AtMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         }
         return report;
     }
@@ -79,9 +81,7 @@ internal sealed class VolumeBackupLoop(
         {
             var (report, name) = (await MakeAndRecordAsync(schedule, cancellation), VolumeSchedules.NameOf(schedule));
             if (report.Error.Length > 0)
-                logger.LogError(
-                    "the scheduled backup of volume {Volume} failed: {Reason}; trying again in ten minutes", name,
-                    report.Error);
+                logger.LogError("the scheduled backup of volume {Volume} failed: {Reason}", name, report.Error);
             else
                 logger.LogInformation("volume {Volume} is backed up: {Name}", name, report.Name);
         }

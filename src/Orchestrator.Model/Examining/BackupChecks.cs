@@ -43,8 +43,9 @@ public static class BackupChecks
         var (name, record) = (VolumeSchedules.NameOf(schedule), schedule.Record);
         if (record.Failed is { } failed)
             yield return Finding(
-                $"the last backup of volume {name} failed: {failed.Error}; {AgeOf(record, nowMs)}", Retries);
-        else if (nowMs > BackupTimes.NextMs(record) + schedule.TimeoutMs + HourMs)
+                $"the last backup of volume {name} failed: {failed.Error}; {AgeOf(record, nowMs)}",
+                schedule.Stop ? $"correct the problem, and run orc volume backup now {name}" : Retries);
+        else if (nowMs > VolumeSchedules.NextMs(schedule) + schedule.TimeoutMs + HourMs)
             yield return Finding($"a backup of volume {name} is overdue; {AgeOf(record, nowMs)}", LookIntoLog);
     }
 

@@ -22,15 +22,17 @@ public static class BackupTimes
 
     /// <summary>
     /// Returns the time of the next backup, or null if no backups are scheduled. A failed backup is repeated after ten
-    /// minutes. A backup is due at once if the last one has an outdated CA.
+    /// minutes, unless <paramref name="retries"/> is false. A backup is due at once if the last one has
+    /// an outdated CA.
     /// </summary>
-    public static long? NextMs(BackupRecord? record)
+    public static long? NextMs(BackupRecord? record, bool retries = true)
     {
         if (record?.Plan is not { } plan || CronSchedule.Parse(plan.Schedule).Schedule is not { } schedule)
             return null;
         if ((record.Done is null || record.HasOldAuthority) && record.Failed is null)
             return 0;
         var regular = schedule.After(Math.Max(record.Done?.AtMs ?? 0, record.Failed?.AtMs ?? 0), null);
-        return record.Failed is { } failed ? Math.Min(failed.AtMs + RetryMs, regular ?? long.MaxValue) : regular;
+        return retries && record.Failed is { } failed
+            ? Math.Min(failed.AtMs + RetryMs, regular ?? long.MaxValue) : regular;
     }
 }

@@ -15,10 +15,14 @@ public static class VolumeSchedules
     public static string NameOf(VolumeSchedule schedule) =>
         schedule.Node.Length == 0 ? schedule.Volume : $"{schedule.Volume}@{schedule.Node}";
 
+    /// <summary>Returns the time of the next backup. A backup that stops replicas is not repeated before its next
+    /// regular time, because each attempt is an outage.</summary>
+    public static long? NextMs(VolumeSchedule schedule) => BackupTimes.NextMs(schedule.Record, retries: !schedule.Stop);
+
     /// <summary>Returns the schedules whose backup is due, beginning with the one that has waited longest.</summary>
     public static IEnumerable<VolumeSchedule> Due(Cluster? cluster, long nowMs) =>
         from schedule in cluster?.VolumeSchedules ?? []
-        let dueMs = BackupTimes.NextMs(schedule.Record)
+        let dueMs = NextMs(schedule)
         where dueMs <= nowMs
         orderby dueMs
         select schedule;

@@ -75,6 +75,16 @@ public sealed class BackupTimesTests
     }
 
     [Fact]
+    public void A_failed_backup_that_stops_replicas_waits_for_its_next_time()
+    {
+        var volume = Volume("data", StartMs - DayMs);
+        volume.Record.Failed = new() { AtMs = StartMs, Error = "disk full" };
+        Assert.Equal(StartMs + 600_000, VolumeSchedules.NextMs(volume));
+        volume.Stop = true;
+        Assert.Equal(StartMs + DayMs, VolumeSchedules.NextMs(volume));
+    }
+
+    [Fact]
     public void A_backup_with_an_old_CA_is_reported_and_repeated_at_once()
     {
         _record.HasOldAuthority = true;
