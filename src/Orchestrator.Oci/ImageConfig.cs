@@ -5,17 +5,17 @@ namespace Orchestrator.Oci;
 
 /// <summary>The config of an image. It has the platform, the diff ids of the layers, and the default settings of
 /// containers.</summary>
-public sealed record ImageConfig
+public sealed record ImageConfig : IJsonOnDeserialized
 {
     public DateTimeOffset? Created { get; init; }
 
     public string? Author { get; init; }
 
-    public required string Architecture { get; init; }
+    public required string Architecture { get; init => field = value ?? ""; }
 
     public string? Variant { get; init; }
 
-    public required string Os { get; init; }
+    public required string Os { get; init => field = value ?? ""; }
 
     [JsonPropertyName("config")]
     public ExecutionParameters? Execution { get; init; }
@@ -24,14 +24,14 @@ public sealed record ImageConfig
     public required RootFs RootFs { get; init; }
 
     /// <summary>The steps that made the image, the oldest first; null: the image does not list them.</summary>
-    public IReadOnlyList<HistoryEntry>? History { get; init; }
+    public IReadOnlyList<HistoryEntry>? History { get; init => field = JsonNulls.Skip(value); }
 
     /// <summary>
     /// The cache keys of the steps in <see cref="History"/>, in the same order. A build on another machine can use the
     /// layer of a step with the same key. The list is null if the image was built without keys.
     /// </summary>
     [JsonPropertyName("io.orchestrator.cache.v1")]
-    public IReadOnlyList<string>? StepKeys { get; init; }
+    public IReadOnlyList<string>? StepKeys { get; init => field = JsonNulls.Skip(value); }
 
     [JsonIgnore]
     public Platform Platform => new(Os, Architecture, Variant);
@@ -88,6 +88,8 @@ public sealed record ImageConfig
     public ImageHealthcheck? Healthcheck => Execution?.Healthcheck;
 
     private static readonly Dictionary<string, string> s_noLabels = [];
+
+    void IJsonOnDeserialized.OnDeserialized() => JsonNulls.Refuse(RootFs, "rootfs");
 }
 
 /// <summary>The "config" object in an image's config. Null: the image does not set the value.</summary>
@@ -100,13 +102,13 @@ public sealed record ExecutionParameters
     public Dictionary<string, JsonElement>? ExposedPorts { get; init; }
 
     [JsonPropertyName("Env")]
-    public IReadOnlyList<string>? Env { get; init; }
+    public IReadOnlyList<string>? Env { get; init => field = JsonNulls.Skip(value); }
 
     [JsonPropertyName("Entrypoint")]
-    public IReadOnlyList<string>? Entrypoint { get; init; }
+    public IReadOnlyList<string>? Entrypoint { get; init => field = JsonNulls.Skip(value); }
 
     [JsonPropertyName("Cmd")]
-    public IReadOnlyList<string>? Cmd { get; init; }
+    public IReadOnlyList<string>? Cmd { get; init => field = JsonNulls.Skip(value); }
 
     [JsonPropertyName("Volumes")]
     public Dictionary<string, JsonElement>? Volumes { get; init; }
@@ -115,21 +117,21 @@ public sealed record ExecutionParameters
     public string? WorkingDir { get; init; }
 
     [JsonPropertyName("Labels")]
-    public Dictionary<string, string>? Labels { get; init; }
+    public Dictionary<string, string>? Labels { get; init => field = JsonNulls.Empty(value); }
 
     [JsonPropertyName("StopSignal")]
     public string? StopSignal { get; init; }
 
     /// <summary>The program that runs commands in text form, such as ["/bin/bash", "-c"].</summary>
     [JsonPropertyName("Shell")]
-    public IReadOnlyList<string>? Shell { get; init; }
+    public IReadOnlyList<string>? Shell { get; init => field = JsonNulls.Skip(value); }
 
     [JsonPropertyName("Healthcheck")]
     public ImageHealthcheck? Healthcheck { get; init; }
 
     /// <summary>Dockerfile instructions that run when another image is built from this one.</summary>
     [JsonPropertyName("OnBuild")]
-    public IReadOnlyList<string>? OnBuild { get; init; }
+    public IReadOnlyList<string>? OnBuild { get; init => field = JsonNulls.Skip(value); }
 }
 
 /// <summary>Docker's health check in an image's config. Times are in nanoseconds; 0: the default.</summary>
@@ -137,7 +139,7 @@ public sealed record ImageHealthcheck
 {
     /// <summary>The command, which begins with "CMD" or "CMD-SHELL". "NONE" turns health checks off.</summary>
     [JsonPropertyName("Test")]
-    public IReadOnlyList<string>? Test { get; init; }
+    public IReadOnlyList<string>? Test { get; init => field = JsonNulls.Skip(value); }
 
     [JsonPropertyName("Interval")]
     public long Interval { get; init; }
@@ -160,5 +162,5 @@ public sealed record RootFs
     public string Type { get; init; } = "layers";
 
     [JsonPropertyName("diff_ids")]
-    public required IReadOnlyList<Digest> DiffIds { get; init; }
+    public required IReadOnlyList<Digest> DiffIds { get; init => field = value ?? []; }
 }

@@ -5,7 +5,7 @@ namespace Orchestrator.Oci;
 /// <summary>Refers to content by its type, digest and size in bytes.</summary>
 public sealed record Descriptor
 {
-    public string MediaType { get; init; } = "";
+    public string MediaType { get; init => field = value ?? ""; } = "";
 
     public required Digest Digest { get; init; }
 
@@ -19,9 +19,9 @@ public sealed record Descriptor
 /// <summary>The platform of an entry in an index.</summary>
 public sealed record PlatformDescription
 {
-    public string Os { get; init; } = "";
+    public string Os { get; init => field = value ?? ""; } = "";
 
-    public string Architecture { get; init; } = "";
+    public string Architecture { get; init => field = value ?? ""; } = "";
 
     public string? Variant { get; init; }
 
@@ -31,7 +31,7 @@ public sealed record PlatformDescription
 
 /// <summary>The manifest of an image for one platform. It lists the config and the layers, the lowest layer
 /// first.</summary>
-public sealed record Manifest
+public sealed record Manifest : IJsonOnDeserialized
 {
     public int SchemaVersion { get; init; } = 2;
 
@@ -39,19 +39,25 @@ public sealed record Manifest
 
     public required Descriptor Config { get; init; }
 
-    public required IReadOnlyList<Descriptor> Layers { get; init; }
+    public required IReadOnlyList<Descriptor> Layers { get; init => field = value ?? []; }
 
     public IReadOnlyDictionary<string, string>? Annotations { get; init; }
+
+    void IJsonOnDeserialized.OnDeserialized()
+    {
+        JsonNulls.Refuse(Config, "config");
+        JsonNulls.RefuseItems(Layers, "layers");
+    }
 }
 
 /// <summary>A list of manifests, usually one for each platform.</summary>
-public sealed record ImageIndex
+public sealed record ImageIndex : IJsonOnDeserialized
 {
     public int SchemaVersion { get; init; } = 2;
 
     public string? MediaType { get; init; }
 
-    public required IReadOnlyList<Descriptor> Manifests { get; init; }
+    public required IReadOnlyList<Descriptor> Manifests { get; init => field = value ?? []; }
 
     /// <summary>The platforms of the listed images. Attestations, which describe how an image was built, have the
     /// platform unknown/unknown and are left out.</summary>
@@ -67,4 +73,6 @@ public sealed record ImageIndex
         Images.FirstOrDefault(m => m.Platform!.Platform == platform)
         ?? Images.FirstOrDefault(m => platform.Accepts(m.Platform!.Platform))
         ?? (Manifests is [{ Platform: null } only] ? only : null);
+
+    void IJsonOnDeserialized.OnDeserialized() => JsonNulls.RefuseItems(Manifests, "manifests");
 }

@@ -165,7 +165,8 @@ public sealed class ImageArchive : IDisposable
     private List<ArchivedImage> ReadDockerSave(CancellationToken cancellation)
     {
         var entries = Parse(_members.ReadAll("manifest.json", DocumentSizeMax), "manifest.json", ArchiveJson.Default.DockerSaveEntryArray);
-        return [.. entries.Select(e => ReadDockerSaveEntry(e, cancellation))];
+        return [.. entries.Select(e => ReadDockerSaveEntry(
+            e ?? throw new InvalidDataException("an entry of manifest.json is null"), cancellation))];
     }
 
     private ArchivedImage ReadDockerSaveEntry(DockerSaveEntry entry, CancellationToken cancellation)
@@ -179,8 +180,11 @@ public sealed class ImageArchive : IDisposable
         var content = JsonSerializer.SerializeToUtf8Bytes(manifest, OciJson.Default.Manifest);
         var digest = Digest.Of(content);
         _made[digest] = content;
-        return new ArchivedImage(digest, MediaTypes.OciManifest, [.. (entry.RepoTags ?? []).Select(t => ImageReference.Parse(t).ToString())]);
+        return new ArchivedImage(digest, MediaTypes.OciManifest, [.. (entry.RepoTags ?? []).Select(FullName)]);
     }
+
+    private static string FullName(string tag) => ImageReference.TryParse(tag, out var reference, out var error)
+        ? reference.ToString() : throw new InvalidDataException($"RepoTags in manifest.json: {error}");
 
     private Descriptor Adopt(string member, string mediaType, CancellationToken cancellation)
     {
