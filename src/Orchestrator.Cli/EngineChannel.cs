@@ -9,6 +9,8 @@ internal static class EngineChannel
 {
     public const string EnvironmentVariable = "ORC_ENGINE", DefaultPath = "/run/orchestrator/engine.sock";
 
+    private const int UnusedMs = 2000;
+
     public static string Path(string? named) =>
         named ?? (Environment.GetEnvironmentVariable(EnvironmentVariable) is { Length: > 0 } path ? path : DefaultPath);
 
@@ -17,6 +19,17 @@ internal static class EngineChannel
     public static GrpcChannel Open(string path)
     {
         Socket? socket = Connect(path);
+        var opened = Environment.TickCount64;
+        // The agent closes a connection on which nothing arrives, for example while a large build context is read.
+        Socket Take()
+        {
+            if (Interlocked.Exchange(ref socket, null) is not { } first)
+                return Connect(path);
+            if (Environment.TickCount64 - opened < UnusedMs)
+                return first;
+            first.Dispose();
+            return Connect(path);
+        }
         return GrpcChannel.ForAddress("http://engine", new GrpcChannelOptions
         {
             DisposeHttpClient = true,
@@ -26,7 +39,7 @@ internal static class EngineChannel
             {
                 UseProxy = false,
                 EnableMultipleHttp2Connections = true,
-                ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(new NetworkStream(Interlocked.Exchange(ref socket, null) ?? Connect(path), ownsSocket: true)),
+                ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(new NetworkStream(Take(), ownsSocket: true)),
             },
         });
     }

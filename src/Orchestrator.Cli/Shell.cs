@@ -46,7 +46,7 @@ internal sealed class Shell(
 
     private async Task<int> ParseAndRunAsync(string[] arguments)
     {
-        var parse = Build().Parse(arguments.Length == 0 ? ["--help"] : arguments);
+        var parse = Build(arguments.FirstOrDefault()).Parse(arguments.Length == 0 ? ["--help"] : arguments);
         if (parse.Errors.Count > 0)
         {
             // Print only one error. For an unknown command, the parser first reports that a command is missing, and
@@ -79,45 +79,57 @@ internal sealed class Shell(
         return command;
     }
 
-    private RootCommand Build()
+    // Creating all commands takes a large part of the time of a short one. So only the named one is created, if the
+    // first argument is its name.
+    private RootCommand Build(string? first)
     {
         _output.AcceptOnlyFromAmong("table", "json");
-        var root = new RootCommand($"Runs and watches stacks on an Orchestrator cluster, and containers on this machine.\n\n{ExitCode.Help}")
+        var root = new RootCommand(
+            $"Runs and watches stacks on an Orchestrator cluster, and containers on this machine.\n\n{ExitCode.Help}")
         {
-            ApplyCommand.Create(this),
-            PlanCommand.Create(this),
-            ComposeCommands.Create(this),
-            PsCommand.Create(this),
-            WhyCommand.Create(this),
-            LogsCommand.Create(this),
-            ExecCommand.Create(this),
-            ServiceCommands.Create(this),
-            RolloutCommands.Create(this),
-            StackCommands.Create(this),
-            NodeCommands.Create(this),
-            NetworkCommands.Create(this),
-            EndpointCommands.Create(this),
-            SecretCommands.Create(this, Model.SecretKind.Secret),
-            SecretCommands.Create(this, Model.SecretKind.Config),
-            ClusterCommands.Create(this),
-            RegistryCommands.Create(this),
-            ImageCommands.Create(this),
-            BuildCommand.Create(this),
-            BuilderCommands.Create(this),
-            ContainerCommands.Create(this),
-            VolumeCommands.Create(this),
-            SystemCommands.Create(this),
-            DoctorCommand.Create(this),
-            UpgradeCommand.Create(this),
-            VersionCommand.Create(this),
-            _context,
-            _output,
+            _context, _output,
         };
-        foreach (var command in (IEnumerable<Command>)
-            [.. ContainerCommands.Verbs(this), .. LocalImageCommands.Verbs(this), .. LoginCommands.All(this)])
+        var groups = Groups();
+        IEnumerable<Command> commands = groups.FirstOrDefault(g => g.Name == first).Create is { } named ? [named(this)]
+            :
+            [
+                .. groups.Select(g => g.Create(this)), .. ContainerCommands.Verbs(this),
+                .. LocalImageCommands.Verbs(this), .. LoginCommands.All(this),
+            ];
+        foreach (var command in commands)
             root.Add(command);
         return root;
     }
+
+    private static (string Name, Func<Shell, Command> Create)[] Groups() =>
+    [
+        ("apply", ApplyCommand.Create),
+        ("plan", PlanCommand.Create),
+        ("compose", ComposeCommands.Create),
+        ("ps", PsCommand.Create),
+        ("why", WhyCommand.Create),
+        ("logs", LogsCommand.Create),
+        ("exec", ExecCommand.Create),
+        ("service", ServiceCommands.Create),
+        ("rollout", RolloutCommands.Create),
+        ("stack", StackCommands.Create),
+        ("node", NodeCommands.Create),
+        ("network", NetworkCommands.Create),
+        ("endpoint", EndpointCommands.Create),
+        ("secret", shell => SecretCommands.Create(shell, Model.SecretKind.Secret)),
+        ("config", shell => SecretCommands.Create(shell, Model.SecretKind.Config)),
+        ("cluster", ClusterCommands.Create),
+        ("registry", RegistryCommands.Create),
+        ("image", ImageCommands.Create),
+        ("build", BuildCommand.Create),
+        ("builder", BuilderCommands.Create),
+        ("container", ContainerCommands.Create),
+        ("volume", VolumeCommands.Create),
+        ("system", SystemCommands.Create),
+        ("doctor", DoctorCommand.Create),
+        ("upgrade", UpgradeCommand.Create),
+        ("version", VersionCommand.Create),
+    ];
 
     private async Task<int> GuardedAsync(Func<Task<int>> run, CancellationToken cancellation)
     {

@@ -80,7 +80,10 @@ internal static class BuildCommand
     public static async Task<BuiltImage> RunAsync(
         Session session, BuildRequest request, string progress, CancellationToken cancellation)
     {
+        // The connection is opened while the context is read, because both take much of an unchanged build.
+        var connecting = Task.Run(session.FindEngineObstacle, CancellationToken.None);
         using var build = await PreparedBuild.ReadAsync(session, request, cancellation);
+        await connecting;
         session.Warn(build.UnusedArguments.Select(a => $"no ARG declares the build argument {a}"));
         build.Job.Options.Quiet = progress == "quiet";
         using var view = BuildView.Of(session, progress);

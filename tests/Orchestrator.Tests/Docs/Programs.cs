@@ -10,10 +10,10 @@ internal static class Programs
 {
     public static IReadOnlyDictionary<string, Command> All { get; } = new Dictionary<string, Command>
     {
-        ["orc"] = Build(new Shell(Streams.OfProcess(), _ => throw new InvalidOperationException())),
+        ["orc"] = Build(new Shell(Streams.OfProcess(), _ => throw new InvalidOperationException()), null),
         ["orcd"] = DaemonCommands.Create(),
     };
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern RootCommand Build(Shell shell);
+    private static extern RootCommand Build(Shell shell, string? first);
 }
