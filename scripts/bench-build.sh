@@ -88,14 +88,16 @@ measure() { # PROGRAM CASE
   local start end
   # The disk must not be at work for the program before.
   sync -f "$dir"
-  start=$(date +%s%N)
+  # The shell's own clock is used, because starting `date` would take a tenth of the shortest build.
+  start=${EPOCHREALTIME/[.,]/}
   "build_$1" "localhost/$2" "$dir/$2" >/dev/null 2>"$dir/build.log" ||
     { echo "bench-build: $1" >&2; cat "$dir/build.log" >&2; exit 1; }
-  end=$(date +%s%N)
-  echo $(((end - start) / 1000000)) >>"$dir/$1-$2.times"
+  end=${EPOCHREALTIME/[.,]/}
+  echo $((end - start)) >>"$dir/$1-$2.times"
 }
 median() { # PROGRAM CASE
-  sort -n "$dir/$1-$2.times" | awk '{ v[NR] = $1 } END { print (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2 }'
+  sort -n "$dir/$1-$2.times" |
+    awk '{ v[NR] = $1 } END { print (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2000 }'
 }
 
 programs=(docker podman orc)
@@ -119,5 +121,5 @@ declare -A says=([ten]="10 steps, nothing changed" [copy]="COPY of 10,000 new fi
 for case in "${cases[@]}"; do
   awk -v name="${says[$case]}" \
     -v d="$(median docker $case)" -v p="$(median podman $case)" -v o="$(median orc $case)" \
-    'BEGIN { printf "%-30s %8d %8d %13d %18.2f\n", name, d, p, o, o / (d < p ? d : p) }'
+    'BEGIN { printf "%-30s %8d %8d %13d %18.3f\n", name, d, p, o, o / (d < p ? d : p) }'
 done
