@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Moves an image with an 8 GB sparse file between Docker, podman and Orchestrator, over a registry on this machine, and
-# compares the file everywhere. Run this by hand: it takes up to half an hour and 40 GB of disk, because Docker and
-# podman write the holes of sparse files as zeros. CI compares a file of 100 MB (integration/course.sh).
+# Moves an image with an 8 GB sparse file between Docker, podman, skopeo and Orchestrator, over Debian's registry and
+# that of the cluster, and compares the file everywhere. Run this by hand: it takes up to half an hour and 40 GB of
+# disk, because Docker and podman write the holes of sparse files as zeros. CI compares a file of 100 MB
+# (integration/course.sh).
 # ORC_BIN names a directory with other programs than out/bin.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -9,8 +10,9 @@ cd "$(dirname "$0")/.."
 isolate orc-large-files "${CHECK_DIR:-/var/tmp}" "$@"
 
 bin=$(realpath "${ORC_BIN:-out/bin}")
-registry=127.0.0.1:5000
+registry=127.0.0.1:5000 own=127.0.0.1:4602
 export DOCKER_HOST=unix://$dir/docker.sock DOCKER_CONFIG=$dir/docker-config DOCKER_BUILDKIT=0
+export REGISTRY_AUTH_FILE=$DOCKER_CONFIG/config.json
 export ORC_ENGINE=$dir/orc-run/engine.sock ORC_CONTEXT=$dir/orc/admin.json
 ip link set lo up
 # podman remembers the blobs of registries outside its store.
@@ -85,14 +87,26 @@ check orc $registry/ours:1
 size=$(du -sm "$dir/orc/images/layers" | cut -f1)
 [ "$size" -lt 100 ] || fail "the file takes $size MB, so its holes are lost"
 remove orc $registry/ours:1
-for program in podman docker; do
-  check $program $registry/ours:1
-  remove $program $registry/ours:1
-done
+check podman $registry/ours:1
+podman_ push -q --tls-verify=false $registry/ours:1 $registry/podman:1
+remove podman $registry/ours:1
+check orc $registry/podman:1
+remove orc $registry/podman:1
+check docker $registry/ours:1
+remove docker $registry/ours:1
 
 printf 'FROM scratch\nCOPY large /\n' >"$dir/files/Dockerfile"
 docker build -q -t $registry/theirs:1 "$dir/files" >"$dir/build.log" 2>&1 || fail "Docker builds no image"
 docker push -q $registry/theirs:1 >/dev/null
 remove docker $registry/theirs:1
-check orc $registry/theirs:1
+
+# Docker's image passes through the cluster's registry before it is compared.
+"$bin/orc" registry user add large --push 2>/dev/null |
+  skopeo login --tls-verify=false -u large --password-stdin $own >/dev/null
+copy() { skopeo copy -q --src-tls-verify=false --dest-tls-verify=false "docker://$1" "$2"; }
+digest() { skopeo inspect --tls-verify=false --raw "docker://$1" | sha256sum; }
+copy $registry/theirs:1 docker://$own/theirs:1
+copy $own/theirs:1 "oci:$dir/copy:1"
+[ "$(digest $registry/theirs:1)" = "$(digest $own/theirs:1)" ] || fail "the cluster's registry changes the digest"
+check orc $own/theirs:1
 echo "check-large-files: all programs have the same file"
