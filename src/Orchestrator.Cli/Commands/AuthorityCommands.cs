@@ -100,7 +100,7 @@ internal static class AuthorityCommands
 
     private static string Words(AuthorityHolder holder, RotationPhase phase) => holder switch
     {
-        { LacksNew: true } when phase != RotationPhase.RotationPrepared => "is locked out",
+        { LacksNew: true, Reachable: false } when phase != RotationPhase.RotationPrepared => "is locked out",
         { Kind: CredentialKind.CredentialAdmin } => "must run `orc cluster context refresh`",
         { Reachable: false } => "is down, and follows when it returns",
         _ => "has not followed yet; if this lasts, look into its log, and check that it runs this release",
