@@ -12,7 +12,6 @@ isolate orc-large-files "${CHECK_DIR:-/var/tmp}" "$@"
 bin=$(realpath "${ORC_BIN:-out/bin}")
 registry=127.0.0.1:5000 own=127.0.0.1:4602
 export DOCKER_HOST=unix://$dir/docker.sock DOCKER_CONFIG=$dir/docker-config DOCKER_BUILDKIT=0
-export REGISTRY_AUTH_FILE=$DOCKER_CONFIG/config.json
 export ORC_ENGINE=$dir/orc-run/engine.sock ORC_CONTEXT=$dir/orc/admin.json
 ip link set lo up
 # podman remembers the blobs of registries outside its store.
@@ -60,26 +59,24 @@ remove() { # PROGRAM IMAGE
     orc) "$bin/orc" rmi "$2" ;;
   esac >/dev/null
 }
-# Prints the hash of the large file in an image.
-hash_in() { # PROGRAM IMAGE
+# Compares the large file in an image with the original.
+compare() { # PROGRAM IMAGE
   local run=$1
   case $1 in podman) run=podman_ ;; orc) run=$bin/orc ;; esac
   "$run" create --name look --network none "$2" /none >/dev/null 2>"$dir/create.log" || fail "$1 makes no container"
-  "$run" export look | tar -xO --wildcards '*large' | sha256sum
+  "$run" export look | tar -xO --wildcards '*large' | cmp - "$dir/files/large" || fail "$2 differs in $1"
   "$run" rm look >/dev/null
 }
 check() { # PROGRAM IMAGE
-  local start=$SECONDS hash
+  local start=$SECONDS
   pull "$1" "$2"
-  hash=$(hash_in "$1" "$2")
-  [ "$hash" = "$expected" ] || fail "the file of $2 differs in $1"
+  compare "$1" "$2"
   echo "$1 has the file of $2 ($((SECONDS - start)) s)"
 }
 
 truncate -s 8G "$dir/files/large"
 head -c 1000000 /dev/urandom | dd of="$dir/files/large" bs=1M seek=3000 conv=notrunc status=none
 printf end | dd of="$dir/files/large" bs=1 seek=$((8 * 1024 ** 3 - 3)) conv=notrunc status=none
-expected=$(sha256sum <"$dir/files/large")
 
 tar -C "$dir/files" -S -cf "$dir/files.tar" large
 "$bin/orc" image import "$dir/files.tar" $registry/ours:1 2>/dev/null
@@ -102,7 +99,7 @@ remove docker $registry/theirs:1
 
 # Docker's image passes through the cluster's registry before it is compared.
 "$bin/orc" registry user add large --push 2>/dev/null |
-  skopeo login --tls-verify=false -u large --password-stdin $own >/dev/null
+  skopeo login --authfile "$DOCKER_CONFIG/config.json" --tls-verify=false -u large --password-stdin $own >/dev/null
 copy() { skopeo copy -q --src-tls-verify=false --dest-tls-verify=false "docker://$1" "$2"; }
 digest() { skopeo inspect --tls-verify=false --raw "docker://$1" | sha256sum; }
 copy $registry/theirs:1 docker://$own/theirs:1
