@@ -121,6 +121,11 @@ internal sealed class RaftNode : IAsyncDisposable
     /// </summary>
     public Task<bool> HandOverAsync(CancellationToken cancellation) => _cluster.HandOverAsync(cancellation);
 
+    /// <inheritdoc cref="RaftGroup.LogRequests"/>
+    public long? LogRequests => _cluster.LogRequests;
+
+    public Task StepDownAsync(CancellationToken cancellation) => _cluster.StepDownAsync(cancellation);
+
     /// <summary>Adds a voter. Returns false if the server did not get all entries in time.</summary>
     public Task<bool> AddMemberAsync(EndPoint member, CancellationToken cancellation) => _cluster.AddMemberAsync(member, cancellation);
 

@@ -19,6 +19,7 @@ public sealed partial class ReplicatedStore
     private async Task CheckRegularlyAsync()
     {
         var (leaderless, wasFull) = (new LeaderlessLog(_log, TimeProvider.System), false);
+        var stalls = new StallWatch();
         using var timer = new PeriodicTimer(s_lookPeriod);
         while (await NextTickAsync(timer).ConfigureAwait(false))
         {
@@ -26,6 +27,8 @@ public sealed partial class ReplicatedStore
             LogRoom(wasFull, wasFull = _room.IsFull);
             if (wasFull && IsLeader && _node is { } node)
                 await HandOverAsync(node).ConfigureAwait(false);
+            if (_node is { } own && stalls.Check(own.LogRequests))
+                await StepDownAsync(own).ConfigureAwait(false);
             ReopenIfBroken();
         }
     }
@@ -49,6 +52,21 @@ public sealed partial class ReplicatedStore
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             _log.LogDebug("no other server can become the leader instead: {Reason}", e.Message);
+        }
+    }
+
+    // DotNext's heartbeats can end while a member is removed, although the server stays the leader. It then
+    // refuses all votes, so a group of two would never elect another leader.
+    private async Task StepDownAsync(RaftNode node)
+    {
+        _log.LogWarning("this server gives up its leadership, because it has stopped sending heartbeats");
+        try
+        {
+            await node.StepDownAsync(_closing.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _log.LogDebug("this server could not give up its leadership: {Reason}", e.Message);
         }
     }
 

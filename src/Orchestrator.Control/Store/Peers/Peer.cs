@@ -20,6 +20,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     private readonly PeerConnection _log;
     private readonly Reachability _reachability = new();
     private IRaftClusterMember.ReplicationState _state;
+    private long _begun, _ended;
 
     public Peer(RaftGroup group, EndPoint address, bool isRemote, Func<PeerConnection> connection)
     {
@@ -39,6 +40,10 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
 
     /// <summary>The time at which the member stopped answering, or null if it answered the last request.</summary>
     public DateTimeOffset? UnreachableSince => _reachability.LostAt;
+
+    /// <summary>The number of finished requests with entries or heartbeats, or null if one is under way.</summary>
+    public long? LogRequests =>
+        Volatile.Read(ref _ended) is var ended && ended == Volatile.Read(ref _begun) ? ended : null;
 
     public bool IsLeader => ReferenceEquals(_group.Leader, this);
 
@@ -180,6 +185,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
 
     private async Task<Answer> AskLogAsync(Func<Conversation, Task<Answer>> exchange, CancellationToken token)
     {
+        Interlocked.Increment(ref _begun);
         try
         {
             return _reachability.Answered(await _log.AskAsync(exchange, _group.SilenceTimeout, token).ConfigureAwait(false));
@@ -189,6 +195,10 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
             token.ThrowIfCancellationRequested();
             _reachability.Failed();
             throw new MemberUnavailableException(this, innerException: e);
+        }
+        finally
+        {
+            Interlocked.Increment(ref _ended);
         }
     }
 

@@ -63,6 +63,11 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     public IReadOnlyList<UnreachableMember> Unreachable =>
         [.. from peer in Members where peer is { IsRemote: true, UnreachableSince: not null } select new UnreachableMember(RaftAddress.Format(peer.EndPoint), peer.UnreachableSince!.Value)];
 
+    /// <summary>The sum of <see cref="Peer.LogRequests"/>, or null if this server leads no other one.</summary>
+    public long? LogRequests =>
+        Leader is { IsRemote: false } && Members.Where(p => p.IsRemote).ToList() is { Count: > 0 } others
+            ? others.Aggregate((long?)0, (sum, peer) => sum + peer.LogRequests) : null;
+
     protected override ILogger Logger { get; }
 
     /// <summary>
@@ -236,6 +241,8 @@ internal sealed class RaftGroup : RaftCluster<Peer>
 
     public async Task<bool> HandOverAsync(CancellationToken token) =>
         await ShouldStandBackAsync(token).ConfigureAwait(false) && await ResignAsync(token).ConfigureAwait(false);
+
+    public async Task StepDownAsync(CancellationToken token) => await ResignAsync(token).ConfigureAwait(false);
 
     /// <summary>
     /// Records this server's vote in the witness file, so that the next start notices if the log's vote file was lost.
