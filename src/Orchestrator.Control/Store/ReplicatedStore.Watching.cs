@@ -56,7 +56,7 @@ public sealed partial class ReplicatedStore
     }
 
     // DotNext's heartbeats can end while a member is removed, although the server stays the leader. It then
-    // refuses all votes, so a group of two would never elect another leader.
+    // refuses votes because its log is longer, so a group of two would never elect another leader.
     private async Task StepDownAsync(RaftNode node)
     {
         _log.LogWarning("this server gives up its leadership, because it has stopped sending heartbeats");

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Orchestrator.Control.Store;
+using Orchestrator.Model;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
@@ -28,6 +29,9 @@ public sealed class StallWatchTests
         foreach (var name in new[] { "_node", "_cluster", "state" })
             leading = FieldOf(leading.GetType(), name).GetValue(leading)!;
         FieldOf(leading.GetType(), "barriers").SetValue(leading, null);
+        // The leader now has an entry that the follower lacks, so it refuses to vote for the follower.
+        var change = new Change { Operations = { new Operation { Digest = new() } } };
+        await Record.ExceptionAsync(async () => await store.ProposeAsync(change, ServerGroup.Deadline));
 
         while ((await group.LeaderAsync()).Store.Term == term)
             await Task.Delay(50, ServerGroup.Deadline);
