@@ -16,6 +16,7 @@ before() {
 }
 after() {
   orc stack rm shop
-  until [ -z "$(orc ps -q shop)" ]; do sleep 0.1; done
-  orc volume rm shop_data trial
+  orc volume rm trial
+  # The volume is in use until its replica has stopped. The guide on volumes needs it to be gone.
+  until orc volume rm shop_data 2>/dev/null; do sleep 0.1; done
 }
