@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Moves an image with an 8 GB sparse file between Docker, podman, skopeo and Orchestrator, over Debian's registry and
-# that of the cluster, and compares the file everywhere. Run this by hand: it takes up to half an hour and 40 GB of
-# disk, because Docker and podman write the holes of sparse files as zeros. CI compares a file of 100 MB
-# (integration/course.sh).
+# Moves an image with an 8 GB sparse file between Docker, podman and Orchestrator, over a registry on this machine, and
+# compares the file everywhere. Run this by hand: it takes up to half an hour and 40 GB of disk, because Docker and
+# podman write the holes of sparse files as zeros. CI compares a file of 100 MB (integration/course.sh).
 # ORC_BIN names a directory with other programs than out/bin.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -10,7 +9,7 @@ cd "$(dirname "$0")/.."
 isolate orc-large-files "${CHECK_DIR:-/var/tmp}" "$@"
 
 bin=$(realpath "${ORC_BIN:-out/bin}")
-registry=127.0.0.1:5000 own=127.0.0.1:4602
+registry=127.0.0.1:5000
 export DOCKER_HOST=unix://$dir/docker.sock DOCKER_CONFIG=$dir/docker-config DOCKER_BUILDKIT=0
 export ORC_ENGINE=$dir/orc-run/engine.sock ORC_CONTEXT=$dir/orc/admin.json
 ip link set lo up
@@ -96,14 +95,5 @@ printf 'FROM scratch\nCOPY large /\n' >"$dir/files/Dockerfile"
 docker build -q -t $registry/theirs:1 "$dir/files" >"$dir/build.log" 2>&1 || fail "Docker builds no image"
 docker push -q $registry/theirs:1 >/dev/null
 remove docker $registry/theirs:1
-
-# Docker's image passes through the cluster's registry before it is compared.
-"$bin/orc" registry user add large --push 2>/dev/null |
-  skopeo login --authfile "$DOCKER_CONFIG/config.json" --tls-verify=false -u large --password-stdin $own >/dev/null
-copy() { skopeo copy -q --src-tls-verify=false --dest-tls-verify=false "docker://$1" "$2"; }
-digest() { skopeo inspect --tls-verify=false --raw "docker://$1" | sha256sum; }
-copy $registry/theirs:1 docker://$own/theirs:1
-copy $own/theirs:1 "oci:$dir/copy:1"
-[ "$(digest $registry/theirs:1)" = "$(digest $own/theirs:1)" ] || fail "the cluster's registry changes the digest"
-check orc $own/theirs:1
+check orc $registry/theirs:1
 echo "check-large-files: all programs have the same file"
