@@ -26,7 +26,7 @@ trap 'rm -f "$failures"' EXIT
 reasons() { awk '/^    [^ ].*\[FAIL\]$/ { left = 8 } /^ ? ? ? ?[^ ]/ && !/\[FAIL\]$/ { left = 0 } left-- > 0' "$1"; }
 program_of() { echo "$1/bin/Release/net10.0/$(basename "$1")"; }
 # A suite that hangs is a failed suite, and the others still run.
-run() { timeout --kill-after=30 2100 "$(program_of "$1")" -noColor -noLogo 2>&1; }
+run() { timeout --kill-after=30 1500 "$(program_of "$1")" -noColor -noLogo 2>&1; }
 suite() { # DIRECTORY
   local began=$SECONDS log
   [ -e "$(program_of "$1")" ] || { echo "no such suite: $1"; failed=$((failed + 1)); return; }

@@ -105,7 +105,7 @@ public sealed class ShareTests : IAsyncLifetime
 
     private async Task DeployAsync(string name, string image)
     {
-        await ApplyAsync(name, image, "{mode: global}", "--timeout", "120s");
+        await ApplyAsync(name, image, "{mode: global}", "--timeout", "60s");
         var running = (await LabAsync("orc", "ps", name)).Succeeded().Split('\n')
             .Count(l => l.Contains("running", StringComparison.OrdinalIgnoreCase));
         Assert.Equal(Nodes, running);
