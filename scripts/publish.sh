@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The three programs as they ship, in out/bin. Skips what is newer than every source.
+#   PROGRAM...: only these programs
 #   --quick: for a first look. Compiling orcd and orc wholly ahead of time takes minutes on a small machine; unless out/bin is up to date, out/quick
 #   holds them half compiled (they need the SDK's runtime, and start slower). The container runtime is the shipped one.
 set -euo pipefail
@@ -39,6 +40,8 @@ if [ "${1:-}" = --quick ]; then
   install -m 755 out/bin/orc-runtime out/quick/
   exit
 fi
-publish Daemon orcd
-publish Runtime orc-runtime
-publish Cli orc
+declare -A projects=([orcd]=Daemon [orc-runtime]=Runtime [orc]=Cli)
+[ $# -gt 0 ] || set -- orcd orc-runtime orc
+for program in "$@"; do
+  publish "${projects[$program]:?publish: unknown program $program; one of: ${!projects[*]}}" "$program"
+done
