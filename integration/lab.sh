@@ -19,6 +19,7 @@
 #   lab.sh pid DIR HOST                  print the pid of its orcd
 #   lab.sh down DIR                      end and remove everything
 # With ORC_LAB_OWN_PROGRAMS=1, each host has its own copy of the programs, so that `orc upgrade` can replace them.
+# ORC_LAB_PAUSE is the number of seconds between two checks of a condition.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -54,7 +55,7 @@ await() { # SECONDS WHAT CMD...
       tail -5 "$dir/await.log" >&2
       return 1
     fi
-    sleep 0.05
+    sleep "${ORC_LAB_PAUSE:-0.05}"
   done
 }
 

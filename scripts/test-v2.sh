@@ -46,14 +46,18 @@ modules() {
 
 pack() { (cd "$work/root" && find . | cpio --quiet -o -H newc | gzip -1) >"$work/initrd"; }
 
+# qemu emulates vector instructions, the HPET clock and the defences against CPU flaws slowly. It also translates a
+# program again for each random address. So guests have a plain processor and these settings.
+speed="mitigations=off init_on_alloc=0 norandmaps tsc=reliable"
+
 # Boots what is in root/, which powers itself off after a line "counts: N passed, N failed".
 boot() { # NAME SECONDS MEGABYTES [QEMU ARGS...]
   local name=$1 seconds=$2 memory=$3
   shift 3
   pack
-  timeout --kill-after=10 "$seconds" qemu-system-x86_64 -accel tcg,thread=multi -cpu max -m "$memory" -smp 2 \
+  timeout --kill-after=10 "$seconds" qemu-system-x86_64 -accel tcg,thread=multi -cpu qemu64 -m "$memory" -smp 2 \
     -nodefaults -no-user-config -display none -no-reboot -serial stdio -kernel "$kernel"/boot/vmlinuz-* \
-    -initrd "$work/initrd" -append "console=ttyS0 quiet panic=-1 hugepages=4" "$@" \
+    -initrd "$work/initrd" -append "console=ttyS0 quiet panic=-1 hugepages=4 $speed" "$@" \
     </dev/null >"$work/console" 2>&1 || true
   tr -d '\r' <"$work/console" >"$work/lines"
   count "$name"
@@ -181,31 +185,12 @@ paused() {
   count paused
 }
 
-# Runs parts at the same time. What they print appears when they have ended.
-together() { # PART...
-  local part
-  for part in "$@"; do "$0" "$part" >"$work/$part.log" 2>&1 & done
-  wait
-  for part in "$@"; do
-    grep -v '^version 2: ' "$work/$part.log" || true
-    if [[ $(tail -1 "$work/$part.log") =~ ^version\ 2:\ ([0-9]+)\ passed,\ ([0-9]+)\ failed ]]; then
-      passed=$((passed + BASH_REMATCH[1])) failed=$((failed + BASH_REMATCH[2]))
-    else
-      echo "not ok $part: it ended without its counts"
-      failed=$((failed + 1))
-    fi
-  done
-}
-
-if [ $# -gt 0 ]; then
-  for part in "$@"; do $part; done
-else
-  scripts/images.sh busybox guest
-  # An emulated machine has some work for a second core, but waits a lot.
-  together bookworm runtime
-  cluster
-  # Its times are those of the cluster outside.
-  paused
-fi
+# The parts run in turn, because each emulated machine keeps two processors busy.
+[ $# -gt 0 ] || set -- bookworm runtime cluster paused
+for part in "$@"; do
+  began=$SECONDS
+  $part
+  echo "$part took $((SECONDS - began)) s"
+done
 echo "version 2: $passed passed, $failed failed"
 [ "$failed" -eq 0 ]
