@@ -159,7 +159,9 @@ public sealed class Lab : IAsyncLifetime
         while (!await condition())
         {
             Assert.True(clock.Elapsed < limit, $"not within {limit.TotalSeconds} s: {what}");
-            await Task.Delay(20);
+            // The pause grows, because most conditions start programs, which slow down the cluster.
+            var pause = Math.Min(clock.Elapsed.TotalMilliseconds / 10, (limit - clock.Elapsed).TotalMilliseconds);
+            await Task.Delay((int)Math.Clamp(pause, 20, 200));
         }
         return clock.Elapsed;
     }

@@ -14,9 +14,11 @@ namespace Orchestrator.StoreHost.Driving;
 public sealed class HostGroup : IAsyncDisposable
 {
     private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_reconnectPause = TimeSpan.FromMilliseconds(50);
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-hosts-");
     private readonly X509Certificate2 _certificate;
     private readonly List<HostProcess> _hosts = [];
+    private readonly SemaphoreSlim _search = new(1);
     private volatile HostProcess? _leader;
 
     private HostGroup(IReadOnlyDictionary<string, string> environment)
@@ -93,7 +95,7 @@ public sealed class HostGroup : IAsyncDisposable
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
-            var host = _leader ?? await LeaderAsync(null, cancellation);
+            var host = _leader ?? await SharedLeaderAsync(cancellation);
             try
             {
                 var reply = await host.Client.ProposeAsync(change, deadline: DateTime.UtcNow + s_callTimeout, cancellationToken: CancellationToken.None);
@@ -142,6 +144,7 @@ public sealed class HostGroup : IAsyncDisposable
         foreach (var host in _hosts)
             await host.DisposeAsync();
         _certificate.Dispose();
+        _search.Dispose();
         _directory.Delete(recursive: true);
     }
 
@@ -159,7 +162,24 @@ public sealed class HostGroup : IAsyncDisposable
             },
         },
         DisposeHttpClient = true,
+        // The default back-off would ignore a restarted server for seconds.
+        InitialReconnectBackoff = s_reconnectPause,
+        MaxReconnectBackoff = s_reconnectPause,
     });
+
+    // Only one writer searches, because the requests of all writers would slow down the servers that are starting.
+    private async Task<HostProcess> SharedLeaderAsync(CancellationToken cancellation)
+    {
+        await _search.WaitAsync(cancellation);
+        try
+        {
+            return _leader ?? await LeaderAsync(null, cancellation);
+        }
+        finally
+        {
+            _search.Release();
+        }
+    }
 
     private static async Task<bool> LeadsAsync(HostProcess host) => (await StatusAsync(host, 500))?.Leader == true;
 
