@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -23,7 +24,7 @@ internal sealed class TestIngress : IAsyncDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-http-");
     private readonly List<WebApplication> _replicas = [];
-    private readonly List<IDisposable> _clients = [];
+    private readonly ConcurrentBag<IDisposable> _clients = [];
     private readonly List<TcpListener> _listeners = [];
     private readonly Dictionary<string, byte[]> _certificates = [];
     private readonly AccessLog _log;
