@@ -12,7 +12,8 @@ export DOTNET_TieredPGO=0
 export STORE_HOST_PROGRAM=$PWD/out/publish/store-host/Orchestrator.StoreHost
 # The launch stress is longer here than in `make unit`.
 export ORC_LAUNCHES=${ORC_LAUNCHES:-300}
-unit=tests/Orchestrator.Tests simulation=tests/Orchestrator.Simulation
+unit=tests/Orchestrator.Tests simulation=tests/Orchestrator.Simulation integration=integration/Orchestrator.Integration
+large_layer='*.ShareTests.A_small_change_of_a_large_layer*'
 
 # These steps wait for downloads or use only one processor, so they run beside the compiler.
 fetch() {
@@ -37,12 +38,13 @@ prepare() {
 # The first suites do not need orcd and orc. So the processor time that they leave is used to compile these programs.
 suites_of_parts() {
   nice -n 19 scripts/publish.sh orcd &
+  local daemon=$!
   suite tests/Orchestrator.Conformance
   suite tests/Orchestrator.Durability
-  wait $! || exit 1
   nice -n 19 scripts/publish.sh orc &
   # The launch stress collects garbage without a pause, which would stall all other tests of its process.
   suite $unit -class '*.LaunchStressTests'
+  wait $daemon || { wait; exit 1; }
   suite $unit -class- '*.LaunchStressTests'
   wait $! || exit 1
 }
@@ -51,10 +53,12 @@ suites_of_parts() {
 suites_of_programs() {
   suite integration/Orchestrator.Machine
   { renice -n 19 -p $BASHPID >/dev/null; run $simulation; } >"$logs/simulation" &
-  suite integration/Orchestrator.Integration
+  suite $integration -method- "$large_layer"
   wait
   cat "$logs/simulation"
   tally "$(basename $simulation)" "$logs/simulation"
+  # This test runs alone, because its six nodes need all processors to unpack their layers in time.
+  suite $integration -method "$large_layer"
 }
 
 # Emulated machines run alone, because they would miss their deadlines beside other programs.
