@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Moves an image with an 8 GB sparse file between Docker, podman and Orchestrator, over a registry on this machine, and
-# compares the file everywhere. Run this by hand: it takes up to half an hour and 40 GB of disk, because Docker and
-# podman write the holes of sparse files as zeros. CI compares a file of 100 MB (integration/course.sh).
-# ORC_BIN names a directory with other programs than out/bin.
+# Moves an image with an 8 GB sparse file between Docker, podman, skopeo and Orchestrator, over a registry on this
+# machine, and compares the file everywhere. Run this by hand: it takes up to an hour and 40 GB of disk, because Docker
+# and podman write the holes of sparse files as zeros. CI compares a file of 100 MB (integration/course.sh).
+# ORC_BIN names a directory with other programs than out/bin. PARTS names some of the checks.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/isolated.sh
 isolate orc-large-files "${CHECK_DIR:-/var/tmp}" "$@"
 
 bin=$(realpath "${ORC_BIN:-out/bin}")
+parts=${PARTS:-orc_to_orc with_podman with_skopeo to_docker from_docker}
 registry=127.0.0.1:5000
 export DOCKER_HOST=unix://$dir/docker.sock DOCKER_CONFIG=$dir/docker-config DOCKER_BUILDKIT=0
 export ORC_ENGINE=$dir/orc-run/engine.sock ORC_CONTEXT=$dir/orc/admin.json
@@ -73,27 +74,61 @@ check() { # PROGRAM IMAGE
   echo "$1 has the file of $2 ($((SECONDS - start)) s)"
 }
 
-truncate -s 8G "$dir/files/large"
-head -c 1000000 /dev/urandom | dd of="$dir/files/large" bs=1M seek=3000 conv=notrunc status=none
-printf end | dd of="$dir/files/large" bs=1 seek=$((8 * 1024 ** 3 - 3)) conv=notrunc status=none
+make_file() {
+  truncate -s 8G "$dir/files/large"
+  head -c 1000000 /dev/urandom | dd of="$dir/files/large" bs=1M seek=3000 conv=notrunc status=none
+  printf end | dd of="$dir/files/large" bs=1 seek=$((8 * 1024 ** 3 - 3)) conv=notrunc status=none
+  tar -C "$dir/files" -S -cf "$dir/files.tar" large
+  "$bin/orc" image import "$dir/files.tar" $registry/ours:1 2>/dev/null
+}
 
-tar -C "$dir/files" -S -cf "$dir/files.tar" large
-"$bin/orc" image import "$dir/files.tar" $registry/ours:1 2>/dev/null
-check orc $registry/ours:1
-size=$(du -sm "$dir/orc/images/layers" | cut -f1)
-[ "$size" -lt 100 ] || fail "the file takes $size MB, so its holes are lost"
-remove orc $registry/ours:1
-check podman $registry/ours:1
-podman_ push -q --tls-verify=false $registry/ours:1 $registry/podman:1
-remove podman $registry/ours:1
-check orc $registry/podman:1
-remove orc $registry/podman:1
-check docker $registry/ours:1
-remove docker $registry/ours:1
+orc_to_orc() {
+  local size
+  check orc $registry/ours:1
+  size=$(du -sm "$dir/orc/images/layers" | cut -f1)
+  [ "$size" -lt 100 ] || fail "the file takes $size MB, so its holes are lost"
+  remove orc $registry/ours:1
+}
 
-printf 'FROM scratch\nCOPY large /\n' >"$dir/files/Dockerfile"
-docker build -q -t $registry/theirs:1 "$dir/files" >"$dir/build.log" 2>&1 || fail "Docker builds no image"
-docker push -q $registry/theirs:1 >/dev/null
-remove docker $registry/theirs:1
-check orc $registry/theirs:1
-echo "check-large-files: all programs have the same file"
+with_podman() {
+  check podman $registry/ours:1
+  podman_ push -q --tls-verify=false $registry/ours:1 $registry/podman:1
+  remove podman $registry/ours:1
+  check orc $registry/podman:1
+  remove orc $registry/podman:1
+}
+
+digest_of() { skopeo inspect --raw --tls-verify=false "$1" | sha256sum; } # IMAGE
+# skopeo unpacks nothing, so tar reads the layer that skopeo has pulled. It is the largest file of the image.
+with_skopeo() {
+  local layer
+  skopeo copy -q --src-tls-verify=false docker://$registry/ours:1 "dir:$dir/skopeo"
+  [ "$(sha256sum <"$dir/skopeo/manifest.json")" = "$(digest_of docker://$registry/ours:1)" ] ||
+    fail "skopeo has pulled another digest"
+  layer=$dir/skopeo/$(ls -S "$dir/skopeo" | sed -n 1p)
+  tar -xOf "$layer" --wildcards '*large' | cmp - "$dir/files/large" || fail "the file differs in skopeo"
+  echo "skopeo has the file of $registry/ours:1"
+  skopeo copy -q --dest-tls-verify=false "dir:$dir/skopeo" docker://$registry/skopeo:1
+  [ "$(digest_of docker://$registry/skopeo:1)" = "$(digest_of docker://$registry/ours:1)" ] ||
+    fail "skopeo has pushed another digest"
+  check orc $registry/skopeo:1
+  remove orc $registry/skopeo:1
+}
+
+to_docker() {
+  check docker $registry/ours:1
+  remove docker $registry/ours:1
+}
+
+from_docker() {
+  printf 'FROM scratch\nCOPY large /\n' >"$dir/files/Dockerfile"
+  docker build -q -t $registry/theirs:1 "$dir/files" >"$dir/build.log" 2>&1 || fail "Docker builds no image"
+  docker push -q $registry/theirs:1 >/dev/null
+  remove docker $registry/theirs:1
+  check orc $registry/theirs:1
+  remove orc $registry/theirs:1
+}
+
+make_file
+for part in $parts; do $part; done
+echo "check-large-files: the file is equal in: $parts"
