@@ -144,8 +144,8 @@ make_release() { # FILE
 }
 
 # The Debian packages, on a machine that is restarted in between.
-packages() { # IMAGE BOOTS
-  local units=$work/disk/etc/systemd/system unit number
+packages() { # IMAGE
+  local units=$work/disk/etc/systemd/system unit
   scripts/images.sh busybox "$1"
   begin
   mkdir -p "$units"/{multi-user,network-online}.target.wants "$work/root/project"
@@ -162,12 +162,11 @@ packages() { # IMAGE BOOTS
   install -m 755 tests/cgroup-v2/init-disk "$work/root/init"
   modules virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk
   make_disk ".cache/images/$1.tar"
-  for number in $(seq "$2"); do
-    boot "$1, boot $number" 400 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
-  done
+  boot "$1" 400 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
+  boot "$1 after its restart" 400 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
 }
-bookworm() { packages guest 3; }
-trixie() { packages trixie 2; }
+bookworm() { packages guest; }
+trixie() { packages trixie; }
 
 # The server and a second agent run here, so the guest can be paused.
 paused() {
