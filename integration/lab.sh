@@ -55,7 +55,8 @@ await() { # SECONDS WHAT CMD...
       tail -5 "$dir/await.log" >&2
       return 1
     fi
-    sleep "${ORC_LAB_PAUSE:-0.05}"
+    # A long pause must not extend the time limit.
+    if [ $((deadline - SECONDS)) -gt 1 ]; then sleep "${ORC_LAB_PAUSE:-0.05}"; else sleep 0.05; fi
   done
 }
 
