@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Preempting;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Tests.Engine.Containers;
@@ -47,7 +48,6 @@ public sealed class PreemptionTests
         timers.Create();
         var processors = new BuildProcessors(CgroupLayout.Read(), "/" + lab.Options.IdleCgroupParent);
         var all = processors.ReadAll()!;
-        static string Cpus(Cgroup group) => File.ReadAllText(group.FilePath("cpuset", "cpuset.cpus")!);
         var ofTimers = Cpus(timers);
         processors.Confine([all[^1]]);
         Assert.Equal(($"{all[^1]}\n", ofTimers), (Cpus(packing), Cpus(timers)));
@@ -78,12 +78,11 @@ public sealed class PreemptionTests
         var allowed = Field("/proc/self", "Cpus_allowed_list").Split(',', '-')[^1];
         var timer = new PreemptionTimer(int.Parse(allowed, CultureInfo.InvariantCulture));
         var thread = "";
-        await EngineLab.UntilAsync(() => (thread = FindThread($"preempt-{allowed}")) is not null);
+        await EngineLab.UntilAsync(() => (thread = FindThread("self", $"preempt-{allowed}")) is not null);
         timer.SetInterval(TimeSpan.FromMicroseconds(100));
         try
         {
-            await EngineLab.UntilAsync(() =>
-                long.Parse(Field(thread!, "voluntary_ctxt_switches"), CultureInfo.InvariantCulture) > 200);
+            await EngineLab.UntilAsync(() => WakeUps(thread!) > 200);
             Assert.Equal(allowed, Field(thread!, "Cpus_allowed_list"));
         }
         finally
@@ -123,13 +122,7 @@ public sealed class PreemptionTests
     public async Task The_process_ends_when_the_agent_is_gone()
     {
         await using var lab = await EngineLab.OpenAsync();
-        var (builds, services) = ("/" + lab.Options.IdleCgroupParent, "/" + lab.Options.CgroupParent);
-        // An existing cgroup keeps its usual share, so the process also gets CPU time on a busy machine.
-        new Cgroup(CgroupLayout.Read(), builds).Create();
-        using var process = Process.Start(new ProcessStartInfo(s_program, [PreemptionProcess.Command, builds, services])
-        {
-            RedirectStandardInput = true,
-        })!;
+        using var process = StartProcess(lab);
         try
         {
             await EngineLab.UntilAsync(() => GroupIn(lab, "timers").Processes().Contains(process.Id));
@@ -143,6 +136,54 @@ public sealed class PreemptionTests
         }
     }
 
+    [Fact]
+    public async Task Builds_are_confined_and_interrupted_only_while_a_service_works()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var packing = GroupIn(lab, "packing");
+        packing.Create();
+        var processors = new BuildProcessors(CgroupLayout.Read(), lab.Engine.IdleGroup.Path);
+        var all = processors.ReadAll()!;
+        Assert.SkipWhen(all.Count < 2, "needs two processors");
+        int Allowed() => BuildProcessors.Parse(Cpus(packing)).Count;
+        processors.Confine([all[0]]);
+        var service = await lab.StartAsync(
+            lab.Shell("while :; do :; done", o => o with { Limits = new() { CpusetCpus = $"{all[^1]}" } }));
+        using var process = StartProcess(lab);
+        try
+        {
+            // Builds with the usual share may use all processors.
+            await EngineLab.UntilAsync(() => Allowed() == all.Count);
+            lab.Engine.IdleGroup.SetShare(CpuShare.Idle);
+            await EngineLab.UntilAsync(() => Allowed() == all.Count - 1);
+            await EngineLab.UntilAsync(() =>
+                FindThread($"{process.Id}", $"preempt-{all[^1]}") is { } timer && WakeUps(timer) > 50);
+            await lab.Engine.RemoveAsync(service);
+            await EngineLab.UntilAsync(() => Allowed() == all.Count);
+        }
+        finally
+        {
+            lab.Engine.IdleGroup.SetShare(CpuShare.Usual);
+            process.Kill();
+        }
+    }
+
+    private static Process StartProcess(EngineLab lab)
+    {
+        var (builds, services) = (lab.Engine.IdleGroup.Path, lab.Engine.CgroupPath);
+        // An existing cgroup keeps its usual share, so the process also starts fast on a busy machine.
+        new Cgroup(CgroupLayout.Read(), builds).Create();
+        return Process.Start(new ProcessStartInfo(s_program, [PreemptionProcess.Command, builds, services])
+        {
+            RedirectStandardInput = true,
+        })!;
+    }
+
+    private static string Cpus(Cgroup group) => File.ReadAllText(group.FilePath("cpuset", "cpuset.cpus")!);
+
+    private static long WakeUps(string thread) =>
+        long.Parse(Field(thread, "voluntary_ctxt_switches"), CultureInfo.InvariantCulture);
+
     private static Cgroup GroupIn(EngineLab lab, string name) =>
         new(CgroupLayout.Read(), $"/{lab.Options.IdleCgroupParent}/{name}");
 
@@ -150,11 +191,12 @@ public sealed class PreemptionTests
         TimeSpan.FromMilliseconds(at), TimeSpan.FromMilliseconds(services),
         idle.Index().ToDictionary(i => i.Index, i => TimeSpan.FromMilliseconds(i.Item)));
 
-    private static string? FindThread(string name) => Directory.GetDirectories("/proc/self/task").FirstOrDefault(task =>
-    {
-        Span<byte> text = stackalloc byte[16];
-        return Encoding.ASCII.GetString(text[..FileSystem.ReadBeginning(task + "/comm", text)]) == name + "\n";
-    });
+    private static string? FindThread(string process, string name) =>
+        Directory.GetDirectories($"/proc/{process}/task").FirstOrDefault(task =>
+        {
+            Span<byte> text = stackalloc byte[16];
+            return Encoding.ASCII.GetString(text[..FileSystem.ReadBeginning(task + "/comm", text)]) == name + "\n";
+        });
 
     private static string Field(string task, string name) => File.ReadLines(task + "/status")
         .Single(line => line.StartsWith(name + ":", StringComparison.Ordinal)).Split('\t')[1];
