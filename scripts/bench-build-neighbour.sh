@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Measures the p99 latency of a service, first without a build, and then while a build on the same node uses all
-# processors. The build runs four busy loops while a large layer is compressed. Prints the median of both latencies,
-# and the median of their ratios. The services are nginx with a small file, and a Flask program that renders a page.
+# Measures the p99 latency of a service, first alone, and then beside a build that takes all the CPU time it can get.
+# The build runs four busy loops while a large layer is compressed. Prints the median of both latencies, and the median
+# of their ratios. The services are nginx with a small file, and a Flask program that renders a page.
 # ROUNDS is the number of rounds. ORC_BIN names a directory with other programs than out/bin.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -131,9 +131,7 @@ internal sealed class UnprivilegedLauncher(
     private static IEnumerable<string> Environment() =>
         System.Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .Where(v => ((string)v.Key).StartsWith("DOTNET_", StringComparison.Ordinal))
-            .Select(v => $"{v.Key}={v.Value}").Append("DOTNET_EnableDiagnostics=0")
-            // Idle threads must not spin, because that takes processor time from the services.
-            .Append("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0").Append("HOME=/");
+            .Select(v => $"{v.Key}={v.Value}").Append("DOTNET_EnableDiagnostics=0").Append("HOME=/");
 
     private static Argument.Block Words(params uint[] words) =>
         Argument.Of(MemoryMarshal.AsBytes(words.AsSpan()).ToArray(), string.Join(' ', words));
