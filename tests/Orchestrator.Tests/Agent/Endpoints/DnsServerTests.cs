@@ -10,6 +10,10 @@ using Xunit;
 
 namespace Orchestrator.Tests.Agent.Endpoints;
 
+/// <summary>These tests run alone, because the server answers on the thread pool. Property tests can occupy all its
+/// threads for longer than a client waits.</summary>
+[CollectionDefinition(nameof(DnsServerTests), DisableParallelization = true)]
+[Collection(nameof(DnsServerTests))]
 public sealed class DnsServerTests : IAsyncLifetime
 {
     private static readonly ClusterNetwork s_web = new("shop_default", 100, IPNetwork.Parse("10.160.0.0/16"), false);
