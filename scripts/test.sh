@@ -14,6 +14,7 @@ export STORE_HOST_PROGRAM=$PWD/out/publish/store-host/Orchestrator.StoreHost
 export ORC_LAUNCHES=${ORC_LAUNCHES:-300}
 unit=tests/Orchestrator.Tests simulation=tests/Orchestrator.Simulation integration=integration/Orchestrator.Integration
 large_layer='*.ShareTests.A_small_change_of_a_large_layer*'
+first_release='*.UpgradeTests.A_cluster_of_the_first_release*'
 
 # These steps wait for downloads or use only one processor, so they run beside the compiler.
 fetch() {
@@ -53,12 +54,14 @@ suites_of_parts() {
 suites_of_programs() {
   suite integration/Orchestrator.Machine
   { renice -n 19 -p $BASHPID >/dev/null; run $simulation; } >"$logs/simulation" &
-  suite $integration -method- "$large_layer"
+  suite $integration -method- "$large_layer" -method- "$first_release"
   wait
   cat "$logs/simulation"
   tally "$(basename $simulation)" "$logs/simulation"
   # This test runs alone, because its six nodes need all processors to unpack their layers in time.
   suite $integration -method "$large_layer"
+  # This test runs alone, because a restarted agent must connect before the servers count its node as down.
+  suite $integration -method "$first_release"
 }
 
 # Emulated machines run alone, because they would miss their deadlines beside other programs.
