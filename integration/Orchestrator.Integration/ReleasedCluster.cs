@@ -12,6 +12,7 @@ namespace Orchestrator.Integration;
 internal sealed class ReleasedCluster(Lab lab, string present)
 {
     private const int Networks = 2;
+    private const string FirstVersion = "0.1.0";
 
     private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(30);
 
@@ -122,7 +123,8 @@ internal sealed class ReleasedCluster(Lab lab, string present)
             lab.Programs = programs;
             (await lab.ScriptAsync("start", host)).Succeeded();
             lab.Programs = present;
-            await Lab.AwaitAsync($"{host} to be back", s_soon, () => IsBackAsync(host));
+            var isUpgraded = programs == present;
+            await Lab.AwaitAsync($"{host} to be back", s_soon, () => IsBackAsync(host, isUpgraded));
             lab.Report($"{host} is back");
         }
     }
@@ -149,12 +151,14 @@ internal sealed class ReleasedCluster(Lab lab, string present)
     private async Task<string> ExecAsync(string replica, string script) =>
         (await lab.OrcAsync("exec", replica, "sh", "-c", script)).Succeeded();
 
-    private async Task<bool> IsBackAsync(string host)
+    private async Task<bool> IsBackAsync(string host, bool isUpgraded)
     {
         if (host.StartsWith("server", StringComparison.Ordinal))
             return await IsSameEverywhereAsync();
-        return (await lab.OrcListAsync("node", "ls"))
-            .Any(n => Lab.Text(n!, "hostname") == host && Lab.Text(n!, "status") == "NODE_READY");
+        // A node stays ready during a short restart. So only its version shows that the new agent has connected.
+        var node = (await lab.OrcListAsync("node", "ls")).Single(n => Lab.Text(n!, "hostname") == host)!;
+        var hasFirstVersion = Lab.Text(node["description"]!, "version") == FirstVersion;
+        return Lab.Text(node, "status") == "NODE_READY" && hasFirstVersion != isUpgraded;
     }
 
     /// <summary>Returns the revision and the digest of a single server's state, or null if it does not
