@@ -82,7 +82,8 @@ public sealed class BuildPriorityTests
         }
         finally
         {
-            new Cgroup(CgroupLayout.Read(), group).Remove();
+            // The process may still be ending, and the kernel removes no cgroup that has a process.
+            Assert.True(SpinWait.SpinUntil(new Cgroup(CgroupLayout.Read(), group).Remove, TimeSpan.FromSeconds(10)));
         }
     }
 }
