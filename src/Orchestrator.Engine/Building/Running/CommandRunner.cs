@@ -87,7 +87,7 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
         {
             var last = new LastOutput();
             await using var session = await engine.AttachAsync(container, input: false, cancellation);
-            var passing = PassOutputAsync(session, last, output);
+            var passing = PassOutputAsync(session, request, last, output);
             await StartAsync(container, cancellation);
             var exit = await WaitAsync(container, request.Limits, last, cancellation);
             await passing;
@@ -123,13 +123,24 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
     }
 
     private static async Task PassOutputAsync(
-        AttachSession session, LastOutput last, IProgress<StepOutput> output)
+        AttachSession session, RunRequest request, LastOutput last, IProgress<StepOutput> output)
     {
+        var (standard, errors) = (new SecretMask(request.Secrets.Values), new SecretMask(request.Secrets.Values));
         await session.WhenAttachedAsync();
         while (await session.ReadAsync() is { } piece)
         {
-            last.Add(piece.Bytes.Span);
-            output.Report(new StepOutput(piece.Bytes.ToArray(), piece.Stream == AttachedStream.Errors));
+            var isError = piece.Stream == AttachedStream.Errors;
+            Pass((isError ? errors : standard).Add(piece.Bytes.Span), isError);
+        }
+        Pass(standard.Finish(), isError: false);
+        Pass(errors.Finish(), isError: true);
+
+        void Pass(byte[] bytes, bool isError)
+        {
+            if (bytes.Length == 0)
+                return;
+            last.Add(bytes);
+            output.Report(new StepOutput(bytes, isError));
         }
     }
 

@@ -33,6 +33,25 @@ public sealed class RunMountTests
     }
 
     [Fact]
+    public async Task A_secret_that_a_step_prints_is_masked_in_the_output_and_in_the_error()
+    {
+        await using var lab = await BuilderLab.OpenAsync();
+        var caller = new TestCaller();
+        var secrets = new Dictionary<string, ReadOnlyMemory<byte>> { ["key"] = "open-sesame-4711\n"u8.ToArray() };
+        var error = await lab.FailureAsync(
+            "RUN --mount=type=secret,id=key echo out $(cat /run/secrets/key); echo err $(cat /run/secrets/key) >&2; "
+            + "printf open; exit 1", caller, r => r with { Secrets = secrets });
+        foreach (var text in new[] { caller.Output, error })
+        {
+            Assert.DoesNotContain("sesame", text, StringComparison.Ordinal);
+            Assert.Contains("out ***\n", text, StringComparison.Ordinal);
+            Assert.Contains("err ***\n", text, StringComparison.Ordinal);
+        }
+        // The last word could begin the secret, so it is held back until the step has ended.
+        Assert.EndsWith("open", caller.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cache_keeps_its_files_between_builds_but_not_in_the_image()
     {
         await using var lab = await BuilderLab.OpenAsync();
