@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Engine.Images;
 
+[Collection(nameof(LayerUnpackTests))]
 public sealed class LayerWriteTests : IDisposable
 {
     private readonly TemporaryStore _store = new();
