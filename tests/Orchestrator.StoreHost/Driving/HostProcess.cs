@@ -7,6 +7,7 @@ namespace Orchestrator.StoreHost.Driving;
 /// <summary>One server as a real process with its own data. It can be killed, paused and started again.</summary>
 public sealed class HostProcess(string directory, int raftPort, int apiPort, HostGroup group) : IAsyncDisposable
 {
+    private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(30);
     private Process? _process;
     private GrpcChannel? _channel;
 
@@ -54,7 +55,14 @@ public sealed class HostProcess(string directory, int raftPort, int apiPort, Hos
         await process.WaitForExitAsync();
     }
 
-    public Task PauseAsync() => SignalAsync("STOP");
+    /// <summary>Waits until all threads have stopped, because they can still answer after the signal is sent.</summary>
+    public async Task PauseAsync()
+    {
+        await SignalAsync("STOP");
+        using var limit = new CancellationTokenSource(s_stopTimeout);
+        while (!Directory.EnumerateDirectories($"/proc/{ProcessId}/task").All(IsStopped))
+            await Task.Delay(1, limit.Token);
+    }
 
     public Task ResumeAsync() => SignalAsync("CONT");
 
@@ -63,6 +71,19 @@ public sealed class HostProcess(string directory, int raftPort, int apiPort, Hos
         _channel?.Dispose();
         if (IsRunning)
             await KillAsync();
+    }
+
+    private static bool IsStopped(string thread)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(thread, "status")).Contains("\nState:\tT", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            // The thread has ended, so the caller lists the threads again.
+            return false;
+        }
     }
 
     private async Task SignalAsync(string signal)
