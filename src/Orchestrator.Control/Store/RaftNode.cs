@@ -113,8 +113,9 @@ internal sealed class RaftNode : IAsyncDisposable
         await _cluster.ReplicateAsync(new BinaryLogEntry { Content = entry, Term = (long)leadership.Term, Context = batch }, cancellation)
             .ConfigureAwait(false);
 
-    public async Task ReadBarrierAsync(CancellationToken cancellation) =>
-        await _cluster.ApplyReadBarrierAsync(ReadBarrierType.Strong, cancellation).ConfigureAwait(false);
+    /// <inheritdoc cref="RaftGroup.ReadBarrierAsync"/>
+    public Task ReadBarrierAsync(Leadership leadership, CancellationToken cancellation) =>
+        _cluster.ReadBarrierAsync(leadership, cancellation);
 
     /// <summary>
     /// Hands the leadership to another server, if one has room on its disk and all entries of this server.

@@ -105,7 +105,7 @@ public sealed partial class ReplicatedStore : IAsyncDisposable
             throw NotLeader();
         try
         {
-            await node.ReadBarrierAsync(cancellation).ConfigureAwait(false);
+            await node.ReadBarrierAsync(leadership, cancellation).ConfigureAwait(false);
         }
         catch (Exception e) when (IsLossOfLeadership(e) && !cancellation.IsCancellationRequested)
         {

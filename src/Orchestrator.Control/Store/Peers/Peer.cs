@@ -20,7 +20,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     private readonly PeerConnection _log;
     private readonly Reachability _reachability = new();
     private IRaftClusterMember.ReplicationState _state;
-    private long _begun, _ended;
+    private long _begun, _ended, _confirmedRead;
 
     public Peer(RaftGroup group, EndPoint address, bool isRemote, Func<PeerConnection> connection)
     {
@@ -44,6 +44,9 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     /// <summary>The number of finished requests with entries or heartbeats, or null if one is under way.</summary>
     public long? LogRequests =>
         Volatile.Read(ref _ended) is var ended && ended == Volatile.Read(ref _begun) ? ended : null;
+
+    /// <summary>The number of the last read after whose start the member has accepted this server as leader.</summary>
+    public long ConfirmedRead => Volatile.Read(ref _confirmedRead);
 
     public bool IsLeader => ReferenceEquals(_group.Leader, this);
 
@@ -71,7 +74,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     {
         var chunk = entries.Count == 0 ? EntryChunk.Empty : (EntryChunk)(object)entries;
         var request = new AppendRequest(term, prevLogIndex, prevLogTerm, commitIndex, chunk.Count, chunk.Bytes);
-        var answer = await AskLogAsync(c => Ask(c, FrameKind.Append, request), token).ConfigureAwait(false);
+        var answer = await AskLogAsync(term, c => Ask(c, FrameKind.Append, request), token).ConfigureAwait(false);
         return new() { Term = answer.Term, Value = new() { Result = ResultOf(answer, isPart: chunk.IsPartial), LastIndex = answer.Index } };
     }
 
@@ -79,7 +82,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
         long term, IRaftLogEntry snapshot, long snapshotIndex, IDataTransferObject configuration, long configurationVersion, CancellationToken token)
     {
         var members = await configuration.ToByteArrayAsync(token: token).ConfigureAwait(false);
-        var answer = await AskLogAsync(SendAsync, token).ConfigureAwait(false);
+        var answer = await AskLogAsync(term, SendAsync, token).ConfigureAwait(false);
         return new() { Term = answer.Term, Value = ResultOf(answer, isPart: true) };
 
         async Task<Answer> SendAsync(Conversation conversation)
@@ -183,12 +186,17 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
         }
     }
 
-    private async Task<Answer> AskLogAsync(Func<Conversation, Task<Answer>> exchange, CancellationToken token)
+    private async Task<Answer> AskLogAsync(
+        long term, Func<Conversation, Task<Answer>> exchange, CancellationToken token)
     {
+        var read = _group.LastRead;
         Interlocked.Increment(ref _begun);
         try
         {
-            return _reachability.Answered(await _log.AskAsync(exchange, _group.SilenceTimeout, token).ConfigureAwait(false));
+            var answer = await _log.AskAsync(exchange, _group.SilenceTimeout, token).ConfigureAwait(false);
+            if (answer.Term <= term)
+                Volatile.Write(ref _confirmedRead, read);
+            return _reachability.Answered(answer);
         }
         catch (Exception e) when (IsUnreachable(e))
         {

@@ -30,6 +30,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     private readonly Lock _ballotLock = new();
     private Task _following = Task.CompletedTask;
     private PeerListener? _listener;
+    private long _lastRead;
 
     private readonly DiskRoom _room;
     private readonly LogWitness _witness;
@@ -67,6 +68,9 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     public long? LogRequests =>
         Leader is { IsRemote: false } && Members.Where(p => p.IsRemote).ToList() is { Count: > 0 } others
             ? others.Aggregate((long?)0, (sum, peer) => sum + peer.LogRequests) : null;
+
+    /// <summary>The number of the newest call of <see cref="ReadBarrierAsync"/>.</summary>
+    public long LastRead => Volatile.Read(ref _lastRead);
 
     protected override ILogger Logger { get; }
 
@@ -129,6 +133,19 @@ internal sealed class RaftGroup : RaftCluster<Peer>
             }
             return ballot;
         }
+    }
+
+    /// <summary>
+    /// Waits until the state has all committed entries, and a majority has accepted this leader since the call began.
+    /// It also returns if the leadership is lost. DotNext's barrier can end before any follower has answered, so it is
+    /// repeated in that case.
+    /// </summary>
+    public async Task ReadBarrierAsync(Leadership leadership, CancellationToken token)
+    {
+        var read = Interlocked.Increment(ref _lastRead);
+        do
+            await ApplyReadBarrierAsync(ReadBarrierType.Strong, token).ConfigureAwait(false);
+        while (!IsConfirmed(read) && !leadership.Lost.IsCancellationRequested);
     }
 
     /// <summary>Sends entries to the followers now, and does not wait for the next heartbeat.</summary>
@@ -252,6 +269,12 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     private DurableLog Entries => (DurableLog)AuditTrail;
 
     private static ClusterMemberId IdOf(Hello sender) => ClusterMemberId.FromEndPoint(RaftAddress.Parse(sender.Address));
+
+    private bool IsConfirmed(long read)
+    {
+        var members = Members;
+        return members.Count(p => !p.IsRemote || p.ConfirmedRead >= read) > members.Count / 2;
+    }
 
     private Peer PeerAt(EndPoint address)
     {
