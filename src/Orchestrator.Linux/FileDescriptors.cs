@@ -1,6 +1,8 @@
+using System.Runtime;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux.X64;
 
 namespace Orchestrator.Linux;
 
@@ -34,6 +36,9 @@ public sealed class Pipe(SafeFileHandle reader, SafeFileHandle writer) : IDispos
 public static unsafe class FileDescriptors
 {
     private const int CloseOnExec = 0x80000, NonBlocking = 0x800, LimitOfDescriptors = 7;
+
+    // The mask has the signals below 32, except ILL, TRAP, ABRT, BUS, FPE and SEGV, which a thread causes itself.
+    private const ulong HandledSignals = 0x7FFFFB07;
 
     public static int Number(this SafeHandle handle) => (int)handle.DangerousGetHandle();
 
@@ -160,6 +165,22 @@ public static unsafe class FileDescriptors
         const int getFlags = 3, setFlags = 4;
         var flags = Libc.Check(Libc.fcntl(fd, getFlags, 0), "fcntl");
         Libc.Check(Libc.fcntl(fd, setFlags, flags | NonBlocking), "fcntl");
+    }
+
+    /// <summary>
+    /// Gives the calling thread its own, nearly empty table of descriptors. Afterwards the thread must not use the
+    /// files of the process. It must not queue work either, because a new thread of the pool would inherit the table.
+    /// </summary>
+    internal static void UnshareTable()
+    {
+        const int block = 0, unshare = 2, standardStreams = 3, startupFiles = 32;
+        // The JIT compiler maps a file on every thread, and .NET opens that file among its first ones.
+        var firstFree = JitInfo.GetCompiledMethodCount() == 0 ? standardStreams : startupFiles;
+        // .NET's signal handler writes to a pipe that the new table may lack, so other threads must handle these.
+        var signals = HandledSignals;
+        var blocked = Libc.syscall((nint)Syscall.rt_sigprocmask, block, (nint)(&signals), 0, sizeof(ulong), 0, 0);
+        Libc.Check(blocked, "block signals");
+        Libc.Check(Libc.syscall((nint)Syscall.close_range, firstFree, -1, unshare, 0, 0, 0), "close_range");
     }
 
     /// <summary>Returns this process' limit on open descriptors.</summary>

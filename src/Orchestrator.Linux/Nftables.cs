@@ -17,21 +17,24 @@ public sealed unsafe class Nftables : IDisposable
     private const uint HandleFlag = 8;
     private const int LongestQuote = 4000;
 
+    // libnftables aborts the process if its socket has a number that select cannot use. So it runs on a thread with its
+    // own table of descriptors. A new thread inherits the network namespace.
+    private readonly NetnsThread _thread = new();
     private nint _context;
+    private bool _disposed;
 
-    /// <exception cref="NftablesException">libnftables is not installed.</exception>
+    /// <exception cref="NftablesException">libnftables is not installed, or the kernel is too old.</exception>
     public Nftables()
     {
         try
         {
-            _context = nft_ctx_new(0);
+            _thread.RunAsync(Open).GetAwaiter().GetResult();
         }
-        catch (DllNotFoundException e)
+        catch
         {
-            throw new NftablesException($"{Name} is missing: install the package libnftables1 (Debian, Ubuntu) or nftables ({e.Message.Split('\n')[0]})");
+            Dispose();
+            throw;
         }
-        if (nft_ctx_buffer_output(_context) != 0 || nft_ctx_buffer_error(_context) != 0)
-            throw new NftablesException($"{Name} cannot buffer what it prints");
     }
 
     /// <summary>
@@ -42,7 +45,41 @@ public sealed unsafe class Nftables : IDisposable
     /// because the line number in that error is always that of the first line.</exception>
     public string Run(string commands, bool withHandles = false)
     {
-        ObjectDisposedException.ThrowIf(_context == 0, this);
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return _thread.RunAsync(() => RunCommands(commands, withHandles)).GetAwaiter().GetResult();
+    }
+
+    public void Dispose()
+    {
+        if (_disposed)
+            return;
+        _disposed = true;
+        if (_context != 0)
+            _thread.RunAsync(() => nft_ctx_free(_context)).GetAwaiter().GetResult();
+        _thread.Dispose();
+    }
+
+    private void Open()
+    {
+        try
+        {
+            FileDescriptors.UnshareTable();
+            _context = nft_ctx_new(0);
+        }
+        catch (LinuxException e)
+        {
+            throw new NftablesException($"firewall rules need Linux 5.9 or later ({e.Message})");
+        }
+        catch (DllNotFoundException e)
+        {
+            throw new NftablesException($"{Name} is missing: install the package libnftables1 (Debian, Ubuntu) or nftables ({e.Message.Split('\n')[0]})");
+        }
+        if (nft_ctx_buffer_output(_context) != 0 || nft_ctx_buffer_error(_context) != 0)
+            throw new NftablesException($"{Name} cannot buffer what it prints");
+    }
+
+    private string RunCommands(string commands, bool withHandles)
+    {
         nft_ctx_output_set_flags(_context, withHandles ? HandleFlag : 0);
         int result;
         fixed (byte* p = Libc.Z(commands))
@@ -52,13 +89,6 @@ public sealed unsafe class Nftables : IDisposable
         return result == 0
             ? output
             : throw new NftablesException($"nftables refused: {error.Split('\n')[0]}, in:\n{commands[..Math.Min(commands.Length, LongestQuote)]}");
-    }
-
-    public void Dispose()
-    {
-        if (_context != 0)
-            nft_ctx_free(_context);
-        _context = 0;
     }
 
     [DllImport(Name)] private static extern nint nft_ctx_new(uint flags);

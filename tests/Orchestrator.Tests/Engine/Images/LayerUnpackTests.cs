@@ -8,10 +8,6 @@ using static Orchestrator.Tests.Oci.TestImage;
 
 namespace Orchestrator.Tests.Engine.Images;
 
-/// <summary>These tests run alone, because a deep tree needs an open file for each level. libnftables would then abort
-/// the process in other tests, because it cannot use a socket with a high number.</summary>
-[CollectionDefinition(nameof(LayerUnpackTests), DisableParallelization = true)]
-[Collection(nameof(LayerUnpackTests))]
 public sealed class LayerUnpackTests : IDisposable
 {
     private readonly TemporaryStore _store = new();

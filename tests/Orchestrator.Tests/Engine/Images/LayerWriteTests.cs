@@ -4,7 +4,6 @@ using Xunit;
 
 namespace Orchestrator.Tests.Engine.Images;
 
-[Collection(nameof(LayerUnpackTests))]
 public sealed class LayerWriteTests : IDisposable
 {
     private readonly TemporaryStore _store = new();
