@@ -72,7 +72,9 @@ public sealed unsafe class Nftables : IDisposable
         }
         catch (DllNotFoundException e)
         {
-            throw new NftablesException($"{Name} is missing: install the package libnftables1 (Debian, Ubuntu) or nftables ({e.Message.Split('\n')[0]})");
+            throw new NftablesException(
+                $"{Name} is missing: install the package libnftables1 (Debian, Ubuntu) or nftables "
+                + $"({e.Message.Split('\n')[0]})");
         }
         if (nft_ctx_buffer_output(_context) != 0 || nft_ctx_buffer_error(_context) != 0)
             throw new NftablesException($"{Name} cannot buffer what it prints");
