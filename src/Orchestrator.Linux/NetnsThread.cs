@@ -12,7 +12,7 @@ public sealed class NetnsThread : IDisposable
     private readonly BlockingCollection<Action> _work = [];
     private readonly Thread _thread;
 
-    /// <param name="path">The file of the namespace to enter; null for the process' own namespace.</param>
+    /// <param name="path">The file of the namespace to enter; null for the namespace of the calling thread.</param>
     public NetnsThread(string? path = null)
     {
         _thread = new Thread(Loop) { IsBackground = true, Name = "netns" };
