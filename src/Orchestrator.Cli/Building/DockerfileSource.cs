@@ -22,7 +22,8 @@ internal sealed record DockerfileSource(string Name, string Text, string? Ignore
     {
         var path = named ?? s_standardNames.Select(n => Path.Combine(directory, n)).FirstOrDefault(File.Exists)
             ?? throw new RefusedException(
-                $"there is no Dockerfile in {directory}; name one with -f FILE", ExitCode.Usage);
+                $"there is no Dockerfile in {directory}; name one with orc build -f FILE, or with the compose key "
+                + "build.dockerfile", ExitCode.Usage);
         if (!File.Exists(path))
             throw new RefusedException($"there is no file {path}", ExitCode.Usage);
         var shown = path.StartsWith(directory + "/", StringComparison.Ordinal) ? path[(directory.Length + 1)..] : path;

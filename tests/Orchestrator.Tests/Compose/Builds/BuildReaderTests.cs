@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Cli;
 using Orchestrator.Cli.Building;
 using Orchestrator.Compose;
 using Orchestrator.Oci;
@@ -158,6 +159,11 @@ public sealed class BuildReaderTests
     [InlineData("{ context: /proc, dockerfile: a }", "there is no file /proc/a")]
     public void Missing_sources_are_found_before_a_build(string build, string? message) => Assert.Equal(
         message, ServiceBuilds.FindMissingFile(Load($"services: {{ a: {{ build: {build} }} }}").Builds.Single()));
+
+    [Fact]
+    public void The_error_about_a_missing_Dockerfile_names_the_compose_key() => Assert.Contains(
+        "build.dockerfile", Assert.Throws<RefusedException>(() => DockerfileSource.Find("/proc", null)).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void Services_are_built_after_those_that_they_use()
