@@ -14,8 +14,8 @@ public sealed class SystemCertificatesTests
     public async Task A_command_reads_none_of_the_certificates_that_the_machine_trusts()
     {
         var calls = await SystemCallTrace.AllOfTestAsync(Inner, "openat");
-        Assert.Contains(calls, c => c.Contains("libcrypto", StringComparison.Ordinal));
-        Assert.DoesNotContain(calls, c => c.Contains("/ssl/certs", StringComparison.Ordinal));
+        Assert.Contains(calls, c => c.Text.Contains("libcrypto", StringComparison.Ordinal));
+        Assert.DoesNotContain(calls, c => c.Text.Contains("/ssl/certs", StringComparison.Ordinal));
     }
 
     /// <summary>The test above runs this one in a process of its own, because it changes the whole process.</summary>

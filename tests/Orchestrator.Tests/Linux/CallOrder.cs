@@ -1,19 +1,21 @@
-using Xunit;
+using Xunit.Sdk;
 
 namespace Orchestrator.Tests.Linux;
 
 /// <summary>Finds system calls in the order in which they must happen.</summary>
-internal sealed class CallOrder(IReadOnlyList<string> calls)
+internal sealed class CallOrder(IReadOnlyList<SystemCall> calls)
 {
-    private int _next;
+    private SystemCall _previous = new("the start", -1, -1);
 
-    /// <summary>Finds the next call with this name that has all of the texts.</summary>
+    /// <summary>Finds a successful call with this name that has all of the texts. It must begin after the previous call
+    /// has returned, because a flush that still runs protects nothing.</summary>
     public void Find(string name, params string[] texts)
     {
-        var found = calls.Skip(_next).ToList().FindIndex(l =>
-            l.StartsWith(name, StringComparison.Ordinal) && texts.All(t => l.Contains(t, StringComparison.Ordinal)));
-        var all = string.Join('\n', calls);
-        Assert.True(found >= 0, $"no {name} of {string.Join(", ", texts)} after line {_next} of\n{all}");
-        _next += found + 1;
+        var found = calls.Where(c =>
+            c.Succeeded && c.Start > _previous.End && c.Text.StartsWith(name, StringComparison.Ordinal)
+            && texts.All(t => c.Text.Contains(t, StringComparison.Ordinal))).MinBy(c => c.End);
+        var all = string.Join('\n', calls.Where(c => c.Succeeded).Select(c => c.Text));
+        _previous = found ?? throw FailException.ForFailure(
+            $"no {name} of {string.Join(", ", texts)} after {_previous.Text} in\n{all}");
     }
 }

@@ -11,16 +11,14 @@ internal static class SystemCallTrace
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
 
     /// <param name="method">The full name of a test, "Class.Method".</param>
-    /// <returns>Lines such as "renameat2(AT_FDCWD, "/a", AT_FDCWD, "/b", 0) = 0" and "fsync(12&lt;/a&gt;) =
-    /// 0".</returns>
-    public static async Task<IReadOnlyList<string>> OfTestAsync(string method) =>
-        [.. (await AllOfTestAsync(method, Calls)).Where(l => l.EndsWith("= 0", StringComparison.Ordinal))];
+    /// <returns>The calls that create, rename, flush and delete files.</returns>
+    public static async Task<CallOrder> OfTestAsync(string method) => new(await AllOfTestAsync(method, Calls));
 
     /// <param name="method">The full name of a test. It may be explicit, so that it runs only in its own
     /// process.</param>
     /// <param name="calls">The names of the system calls, separated by commas.</param>
-    /// <returns>The lines of all calls, also of failed ones.</returns>
-    public static async Task<IReadOnlyList<string>> AllOfTestAsync(string method, string calls)
+    /// <returns>All calls, also failed ones.</returns>
+    public static async Task<IReadOnlyList<SystemCall>> AllOfTestAsync(string method, string calls)
     {
         Assert.SkipUnless(File.Exists(Program), "needs strace");
         var trace = Path.GetTempFileName();
@@ -41,7 +39,7 @@ internal static class SystemCallTrace
                 traced.Kill(entireProcessTree: true);
             }
             Assert.True(traced.ExitCode == 0, await output);
-            return [.. File.ReadLines(trace).Select(l => l[(l.IndexOf(' ', StringComparison.Ordinal) + 1)..].TrimStart())];
+            return SystemCall.ParseAll(File.ReadLines(trace));
         }
         finally
         {

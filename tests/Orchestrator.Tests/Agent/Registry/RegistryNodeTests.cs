@@ -34,8 +34,8 @@ public sealed class RegistryNodeTests
     public async Task Content_is_flushed_before_the_answer()
     {
         var calls = await TraceAsync(nameof(Uploaded_content_survives_a_restart_and_a_clean_up));
-        calls.Find("fsync", "/tmp/");
-        calls.Find("rename", "/tmp/", s_blob.Hex);
+        calls.Find("fsync", "/images/tmp/");
+        calls.Find("rename", "/images/tmp/", $"{s_blob.Hex}\")");
         calls.Find("fsync", "/blobs/sha256>");
         calls.Find("fsync", "/recent/a+b>");
     }
@@ -113,11 +113,11 @@ public sealed class RegistryNodeTests
             nameof(Manifests_are_copied_and_reported_and_their_content_stays_until_the_servers_release_it));
         var config = Digest.Of("config"u8).Hex;
         calls.Find("rename", "/registry/manifests.new", "/registry/manifests\"");
-        calls.Find("rename", "/tmp/", config);
+        calls.Find("rename", "/images/tmp/", $"{config}\")");
         calls.Find("fsync", "/registry/complete>");
         calls.Find("rename", "/registry/manifests.new", "/registry/manifests\"");
         calls.Find("fsync", "/registry>");
-        calls.Find("", config);
+        calls.Find("rename", $"{config}\", ", "/images/tmp/");
     }
 
     [Fact]
@@ -186,6 +186,6 @@ public sealed class RegistryNodeTests
             await Task.Delay(5, Stop);
     }
 
-    private static async Task<CallOrder> TraceAsync(string test) =>
-        new(await SystemCallTrace.OfTestAsync($"{typeof(RegistryNodeTests).FullName}.{test}"));
+    private static Task<CallOrder> TraceAsync(string test) =>
+        SystemCallTrace.OfTestAsync($"{typeof(RegistryNodeTests).FullName}.{test}");
 }

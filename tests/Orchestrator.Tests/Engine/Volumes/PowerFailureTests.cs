@@ -13,23 +13,11 @@ public sealed class PowerFailureTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         var test = $"{typeof(VolumeStoreTests).FullName}.{nameof(VolumeStoreTests.A_volume_arrives_as_it_was_and_takes_its_place_only_when_it_is_said_to_be_the_one)}";
         var calls = await SystemCallTrace.OfTestAsync(test);
-        int[] order =
-        [
-            Find("syncfs", ".arriving>"),
-            Find("rename", ".arrived\""),
-            Find("fsync", "/volumes>"),
-            Find("rename", ".arrived\"", "/to\""),
-            Find("fsync", "/volumes>"),
-            Find("unlink", ".old/"),
-        ];
-        Assert.DoesNotContain(-1, order);
-
-        int Find(string call, params string[] paths)
-        {
-            var found = _next < 0 ? -1 : calls.Skip(_next).ToList().FindIndex(l => l.StartsWith(call, StringComparison.Ordinal) && paths.All(p => l.Contains(p, StringComparison.Ordinal)));
-            return _next = found < 0 ? -1 : _next + found + 1;
-        }
+        calls.Find("syncfs", ".arriving>");
+        calls.Find("rename", ".arrived\"");
+        calls.Find("fsync", "/volumes>");
+        calls.Find("rename", ".arrived\"", "/to\"");
+        calls.Find("fsync", "/volumes>");
+        calls.Find("unlink", ".old/");
     }
-
-    private int _next;
 }
