@@ -90,7 +90,7 @@ public sealed class ClusterTests
             await file.WriteAsync(await File.ReadAllBytesAsync(other.Store.PathOf(blob.Digest), stop), stop);
         Assert.Equal(text, await registry.GetTextAsync("/v2/a/manifests/1"));
         Assert.Equal("config", await registry.GetTextAsync($"/v2/a/blobs/{config.Digest}"));
-        Assert.True(registry.Node.Has(config.Digest));
+        await registry.Node.WaitUntilStoredAsync(config.Digest);
     }
 
     [Fact]
@@ -117,6 +117,7 @@ public sealed class ClusterTests
         isRead.SetResult();
         await body.ReadExactlyAsync(part, Stop);
         Assert.Equal("fig"u8.ToArray(), part);
+        await registry.Node.WaitUntilStoredAsync(config.Digest);
     }
 
     [Fact]
