@@ -3,6 +3,7 @@ using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Control;
+using Orchestrator.Tests.Http;
 using Xunit;
 using Digest = Orchestrator.Oci.Digest;
 
@@ -90,7 +91,8 @@ public sealed class ClusterTests
             await file.WriteAsync(await File.ReadAllBytesAsync(other.Store.PathOf(blob.Digest), stop), stop);
         Assert.Equal(text, await registry.GetTextAsync("/v2/a/manifests/1"));
         Assert.Equal("config", await registry.GetTextAsync($"/v2/a/blobs/{config.Digest}"));
-        await registry.Node.WaitUntilStoredAsync(config.Digest);
+        // The client has the content before the node has flushed it.
+        await TestIngress.UntilAsync(() => registry.Node.Has(config.Digest));
     }
 
     [Fact]
@@ -117,7 +119,7 @@ public sealed class ClusterTests
         isRead.SetResult();
         await body.ReadExactlyAsync(part, Stop);
         Assert.Equal("fig"u8.ToArray(), part);
-        await registry.Node.WaitUntilStoredAsync(config.Digest);
+        await TestIngress.UntilAsync(() => registry.Node.Has(config.Digest));
     }
 
     [Fact]

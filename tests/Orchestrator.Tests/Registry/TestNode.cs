@@ -5,7 +5,6 @@ using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
 using Orchestrator.Registry.Clustering;
-using Xunit;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Tests.Registry;
@@ -75,18 +74,6 @@ internal sealed class TestNode : IAsyncDisposable
     }
 
     public bool Has(Digest digest) => File.Exists(Store.PathOf(digest));
-
-    /// <summary>Waits for the end of a copy, because a client has the content before the node has flushed it.</summary>
-    public async Task WaitUntilStoredAsync(Digest digest)
-    {
-        var began = TimeProvider.System.GetTimestamp();
-        while (!Has(digest))
-        {
-            var waited = TimeProvider.System.GetElapsedTime(began);
-            Assert.True(waited < TimeSpan.FromSeconds(20), $"the node did not store {digest}");
-            await Task.Delay(5, TestContext.Current.CancellationToken);
-        }
-    }
 
     public string PathOf(string name) => Path.Combine(_directory.FullName, name);
 
