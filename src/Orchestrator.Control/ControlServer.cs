@@ -65,7 +65,7 @@ public sealed class ControlServer : IAsyncDisposable
         _leader = new Leader(store, _proposals, options.Heartbeat, time, metrics, () => directory.DataKey.Find(store.State.Cluster), loggers);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
         _upkeep = new Upkeep(directory, settings, identity, store, time, _logger);
-        var calls = new OpenCalls(revocations);
+        var calls = new OpenCalls(time);
         _revocationWatch = new RevocationWatch(store, calls, _upkeep);
         _admission = new OwnAdmission(store, identity, _logger);
         _keyUpkeep = new KeyUpkeep(directory.DataKey, identity, store, _proposals, _logger);

@@ -1,14 +1,13 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Control.Calls;
 
 namespace Orchestrator.Control.Access;
 
 /// <summary>
-/// The gRPC calls that this server is answering. If a certificate is revoked, the calls of its holder are ended,
-/// because a stream may last for days.
+/// The gRPC calls that this server has admitted and is answering. If a certificate is revoked, the calls of its holder
+/// are ended, because a stream may last for days.
 /// </summary>
-internal sealed class OpenCalls(RevocationCheck revocations)
+internal sealed class OpenCalls(TimeProvider time)
 {
     // Administrators may revoke their own certificates. The call that does this is ended later, so that it can still
     // return its answer.
@@ -18,34 +17,42 @@ internal sealed class OpenCalls(RevocationCheck revocations)
     private readonly ConcurrentDictionary<OpenCall, bool> _calls = [];
 
     /// <summary>Adds a call. The caller of this method disposes the result when the gRPC call has ended.</summary>
-    public IDisposable Add(HttpContext context, Caller caller)
+    public IDisposable Add(HttpContext context, Func<bool> isRevoked)
     {
-        var call = new OpenCall(this, context, caller);
+        var call = new OpenCall(this, context, isRevoked);
         _calls.TryAdd(call, true);
         return call;
     }
 
     public async Task EndRevokedAsync(CancellationToken cancellation)
     {
-        foreach (var call in _calls.Keys)
-            call.EndIfRevoked(revocations, exceptPath: RevokePath);
-        await Task.Delay(s_answerTime, cancellation);
-        foreach (var call in _calls.Keys)
-            call.EndIfRevoked(revocations, exceptPath: null);
+        var revoked = _calls.Keys.Where(call => call.IsRevoked()).ToList();
+        foreach (var call in revoked.Where(call => !call.IsRevokeCall))
+            call.Abort();
+        await Task.Delay(s_answerTime, time, cancellation);
+        foreach (var call in revoked.Where(call => call.IsRevokeCall))
+            call.Abort();
     }
 
-    private sealed class OpenCall(OpenCalls all, HttpContext context, Caller caller) : IDisposable
+    private sealed class OpenCall(OpenCalls all, HttpContext context, Func<bool> isRevoked) : IDisposable
     {
-        // The lock prevents an abort after the end of the call, because the web server then uses the context for
+        // The lock prevents a use of the context after the end of the call, because the web server then uses it for
         // another call.
         private readonly Lock _lock = new();
         private bool _hasEnded;
 
-        public void EndIfRevoked(RevocationCheck revocations, string? exceptPath)
+        public bool IsRevokeCall { get; } = context.Request.Path.Value == RevokePath;
+
+        public bool IsRevoked()
         {
             lock (_lock)
-                if (!_hasEnded && context.Request.Path.Value != exceptPath && (revocations.Find(caller) is not null
-                    || revocations.RefusalOf(context.Connection.ClientCertificate) is not null))
+                return !_hasEnded && isRevoked();
+        }
+
+        public void Abort()
+        {
+            lock (_lock)
+                if (!_hasEnded)
                     context.Abort();
         }
 

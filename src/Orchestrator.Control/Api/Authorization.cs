@@ -12,7 +12,7 @@ namespace Orchestrator.Control.Api;
 internal sealed class Authorization(
     Identity identity, RefusalLog refusals, RevocationCheck revocations, OpenCalls calls, OwnAdmission admission)
 {
-    private const string JoiningPath = "/orchestrator.v1.Joining/";
+    private const string JoiningPath = "/orchestrator.v1.Joining";
 
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
@@ -25,9 +25,6 @@ internal sealed class Authorization(
             return;
         }
         var caller = Caller.Of(context, identity.Current);
-        // The call is added to the open calls before its certificate is checked. Otherwise a certificate that is
-        // revoked between these steps could keep its stream open.
-        using var call = calls.Add(context, caller);
         if (revocations.Find(caller) is { } revocation)
         {
             if (!MayJoinAgain(context.Request, revocation))
@@ -41,7 +38,27 @@ internal sealed class Authorization(
         if (RefusalOf(context, caller) is { } refusal)
             await RefuseAsync(context, caller, StatusOf(caller), refusal);
         else
+            await AnswerAsync(context, caller, next);
+    }
+
+    // Only admitted calls are added to the open calls, because an abort would hide the reason of a refusal.
+    private async Task AnswerAsync(HttpContext context, Caller caller, RequestDelegate next)
+    {
+        using var call = calls.Add(context, () => IsRevoked(context, caller));
+        // A certificate that was revoked since the first check would otherwise keep its stream open.
+        if (IsRevoked(context, caller))
+            context.Abort();
+        else
             await next(context);
+    }
+
+    private bool IsRevoked(HttpContext context, Caller caller)
+    {
+        if (revocations.Find(caller) is { } revocation && !MayJoinAgain(context.Request, revocation))
+            return true;
+        // A join needs no valid certificate, but a server that forwards it does.
+        return (caller.IsForwarded || !IsJoin(context.Request))
+            && revocations.RefusalOf(context.Connection.ClientCertificate) is not null;
     }
 
     private static StatusCode StatusOf(Caller caller) =>
@@ -59,8 +76,10 @@ internal sealed class Authorization(
     // A machine with a revoked certificate may still join with a valid token, like any other machine. But if an
     // administrator has revoked a node's certificate, the token in the settings of its agent must not let it return.
     private static bool MayJoinAgain(HttpRequest request, Revocation revocation) =>
-        request.Path.StartsWithSegments(JoiningPath.TrimEnd('/'), StringComparison.Ordinal)
-        && !(revocation is { Barred: true, Kind: CredentialKind.CredentialAgent });
+        IsJoin(request) && revocation is not { Barred: true, Kind: CredentialKind.CredentialAgent };
+
+    private static bool IsJoin(HttpRequest request) =>
+        request.Path.StartsWithSegments(JoiningPath, StringComparison.Ordinal);
 
     private async Task RefuseAsync(HttpContext context, Caller caller, StatusCode status, string reason)
     {

@@ -8,6 +8,9 @@ internal sealed class LinesLog : ILogger, ILoggerFactory
     private readonly Lock _lock = new();
     private readonly List<string> _lines = [];
 
+    /// <summary>Runs after each line, so that a test can act in the middle of the code that logs.</summary>
+    public Action? AfterLine { get; set; }
+
     public IReadOnlyList<string> Lines
     {
         get
@@ -21,6 +24,7 @@ internal sealed class LinesLog : ILogger, ILoggerFactory
     {
         lock (_lock)
             _lines.Add(formatter(state, exception));
+        AfterLine?.Invoke();
     }
 
     public ILogger CreateLogger(string categoryName) => this;

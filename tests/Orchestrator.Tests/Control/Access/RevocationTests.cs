@@ -203,14 +203,14 @@ public sealed class RevocationTests
         }
     }
 
-    private static async Task<FakeAgent> RegisterAsync(ServerGroup group, Credentials credentials)
+    internal static async Task<FakeAgent> RegisterAsync(ServerGroup group, Credentials credentials)
     {
         var agent = await FakeAgent.RegisterAsync(group.Channel(credentials), credentials.Id);
         await agent.UntilAsync(m => m.Registered is not null);
         return agent;
     }
 
-    private static async Task RemoveNodeAsync(ServerGroup group, string id)
+    internal static async Task RemoveNodeAsync(ServerGroup group, string id)
     {
         while (group.Servers[0].Store.State.Nodes[id].Status != NodeStatus.NodeDown)
             await Task.Delay(10, ServerGroup.Deadline);
@@ -221,7 +221,7 @@ public sealed class RevocationTests
     private static Task<Joined> JoinAsync(ServerGroup group, JoinToken token, Credentials? former) =>
         Joiner.JoinAsync([group.Servers[0].ApiAddress], token, "worker", ServerGroup.Deadline, former);
 
-    private static async Task RevokeAsync(ServerGroup group, CredentialKind kind, string name)
+    internal static async Task RevokeAsync(ServerGroup group, CredentialKind kind, string name)
     {
         var access = new ClusterAccess.ClusterAccessClient(group.Channel(Role.Admin));
         await access.RevokeAsync(new() { Kind = kind, Name = name }, cancellationToken: ServerGroup.Deadline);
