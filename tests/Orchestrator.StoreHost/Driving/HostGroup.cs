@@ -1,10 +1,9 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Orchestrator.Model;
+using Orchestrator.Tests;
 
 namespace Orchestrator.StoreHost.Driving;
 
@@ -54,7 +53,7 @@ public sealed class HostGroup : IAsyncDisposable
 
     public async Task<HostProcess> AddAsync()
     {
-        var (raft, api) = (FreePort(), FreePort());
+        var (raft, api) = (TestPorts.Next(), TestPorts.Next());
         var host = new HostProcess(Path.Combine(_directory.FullName, $"{_hosts.Count}"), raft, api, this);
         _hosts.Add(host);
         await host.StartAsync(bootstrap: _hosts.Count == 1);
@@ -192,27 +191,6 @@ public sealed class HostGroup : IAsyncDisposable
         catch (RpcException)
         {
             return null;
-        }
-    }
-
-    /// <summary>
-    /// A port below the kernel's range for outgoing connections, so that a restarted server finds it free.
-    /// </summary>
-    private static int FreePort()
-    {
-        while (true)
-        {
-            var port = Random.Shared.Next(18_000, 32_000);
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-                return port;
-            }
-            catch (SocketException)
-            {
-                // This port is in use, so another one is tried.
-            }
         }
     }
 }

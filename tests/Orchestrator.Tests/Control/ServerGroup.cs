@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Control;
@@ -54,8 +52,8 @@ internal sealed class ServerGroup : IAsyncDisposable
     {
         DataDirectory = Path.Combine(_directory.FullName, $"{_started++}"),
         Listen = "127.0.0.1",
-        ApiPort = FreePort(),
-        RaftPort = FreePort(),
+        ApiPort = TestPorts.Next(),
+        RaftPort = TestPorts.Next(),
         Hostname = $"server{_started}",
         Heartbeat = Heartbeat,
     };
@@ -107,27 +105,6 @@ internal sealed class ServerGroup : IAsyncDisposable
         foreach (var server in _servers)
             await server.DisposeAsync();
         _directory.Delete(recursive: true);
-    }
-
-    /// <summary>
-    /// A free port below the range for outgoing connections. The addresses must be known before any server listens.
-    /// </summary>
-    public static int FreePort()
-    {
-        while (true)
-        {
-            var port = Random.Shared.Next(12_000, 32_000);
-            using var listener = new TcpListener(IPAddress.Loopback, port);
-            try
-            {
-                listener.Start();
-                return port;
-            }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
-            {
-                // This port is in use, so the next one is tried.
-            }
-        }
     }
 
     private static CancellationTokenSource Limit(CancellationToken end)

@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Xunit;
@@ -124,10 +123,7 @@ public sealed class RegistryClientTests : IDisposable
     [Fact]
     public async Task What_is_missing_is_named_and_told_from_what_is_unreachable()
     {
-        var gone = new TcpListener(IPAddress.Loopback, 0);
-        gone.Start();
-        var address = gone.LocalEndpoint.ToString()!;
-        gone.Stop();
+        var address = $"127.0.0.1:{TestPorts.Next()}";
         var unreachable = await Assert.ThrowsAsync<RegistryException>(() => _client.ResolveAsync(ImageReference.Parse($"{address}/x:1"), null, Stop));
         Assert.Equal(RegistryFailure.Unreachable, unreachable.Failure);
         Assert.Contains($"image {address}/x:1: unreachable: connection refused", unreachable.Message, StringComparison.Ordinal);

@@ -15,18 +15,13 @@ public sealed class GitCloneTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("orc-git-test-").FullName;
     private readonly Process _server;
-    private readonly int _port;
+    private readonly int _port = TestPorts.Next();
 
     public GitCloneTests()
     {
         Run("git init -q -b main app && cd app && mkdir docker && echo 'FROM base' > docker/Dockerfile && ln -s / out"
             + " && git add . && git -c user.name=a -c user.email=a@b commit -qm 1 && git tag v1"
             + " && echo x > new && git add . && git -c user.name=a -c user.email=a@b commit -qm 2");
-        using (var free = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0))
-        {
-            free.Start();
-            _port = ((System.Net.IPEndPoint)free.LocalEndpoint).Port;
-        }
         _server = Process.Start("git", [
             "daemon", "--listen=127.0.0.1", $"--port={_port}", "--export-all", $"--base-path={_directory}",
             "--reuseaddr", _directory,

@@ -46,7 +46,7 @@ internal sealed class S3TestServer : IAsyncDisposable
              "credentials": [{"accessKey": "{{AccessKey}}", "secretKey": "{{SecretKey}}"}],
              "actions": ["Admin", "Read", "Write", "List"]}]}
             """);
-        var port = ServerGroup.FreePort();
+        var port = TestPorts.Next();
         Url = $"http://127.0.0.1:{port}";
         _server = Process.Start(new ProcessStartInfo(s_program, Arguments(settings, port))
         {
@@ -74,7 +74,7 @@ internal sealed class S3TestServer : IAsyncDisposable
         [
             "-logtostderr", "server", "-dir", _directory.FullName, "-ip", "127.0.0.1", "-ip.bind", "127.0.0.1",
             "-filer", "-s3", "-s3.config", settings, "-master.volumeSizeLimitMB", "64", "-s3.port", $"{port}",
-            .. ports.SelectMany(p => new[] { p, $"{ServerGroup.FreePort()}" }),
+            .. ports.SelectMany(p => new[] { p, $"{TestPorts.Next()}" }),
         ];
     }
 

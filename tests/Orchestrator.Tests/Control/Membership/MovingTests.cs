@@ -15,7 +15,7 @@ public sealed class MovingTests
         {
             var id = group.Servers[0].Id;
             await group.StopAsync(group.Servers[0]);
-            options[i] = options[i] with { ApiPort = ServerGroup.FreePort(), RaftPort = ServerGroup.FreePort() };
+            options[i] = options[i] with { ApiPort = TestPorts.Next(), RaftPort = TestPorts.Next() };
             var moved = await group.AddAsync(options[i]);
             await UntilAsync(() => IsKnown(group, moved) && options.All(o => AdminContext.Load(
                 Path.Combine(o.DataDirectory, "admin.json")).Servers.Contains(moved.ApiAddress)));
@@ -36,7 +36,7 @@ public sealed class MovingTests
         await using var group = new ServerGroup();
         var options = group.Options();
         await group.StopAsync(await group.AddAsync(options));
-        options = options with { RaftPort = ServerGroup.FreePort(), ApiPort = ServerGroup.FreePort() };
+        options = options with { RaftPort = TestPorts.Next(), ApiPort = TestPorts.Next() };
         var moved = await group.AddAsync(options);
         Assert.Equal(moved.ApiAddress, Assert.Single(moved.Store.State.Cluster!.Servers).ApiAddress);
         Assert.Equal([moved.ApiAddress], AdminContext.Load(Path.Combine(options.DataDirectory, "admin.json")).Servers);
@@ -67,7 +67,7 @@ public sealed class MovingTests
         await UntilAsync(() => joined.Store.Members.Count == 2);
         await group.StopAsync(joined);
         var refusal = await Assert.ThrowsAsync<ServerStartException>(
-            () => group.AddAsync(options with { RaftPort = ServerGroup.FreePort() }));
+            () => group.AddAsync(options with { RaftPort = TestPorts.Next() }));
         Assert.Contains("while the cluster has two servers", refusal.Message, StringComparison.Ordinal);
         await group.AddAsync(options);
         await SurvivingServerTests.CreateSecretAsync(group, "after");
@@ -81,7 +81,7 @@ public sealed class MovingTests
         await group.StopAsync(await group.AddAsync(options));
         File.Delete(Path.Combine(options.DataDirectory, "server", "store", "members"));
         var refusal = await Assert.ThrowsAsync<ServerStartException>(
-            () => group.AddAsync(options with { RaftPort = ServerGroup.FreePort() }));
+            () => group.AddAsync(options with { RaftPort = TestPorts.Next() }));
         Assert.Contains("has not joined the cluster completely", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -93,7 +93,7 @@ public sealed class MovingTests
         await group.StopAsync(group.Servers[2]);
         await group.StopAsync(group.Servers[1]);
         var refusal = await Assert.ThrowsAsync<ServerStartException>(
-            () => group.AddAsync(options[1] with { RaftPort = ServerGroup.FreePort() }));
+            () => group.AddAsync(options[1] with { RaftPort = TestPorts.Next() }));
         Assert.Contains($"127.0.0.1:{options[2].RaftPort} does not answer", refusal.Message, StringComparison.Ordinal);
         await group.AddAsync(options[1]);
         await SurvivingServerTests.CreateSecretAsync(group, "after");
@@ -105,7 +105,7 @@ public sealed class MovingTests
         await using var group = new ServerGroup();
         var options = await SurvivingServerTests.StartThreeAsync(group);
         await group.StopAsync(group.Servers[2]);
-        var moved = await group.AddAsync(options[2] with { ApiPort = ServerGroup.FreePort(), Hostname = "renamed" });
+        var moved = await group.AddAsync(options[2] with { ApiPort = TestPorts.Next(), Hostname = "renamed" });
         await UntilAsync(() => IsKnown(group, moved));
         Assert.Contains(group.Servers[0].Store.State.Cluster!.Servers, s => s.Hostname == "renamed");
     }

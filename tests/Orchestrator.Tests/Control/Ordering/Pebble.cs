@@ -34,8 +34,8 @@ internal sealed class Pebble : IAsyncDisposable
     {
         if (!File.Exists("/usr/bin/pebble"))
             Assert.Skip("needs Debian's package pebble: scripts/setup.sh test");
-        var (port, management) = (ServerGroup.FreePort(), ServerGroup.FreePort());
-        var (dns, dnsManagement) = (ServerGroup.FreePort(), ServerGroup.FreePort());
+        var (port, management) = (TestPorts.Next(), TestPorts.Next());
+        var (dns, dnsManagement) = (TestPorts.Next(), TestPorts.Next());
         var pebble = new Pebble(port, httpPort);
         pebble.WriteCertificate();
         var keys = bindingKey is null ? "{}" : $$"""{"customer": "{{bindingKey}}"}""";

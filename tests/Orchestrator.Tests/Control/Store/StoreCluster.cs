@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -173,11 +172,6 @@ internal sealed class StoreCluster : IAsyncDisposable
             Loggers = NullLoggerFactory.Instance,
         };
 
-        private static string FreeAddress()
-        {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-            return socket.LocalEndPoint!.ToString()!;
-        }
+        private static string FreeAddress() => $"127.0.0.1:{TestPorts.Next()}";
     }
 }
