@@ -9,7 +9,8 @@ public sealed class TidyTests
 {
     private static readonly Dictionary<string, string[]> s_allowedReferences = new()
     {
-        ["Model"] = [],
+        ["Protos"] = [],
+        ["Model"] = ["Protos"],
         ["Oci"] = [],
         ["Dockerfiles"] = ["Oci"],
         ["Registry"] = ["Model", "Oci"],

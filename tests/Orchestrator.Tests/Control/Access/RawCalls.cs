@@ -14,7 +14,7 @@ internal static class RawCalls
     /// </summary>
     public static IReadOnlyList<MethodDescriptor> Methods { get; } =
     [
-        .. typeof(ClusterState).Assembly.GetTypes()
+        .. typeof(Change).Assembly.GetTypes()
             .Where(t => t.Name.EndsWith("Reflection", StringComparison.Ordinal))
             .Select(t => t.GetProperty("Descriptor")?.GetValue(null)).OfType<FileDescriptor>()
             .SelectMany(f => f.Services).SelectMany(s => s.Methods),
