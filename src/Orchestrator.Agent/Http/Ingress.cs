@@ -31,6 +31,7 @@ internal sealed class Ingress : IAsyncDisposable
     // requests.
     private List<IngressClient> _processes = [];
     private IngressSetup? _setup;
+    private TaskCompletionSource _nextStep = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _pause = s_shortestPause;
     private long _startedMs, _checkedMs;
     private volatile string? _trouble;
@@ -103,6 +104,7 @@ internal sealed class Ingress : IAsyncDisposable
     {
         var next = new IngressSetup { Endpoints = { endpoints }, Networks = { networks }, PublishedPorts = { published }, UdpPublished = isUdpPublished };
         IngressClient[] processes;
+        Task started;
         lock (_lock)
         {
             next.Number = _setup?.Number ?? 0;
@@ -114,12 +116,15 @@ internal sealed class Ingress : IAsyncDisposable
             // The process that serves the routes ignores those with a lower number than the last ones. An earlier agent
             // may have sent the last ones, so take the number from the clock.
             next.Number = (ulong)Math.Max((long)next.Number + 1, _checkedMs);
+            started = Current is null && HasRoutes(next) && !HasRoutes(_setup) ? _nextStep.Task : Task.CompletedTask;
             (_setup, processes) = (next, [.. _processes]);
         }
         var certificates = next.Endpoints.SelectMany(e => e.Http).Select(r => r.CertificateVersion).Where(v => v.Length > 0).ToHashSet(StringComparer.Ordinal);
         var hasChanged = _certificates.Keep(certificates);
         Wake();
         await Task.WhenAll(processes.Select(p => p.ApplyAsync(next)));
+        // The node confirms the routes after this call, and an authority may then ask it for the proof of a host.
+        await started.WaitAsync(s_check, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!hasChanged)
             return;
         CertificatesNamed(certificates);
@@ -146,6 +151,8 @@ internal sealed class Ingress : IAsyncDisposable
         _changed.Dispose();
         _stop.Dispose();
     }
+
+    private static bool HasRoutes(IngressSetup? setup) => setup?.Endpoints.Any(e => e.Http.Count > 0) ?? false;
 
     private void Wake()
     {
@@ -182,6 +189,9 @@ internal sealed class Ingress : IAsyncDisposable
         while (!stop.IsCancellationRequested)
         {
             var pause = Timeout.InfiniteTimeSpan;
+            TaskCompletionSource step;
+            lock (_lock)
+                (step, _nextStep) = (_nextStep, new(TaskCreationOptions.RunContinuationsAsynchronously));
             try
             {
                 pause = await StepAsync();
@@ -198,6 +208,7 @@ internal sealed class Ingress : IAsyncDisposable
                 _trouble = $"HTTP routes are not served: {e.Message}";
                 pause = s_retry;
             }
+            step.SetResult();
             await _changed.WaitAsync(pause, stop).ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         }
     }

@@ -24,6 +24,10 @@ public sealed class Confirmations
         }
     }
 
+    /// <summary>Returns the newest revision that all ready nodes have confirmed.</summary>
+    public static ulong Everywhere(ClusterState state, Func<string, ulong> confirmed) => state.Nodes.Values
+        .Where(n => n.Status == NodeStatus.NodeReady).Select(n => confirmed(n.Id)).DefaultIfEmpty(ulong.MaxValue).Min();
+
     /// <summary>Records that all changes up to this revision that concern the agent were sent to it.</summary>
     /// <param name="revision">The revision of the state.</param>
     /// <param name="told">The changes that were sent, or null if there were none. If they contain endpoints, the agent

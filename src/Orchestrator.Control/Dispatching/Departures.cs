@@ -57,7 +57,7 @@ public sealed class Departures(TimeProvider time)
         Unconfirmed = unconfirmed;
         if (_leaving.Count == 0)
             return false;
-        var everywhere = state.Nodes.Values.Where(n => n.Status == NodeStatus.NodeReady).Select(n => confirmed(n.Id)).DefaultIfEmpty(ulong.MaxValue).Min();
+        var everywhere = Confirmations.Everywhere(state, confirmed);
         var stops = false;
         foreach (var (id, departure) in _leaving.ToList())
         {

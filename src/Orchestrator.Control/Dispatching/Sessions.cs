@@ -165,13 +165,22 @@ internal sealed class Sessions(
         }
     }
 
+    /// <summary>Returns the newest revision whose endpoints and routes all ready nodes have applied.</summary>
+    public ulong ConfirmedEverywhere()
+    {
+        lock (_lock)
+            return Confirmations.Everywhere(_view.State, ConfirmedBy);
+    }
+
+    private ulong ConfirmedBy(string nodeId) => _sessions.GetValueOrDefault(nodeId)?.ConfirmedRevision ?? 0;
+
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private void Release()
     {
         lock (_lock)
         {
-            if (departures.Release(_view.State, node => _sessions.GetValueOrDefault(node)?.ConfirmedRevision ?? 0))
+            if (departures.Release(_view.State, ConfirmedBy))
                 SendView(_view.State);
             if (departures.Unconfirmed.Count > 0)
                 logger.LogWarning(

@@ -51,7 +51,8 @@ internal sealed class LeaderWork
         VolumeBackups = new VolumeBackupLoop(
             store, proposals, Streams, new(store, new(proposer, this, Actors.Leader), Streams), key, clock,
             loggers.CreateLogger("backups"), lost);
-        Certificates = new CertificateOrders(store, proposals, key, time, loggers.CreateLogger("certificates"));
+        Certificates = new CertificateOrders(
+            store, proposals, Sessions, key, time, loggers.CreateLogger("certificates"));
     }
 
     public Sessions Sessions { get; }

@@ -17,13 +17,17 @@ namespace Orchestrator.Control.Ordering;
 /// due for renewal, or if the settings name another authority. Only the leader orders certificates, and only one at a
 /// time. The authority may send its check of a host to any node, and each node asks the leader for the answer.
 /// </summary>
-internal sealed class CertificateOrders(ReplicatedStore store, LeaderProposals proposals, Func<DataKey?> key, TimeProvider time, ILogger logger)
+internal sealed class CertificateOrders(
+    ReplicatedStore store, LeaderProposals proposals, Sessions sessions, Func<DataKey?> key, TimeProvider time,
+    ILogger logger)
 {
     private const string AccountName = "acme-account";
     private const int AnswerBytesMax = 1 << 20;
 
+    internal static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+
     // The pauses after a failed order are long, because authorities allow only a few failures an hour.
-    private static readonly TimeSpan s_period = TimeSpan.FromSeconds(2), s_firstPause = TimeSpan.FromMinutes(2), s_longestPause = TimeSpan.FromHours(6);
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromMinutes(2), s_longestPause = TimeSpan.FromHours(6);
 
     private readonly ConcurrentDictionary<string, string> _answers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
@@ -43,22 +47,22 @@ internal sealed class CertificateOrders(ReplicatedStore store, LeaderProposals p
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var routes = new RouteWait(time);
         while (true)
         {
-            await Task.Delay(s_period, time, cancellation);
+            await Task.Delay(Period, time, cancellation);
             // A locked server does not have the data key. So it cannot encrypt a new certificate, and orders none.
             if (key() is not { } sealing)
                 continue;
-            var hosts = store.State.Services.Values.Where(s => !s.Removing)
+            var state = store.State;
+            var hosts = state.Services.Values.Where(s => !s.Removing)
                 .SelectMany(HostsOf).DistinctBy(h => h.Host).ToList();
-            // A new host must wait for the next pass. The authority checks it over HTTP, and the nodes need a moment to
-            // open their ports for the route.
-            foreach (var (host, version) in hosts.Where(h => seen.Contains(h.Host)))
+            routes.Update(hosts.Select(h => h.Host), state.Revision);
+            var confirmed = sessions.ConfirmedEverywhere();
+            foreach (var (host, version) in hosts.Where(h => routes.IsOver(h.Host, confirmed)))
                 await VisitAsync(host, version, sealing, cancellation);
-            seen = [.. hosts.Select(h => h.Host)];
             _renewals.Keep(hosts.Select(h => h.Version).ToHashSet(StringComparer.Ordinal));
-            foreach (var gone in _failures.Keys.Where(h => !seen.Contains(h)))
+            foreach (var gone in _failures.Keys.Except(hosts.Select(h => h.Host)))
                 _failures.TryRemove(gone, out _);
         }
     }
