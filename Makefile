@@ -4,13 +4,13 @@ SHELL := /bin/bash
 CONFIGURATION ?= Release
 PROGRAMS := out/bin/orcd out/bin/orc out/bin/orc-runtime
 
-.PHONY: help setup build publish package install tool test test-v2 sim chaos requests lint unit docs demo bench bench-store bench-deploy bench-runtime bench-memory bench-scale bench-cluster bench-network bench-image bench-build bench-share clean
+.PHONY: help setup build publish package install tool test test-slow test-all test-lab test-v2 sim chaos requests lint unit docs demo bench bench-store bench-deploy bench-runtime bench-memory bench-scale bench-cluster bench-network bench-image bench-build bench-share bench-recovery clean
 
 help: ## Show this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: ## Install what building, testing, the demo and the benchmarks need (Debian packages; as root)
-	@scripts/setup.sh build test demo bench
+	@scripts/setup.sh build test peers demo bench
 
 build: ## Compile everything, warnings are errors
 	@scripts/setup.sh build
@@ -31,8 +31,17 @@ install: ## Install the programs and their units on this machine: PREFIX=/usr/lo
 tool: ## orc as a .NET tool, in out/packages: dotnet tool install -g Orchestrator.Cli --add-source out/packages
 	@dotnet pack src/Orchestrator.Cli -c $(CONFIGURATION) -p:AsTool=true -o out/packages -v quiet -nologo
 
-test: ## All tests: fast suites, and as root the suites with real programs and hosts
+test: ## The gate for each change, as root: lint, unit tests, fixed seeds, stored data, kills and a real cluster
 	@scripts/test.sh
+
+test-slow: ## Slow parts: PART="shipped cluster store search peers release", or those for the changes SINCE=COMMIT
+	@scripts/test.sh slow $(PART)
+
+test-all: ## The gate and all slow parts
+	@scripts/test.sh all
+
+test-lab: ## Integration tests against a lab that stays up: ARGS="-class *.JobTests"
+	@set -f; scripts/test-lab.sh $(ARGS)
 
 test-v2: publish ## The runtime, a cluster and the units of systemd on cgroup version 2 alone: Debian in an emulated machine
 	@scripts/test-v2.sh
@@ -52,16 +61,17 @@ requests: ## Two minutes of requests by the hundred thousand while everything is
 lint: ## Formatting, line width, function length, one type in a file: new violations fail, in seconds
 	@scripts/lint.sh
 
-unit: ## The unit tests that need no root, in one line: ARGS="-class *SchedulerTests" runs some of them
-	@scripts/unit.sh $(ARGS)
+unit: ## Unit tests, also without root: SUBJECT=Model or ARGS="-class *SchedulerTests" builds and runs only some
+	@set -f; scripts/unit.sh $(ARGS)
 
 docs: ## Write the reference pages of commands and metrics anew
-	@ORC_GOLDEN=rewrite scripts/unit.sh -namespace Orchestrator.Tests.Docs
+	@ORC_GOLDEN=rewrite SUBJECT=Cli scripts/unit.sh -namespace Orchestrator.Tests.Docs >/dev/null || \
+	  SUBJECT=Cli scripts/unit.sh -namespace Orchestrator.Tests.Docs
 
 demo: ## A real stack on six hosts (namespaces here) that loses a machine and heals; KEEP=1 leaves it running
 	@scripts/demo.sh
 
-bench: bench-store bench-deploy bench-runtime bench-memory bench-scale bench-cluster bench-network bench-image bench-build bench-share ## All benchmarks, beside the peers
+bench: bench-store bench-deploy bench-runtime bench-memory bench-scale bench-cluster bench-network bench-image bench-build bench-share bench-recovery ## All benchmarks, beside the peers
 
 bench-store: ## Committed changes per second, beside etcd
 	@scripts/setup.sh bench
@@ -104,6 +114,9 @@ bench-build: ## Images built from Dockerfiles, beside Docker and podman
 	@scripts/bench-build.sh
 	@scripts/bench-build-cluster.sh
 	@scripts/bench-build-neighbour.sh
+
+bench-recovery: ## How soon a cluster recovers from killed containers, nodes and leaders, beside its goals
+	@scripts/bench-recovery.sh
 
 clean: ## Remove everything that was built here (not the image cache)
 	@rm -rf out

@@ -7,14 +7,16 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 lab=$root/integration/lab.sh
 cluster=$1
-dir=$cluster/builds
-mkdir -p "$dir"/{whale,served,app,page,home}
+# A build needs an agent, so the student works on the first worker.
+dir=$cluster/agent1/builds
+mkdir -p "$dir"/{whale,served,app,page}
+cp "$cluster/admin.json" "$root/.cache/images/debian.tar" "$dir/"
 
 fail() { echo "build course: $*" >&2; exit 1; }
 same() { [ "$2" = "$3" ] || fail "$1: \"$2\" and \"$3\" differ"; }
 client() { "$lab" run "$cluster" client "$@"; }
 on() { # WORKER ARGS...
-  HOME=$dir/home ORC_CONTEXT=$cluster/admin.json ORC_ENGINE=$cluster/$1/run/engine.sock \
+  ORC_CONTEXT=$dir/admin.json ORC_ENGINE=$cluster/$1/run/engine.sock \
     "$lab" run "$cluster" "$1" "${ORC_BIN:-$root/out/bin}/orc" "${@:2}"
 }
 await() { # WHAT CMD...
@@ -36,7 +38,7 @@ serve() { # CMD...
   servers+=($!)
 }
 
-on agent1 import "$root/.cache/images/debian.tar" debian:12 >/dev/null
+on agent1 import "$dir/debian.tar" debian:12 >/dev/null
 tar -C "$dir/served" -xf "$root/.cache/images/debian.tar" --strip-components=3 ./srv/packages
 serve busybox httpd -f -p 10.99.0.254:8099 -h "$dir/served"
 await "the packages" client curl -sf http://10.99.0.254:8099/Packages

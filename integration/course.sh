@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The steps of a Docker course with the registry of a cluster: load an image, run it, change it, push it, and run it on
 # another node. Docker, Podman and skopeo push and pull the same images, with equal digests and equal files.
-#   course.sh DIR: a running cluster of lab.sh with three workers
+#   course.sh DIR: a running cluster of lab.sh with three workers and ORC_LAB_OWN_FILES=1
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -36,7 +36,8 @@ orc() { "$lab" orc "$cluster" "$@"; }
 client() { "$lab" run "$cluster" client "$@"; }
 # Runs orc on a worker, where it also manages the machine's own images and containers.
 on() { # WORKER ARGS...
-  ORC_CONTEXT=$cluster/admin.json ORC_ENGINE=$cluster/$1/run/engine.sock \
+  cp "$cluster/admin.json" "$cluster/$1/"
+  ORC_CONTEXT=$cluster/$1/admin.json DOCKER_CONFIG=$cluster/$1/docker ORC_ENGINE=$cluster/$1/run/engine.sock \
     "$lab" run "$cluster" "$1" "${ORC_BIN:-$root/out/bin}/orc" "${@:2}"
 }
 
@@ -85,7 +86,7 @@ make_files "$dir/files"
 tar -C "$dir/files" --xattrs --xattrs-include='*' --numeric-owner -cf "$dir/files.tar" .
 await "Docker" client docker info
 client docker import "$dir/files.tar" course:1 >/dev/null
-client docker save course:1 -o "$dir/course.tar"
+client docker save course:1 -o "$cluster/agent1/course.tar"
 
 password=$(orc registry user add student --push)
 for registry in $own $other; do
@@ -93,8 +94,9 @@ for registry in $own $other; do
   orc registry ca >/etc/docker/certs.d/$registry/ca.crt
   client docker login -u student --password-stdin $registry <<<"$password" >"$dir/login.log" 2>&1 || fail "no login"
 done
+for worker in agent1 agent2; do cp -r "$DOCKER_CONFIG" "$cluster/$worker/"; done
 
-on agent1 load -i "$dir/course.tar"
+on agent1 load -i "$cluster/agent1/course.tar"
 same "the output of a container" "hello" "$(on agent1 run --rm course:1 echo hello)"
 on agent1 run --name draft course:1 sh -c 'echo changed >/file; rm /gone'
 on agent1 commit -m "change a file" draft course:2
@@ -124,17 +126,17 @@ tree=$(client podman image mount $own/course/docker:1)
 list "$dir/files/odd" >"$dir/expected"
 list "$tree/odd" >"$dir/podman"
 on agent2 run --name files $other/course:2 true
-on agent2 export -o "$dir/exported.tar" files
+on agent2 export -o "$cluster/agent2/exported.tar" files
 on agent2 rm files
 mkdir "$dir/exported"
-tar -C "$dir/exported" --xattrs --xattrs-include='*' -xf "$dir/exported.tar"
+tar -C "$dir/exported" --xattrs --xattrs-include='*' -xf "$cluster/agent2/exported.tar"
 list "$dir/exported/odd" >"$dir/orc"
 diff "$dir/expected" "$dir/podman" >&2 || fail "Podman has other files"
 diff "$dir/expected" "$dir/orc" >&2 || fail "orc has other files"
 
 # GNU tar writes sparse files in a form that Docker does not unpack. An import must change it.
-tar -C "$dir/files/odd" -S -cf "$dir/sparse.tar" sparse
-on agent1 image import "$dir/sparse.tar" $debian/course/sparse:1 --insecure-registry $debian
+tar -C "$dir/files/odd" -S -cf "$cluster/agent1/sparse.tar" sparse
+on agent1 image import "$cluster/agent1/sparse.tar" $debian/course/sparse:1 --insecure-registry $debian
 client docker pull -q $debian/course/sparse:1 >/dev/null
 client docker tag $debian/course/sparse:1 $own/course/sparse:1
 client docker push -q $own/course/sparse:1 >/dev/null
@@ -143,13 +145,13 @@ same "the sparse file in Docker" "$(sha256sum <"$dir/files/odd/sparse")" \
   "$(client docker export sparse | tar -xO sparse | sha256sum)"
 on agent2 pull $own/course/sparse:1
 
-cat >"$dir/compose.yaml" <<END
+cat >"$cluster/laptop/compose.yaml" <<END
 services:
   web:
     image: $own/course/docker:1
     command: sleep 1000
     deploy: { mode: global }
 END
-orc apply -f "$dir/compose.yaml" --name course
+orc apply -f "$cluster/laptop/compose.yaml" --name course
 orc stack rm course
 echo "course: Docker, Podman, skopeo and orc agree"

@@ -14,30 +14,55 @@
 #   lab.sh new-servers DIR FLAGS...      make three more hosts, and start a cluster on them; the first gets the flags
 #   lab.sh cut DIR HOST | heal DIR HOST  disconnect its network, and connect it again
 #   lab.sh orc DIR ARGS...               run the CLI outside the hosts
-#   lab.sh run DIR HOST|client CMD...    run a command in the network of a host or of the CLI
+#   lab.sh run DIR HOST|laptop CMD...    run a command on a host, or as the user of the CLI
+#   lab.sh run DIR client CMD...         run a command as root in the network of the CLI, with this machine's files
 #   lab.sh push DIR NAME TAR ARGS...     import a root file system into the lab's registry as NAME
 #   lab.sh pid DIR HOST                  print the pid of its orcd
+#   lab.sh save-logs DIR TARGET          copy the logs of all programs into a directory
 #   lab.sh down DIR                      end and remove everything
+# With ORC_LAB_OWN_FILES=1 at `up` or `net`, the machines share no disk. Each sees only DIR/NAME of this machine's
+# files, and the servers also see DIR/backups as /mnt/backups. The CLI runs on "laptop", without root or an agent.
+# ORC_LAB_FLAGS and ORC_LAB_SERVER_FLAGS have more flags for each orcd, or for each server.
 # With ORC_LAB_OWN_PROGRAMS=1, each host has its own copy of the programs, so that `orc upgrade` can replace them.
 # ORC_LAB_PAUSE is the number of seconds between two checks of a condition.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/.." && pwd)
 bin=${ORC_BIN:-$root/out/bin}
+[[ $bin = /* ]] || bin=$PWD/$bin
 verb=${1:?usage: lab.sh VERB DIR ...; see the head of this file}
 dir=${2:?lab.sh $verb: a directory is needed}
 shift 2
 mkdir -p "$dir"
 dir=$(cd "$dir" && pwd)
 registry=10.99.0.254:5000
+user=65534
 
 prefix() { cat "$dir/prefix"; }
 netns() { echo "/run/netns/$(prefix)-$1"; }
 within() { local host=$1; shift; nsenter --net="$(netns "$host")" -- "$@"; }
-orc() { ORC_CONTEXT=$dir/admin.json within client "$bin/orc" "$@"; }
+has_own_files() { [ -d "$dir/disks" ]; }
+
+# Sets `entry` to the words that run a command on a machine.
+find_entry() { # HOST|laptop|client
+  entry=(nsenter "--net=$(netns "${1/laptop/client}")")
+  if [ "$1" = client ] || ! has_own_files; then
+    [ "$1" != laptop ] || entry+=(env "ORC_CONTEXT=$dir/admin.json")
+    return
+  fi
+  entry+=(--target "$(<"$dir/disks/$1/pid")" --mount --uts)
+  if [ "$1" = laptop ]; then
+    entry+=(--setuid "$user" --setgid "$user"
+      env -C "$dir/laptop" -u ORC_ENGINE -u TMPDIR "HOME=$dir/laptop" "ORC_CONTEXT=$dir/laptop/admin.json")
+  else
+    entry+=(env -u TMPDIR HOME=/root)
+  fi
+}
+on() { find_entry "$1"; "${entry[@]}" "${@:2}"; } # MACHINE CMD...
+orc() { on laptop "$bin/orc" "$@"; }
 # Runs orc for calls that are repeated until they succeed. ORC_CLI names another orc for them, because an orc that is
 # not compiled ahead of time needs half a second of CPU time for each call.
-ask() { ORC_CONTEXT=$dir/admin.json within client "${ORC_CLI:-$bin/orc}" "$@"; }
+ask() { on laptop "${ORC_CLI:-$bin/orc}" "$@"; }
 pidfile() { echo "$dir/$1/pid"; }
 pid_of() { cat "$(pidfile "$1")" 2>/dev/null || true; }
 hosts() { find "$dir" -mindepth 2 -maxdepth 2 -name address -printf '%h\n' | xargs -rn1 basename | sort; }
@@ -46,9 +71,9 @@ hosts() { find "$dir" -mindepth 2 -maxdepth 2 -name address -printf '%h\n' | xar
 address() { case $1 in server*) echo "10.99.0.${1#server}" ;; agent*) echo "10.99.0.$((10 + ${1#agent}))" ;; esac; }
 
 # Repeats a command until it succeeds. After the time limit, it prints the end of the last output.
-await() { # SECONDS WHAT CMD...
-  local deadline=$((SECONDS + $1)) what=$2
-  shift 2
+await() { # WHAT CMD...
+  local deadline=$((SECONDS + 60)) what=$1
+  shift
   until "$@" >"$dir/await.log" 2>&1; do
     if [ $SECONDS -ge $deadline ]; then
       echo "lab: gave up waiting for $what" >&2
@@ -68,16 +93,41 @@ make_network() { # SERVERS AGENTS
   within client ip link set sw up
   within client ip addr add 10.99.0.254/24 dev sw
   within client ip addr add fd99::254/64 dev sw nodad
+  start_registry
+  [ -z "${ORC_LAB_OWN_FILES:-}" ] || make_laptop
   local host
   for host in $(seq -f 'server%g' 1 "$1") $(seq -f 'agent%g' 1 "$2"); do make_host "$host"; done
-  start_registry
 }
+
+make_laptop() {
+  mkdir "$dir/disks" "$dir/backups"
+  install -d -o $user -g $user "$dir/laptop"
+  install -m 600 -o $user -g $user /dev/null "$dir/laptop/admin.json"
+  ln -s laptop/admin.json "$dir/admin.json"
+  mount_disk laptop
+}
+
+mount_disk() { # HOST|laptop
+  local disk=$dir/disks/$1 mounts=("rw:$dir/$1") programs
+  for programs in "$bin" "$(dirname "${ORC_CLI:-$bin/orc}")" "${DOTNET_ROOT:-/usr}"; do
+    [[ $programs/ = /usr/* ]] || mounts+=("ro:$programs")
+  done
+  [[ $1 != server* ]] || mounts+=("rw:$dir/backups:/mnt/backups")
+  mkdir -p "$disk"
+  setsid unshare --mount --uts "$root/integration/own-files.sh" "$1" "$disk" "${mounts[@]}" \
+    </dev/null >>"$dir/$1/log" 2>&1 9>&- &
+  echo $! >"$disk/pid"
+  disown
+  await "the disk of $1" test -e "/proc/$!/root/run/booted-$!"
+}
+unmount_disk() { kill_orcd "disks/$1" KILL; }
 
 make_host() {
   local host=$1
   mkdir -p "$dir/$host"
   address "$host" >"$dir/$host/address"
   [ -z "${ORC_LAB_OWN_PROGRAMS:-}" ] || install_programs "$host"
+  ! has_own_files || mount_disk "$host"
   ip netns add "$(prefix)-$host"
   within client ip link add "p-$host" type veth peer name eth0 netns "$(prefix)-$host"
   within client ip link set "p-$host" master sw up
@@ -92,7 +142,9 @@ make_host() {
 install_programs() { # HOST
   [ -d "$dir/programs" ] || { mkdir "$dir/programs"; cp -L "$bin"/{orc,orcd,orc-runtime} "$dir/programs/"; }
   cp -rl "$dir/programs" "$dir/$1/bin"
-  printf '#!/bin/sh\nexec "%s" restart "%s" "%s"\n' "$root/integration/lab.sh" "$dir" "$1" >"$dir/$1/restart"
+  # A host may not see this script, but the registry does.
+  printf '#!/bin/sh\nexec nsenter --mount --target %s "%s" restart "%s" "%s"\n' \
+    "$(pid_of registry)" "$root/integration/lab.sh" "$dir" "$1" >"$dir/$1/restart"
   chmod +x "$dir/$1/restart"
 }
 
@@ -105,7 +157,7 @@ storage: {filesystem: {rootdirectory: $dir/registry/data}, delete: {enabled: tru
 http: {addr: $registry}
 EOF
   spawn registry client docker-registry serve "$dir/registry/config.yml"
-  await 10 "the registry" within client curl -sf "http://$registry/v2/"
+  await "the registry" within client curl -sf "http://$registry/v2/"
 }
 
 # Starts a program in a new session, so that Ctrl-C in the user's terminal does not end it.
@@ -113,7 +165,8 @@ spawn() { # NAME HOST CMD...
   local name=$1 host=$2
   shift 2
   printf '%s\0' "$@" >"$dir/$name/command"
-  setsid nsenter --net="$(netns "$host")" -- "$@" </dev/null >>"$dir/$name/log" 2>&1 9>&- &
+  find_entry "$host"
+  setsid "${entry[@]}" "$@" </dev/null >>"$dir/$name/log" 2>&1 9>&- &
   echo $! >"$(pidfile "$name")"
   disown
 }
@@ -131,13 +184,14 @@ start() {
   read -ra settings <<<"${ORC_LAB_FLAGS:-}$(case $host in server*) echo " ${ORC_LAB_SERVER_FLAGS:-}" ;; esac)"
   case $host in
     "server$(first_server)") ;;
-    server*) join=(--join "10.99.0.$(first_server):4600" --token "$(token server)") ;;
+    server*)
+      [ -e "$dir/$host/data/joined" ] || join=(--join "10.99.0.$(first_server):4600" --token "$(token server)")
+      ;;
     agent*)
       join=(--join "$(seq -s, -f '10.99.0.%g:4600' "$(first_server)" "$(last_server)")" --token "$(token agent)"
         --run-dir "$dir/$host/run" --cgroup-parent "$(prefix)-$host")
       ;;
   esac
-  [ -e "$dir/$host/data/joined" ] && case $host in server*) join=() ;; esac
   if [ -d "$dir/$host/bin" ]; then
     programs=$dir/$host/bin
     settings+=(--restart-program "$dir/$host/restart")
@@ -151,19 +205,19 @@ servers_are() { [ "$(ask cluster info -o json | grep -c '"raftAddress"')" -eq "$
 nodes_ready_are() { [ "$(ask node ls -o json | grep -c 'NODE_READY')" -eq "$1" ]; }
 
 first_server() { cat "$dir/first-server" 2>/dev/null || echo 1; }
-last_server() { ls -d "$dir"/server* | wc -l; }
+last_server() { ls "$dir"/server*/address | wc -l; }
 
 start_servers() { # FLAGS of the first server...
   local first host count=1
   first=server$(first_server)
   start "$first" "$@"
-  await 20 "$first's cluster" test -s "$dir/$first/data/admin.json"
+  await "$first's cluster" test -s "$dir/$first/data/admin.json"
   cp "$dir/$first/data/admin.json" "$dir/admin.json"
-  await 20 "$first to answer" servers_are 1
+  await "$first to answer" servers_are 1
   touch "$dir/$first/data/joined"
   for host in $(seq -f 'server%g' $(($(first_server) + 1)) "$(last_server)"); do
     start "$host"
-    await 30 "$host to join" servers_are $((++count))
+    await "$host to join" servers_are $((++count))
     touch "$dir/$host/data/joined"
   done
   [ "$count" -eq 1 ] || orc cluster context refresh >/dev/null 2>&1 || true
@@ -181,14 +235,14 @@ up() { # SERVERS AGENTS
   make_network "$1" "$agents"
   start_servers
   for host in $(seq -f 'agent%g' 1 "$agents"); do start "$host"; done
-  await 30 "$agents ready nodes" nodes_ready_are "$agents"
+  await "$agents ready nodes" nodes_ready_are "$agents"
 }
 
 kill_orcd() { # HOST SIGNAL
   local pid
   pid=$(pid_of "$1")
   [ -n "$pid" ] && kill "-$2" "$pid" 2>/dev/null || return 0
-  await 20 "$1 to end" gone "$pid"
+  await "$1 to end" gone "$pid"
   rm -f "$(pidfile "$1")"
 }
 gone() { ! kill -0 "$1" 2>/dev/null || [ "$(awk '{print $3}' "/proc/$1/stat" 2>/dev/null)" = Z ]; }
@@ -223,6 +277,7 @@ clean_host() {
     [ -n "$(find /sys/fs/cgroup -type d -regex ".*/$(prefix)-$host\(-builds\)?" -print -quit 2>/dev/null)" ] || break
     sleep 0.1
   done
+  unmount_disk "$host"
   ip netns del "$(prefix)-$host" 2>/dev/null || true
 }
 
@@ -246,11 +301,19 @@ blackout() {
   done
 }
 
+save_logs() { # TARGET
+  local log
+  mkdir -p "$1"
+  for log in "$dir"/*/log; do cp "$log" "$1/$(basename "$(dirname "$log")").log"; done
+  on laptop timeout 10 "$bin/orc" ps --all >"$1/replicas.txt" 2>&1 || true
+}
+
 down() {
-  [ -e "$dir/prefix" ] || return 0
+  [ -e "$dir/prefix" ] || { rmdir --ignore-fail-on-non-empty "$dir"; return; }
   local host
   for host in $(hosts); do clean_host "$host"; done
   kill_orcd registry KILL
+  unmount_disk laptop
   ip netns del "$(prefix)-client" 2>/dev/null || true
   rm -rf "$dir"
 }
@@ -268,9 +331,10 @@ case $verb in
   cut) cut_cable "$1" ;;
   heal) heal_cable "$1" ;;
   orc) orc "$@" ;;
-  run) within "$@" ;;
+  run) find_entry "$1"; exec "${entry[@]}" "${@:2}" ;;
   push) within client "$bin/orc" image import "$2" "$registry/$1" --insecure-registry "$registry" "${@:3}" ;;
   pid) pid_of "$1" ;;
+  save-logs) save_logs "$1" ;;
   down) down ;;
   *) echo "lab.sh: unknown verb $verb" >&2; exit 2 ;;
 esac

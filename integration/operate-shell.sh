@@ -3,6 +3,7 @@ set -euo pipefail
 
 flags_of() { # agent|server
   echo "--insecure-registry 10.99.0.254:5000"
+  [ "$1" = agent ] || echo "--node-down-after 30s --election-timeout 2s"
   [ "$1" = server ] || echo "--cgroup-parent $(cat "$LAB/prefix")-$MACHINE"
 }
 end_program() { # PID
@@ -60,5 +61,13 @@ orcd() {
 # The administrator's machine reaches the server as root.
 ssh() { cat "$LAB/server1/lib/admin.json"; }
 apt-get() { :; }
-# No name server answers here. `orc doctor` reports that, also by its exit code.
-orc() { command orc "$@" || [ "$1" = doctor ]; }
+# `orc doctor` may report only what is true here: no name server answers, no backup is made yet, and the limit on
+# open files is that of the test.
+orc() {
+  [ "$1" = doctor ] || { command orc "$@"; return; }
+  local report unexpected
+  command orc "$@" || [ $? -eq 1 ]
+  report=$(command orc "$@" -o json) || [ $? -eq 1 ]
+  unexpected=$(grep '"subject"' <<<"$report" | grep -vE '"(names|backup|open files)"' || true)
+  [[ $report = *'"examined"'* && -z $unexpected ]] || { echo "orc $*: $report" >&2; return 1; }
+}

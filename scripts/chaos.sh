@@ -10,4 +10,5 @@ scripts/publish.sh --quick
 scripts/images.sh busybox
 dotnet build integration/Orchestrator.Integration -c Release -v quiet -nologo
 export ORC_BIN=${ORC_BIN:-$PWD/out/quick} ORC_CHAOS_SECONDS=${1:-600}
+export ORC_CHAOS_SEED=${ORC_CHAOS_SEED:-$RANDOM}
 exec integration/Orchestrator.Integration/bin/Release/net10.0/Orchestrator.Integration -noLogo -noColor -showLiveOutput -class '*ChaosTests'

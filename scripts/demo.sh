@@ -4,36 +4,41 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 began=$SECONDS
 [ "$(id -u)" -eq 0 ] || { echo "demo: containers and network namespaces need root: sudo make demo" >&2; exit 1; }
-scripts/setup.sh demo
+say() { printf '\n\033[1m[%3d s] %s\033[0m\n' $((SECONDS - began)) "$*"; }
 . scripts/sdk.sh
-scripts/images.sh flask redis &
+
+say "Making two images from Debian's packages, and compiling the programs (minutes at first, then cached)"
+scripts/setup.sh build
+{ scripts/setup.sh demo && scripts/images.sh flask redis; } &
 images=$!
 trap 'kill $images 2>/dev/null || true' EXIT
-scripts/publish.sh --quick
-export ORC_BIN=$PWD/out/quick
+# The analyzers are the work of `make test`.
+RunAnalyzers=false scripts/publish.sh --quick
+export ORC_BIN=$PWD/out/quick ORC_LAB_OWN_FILES=1
 wait $images
 
 dir=${DEMO_DIR:-/tmp/orc-demo}
 lab=integration/lab.sh
-say() { printf '\n\033[1m%s\033[0m\n' "$*"; }
 orc() { $lab orc "$dir" "$@"; }
 # Runs orc on the machine of a worker, which builds images.
 on_worker() {
-  ORC_CONTEXT=$dir/admin.json ORC_ENGINE=$dir/agent1/run/engine.sock $lab run "$dir" agent1 "$ORC_BIN/orc" "$@"
+  ORC_CONTEXT=admin.json ORC_ENGINE=$dir/agent1/run/engine.sock \
+    $lab run "$dir" agent1 env -C "$dir/agent1" "$ORC_BIN/orc" "$@"
 }
 from_outside() { $lab run "$dir" client curl -sS --max-time 5 "$@"; }
 clean_up() { [ -n "${KEEP:-}" ] || { say "Cleaning up"; $lab down "$dir"; }; }
 
 $lab down "$dir"
 trap clean_up EXIT
-say "Three servers and three agents join (6 network namespaces)"
+say "Three servers and three agents join (each has its own network and files)"
 $lab up "$dir" 3 3
 orc cluster info
 orc node ls
 
-say "One worker gets two images from files"
-on_worker import .cache/images/flask.tar flask:1
-on_worker import .cache/images/redis.tar demo/redis:8
+say "The first worker gets the project and two images as files"
+cp -rL "$dir/admin.json" manifests .cache/images/{flask,redis}.tar "$dir/agent1/"
+on_worker import flask.tar flask:1
+on_worker import redis.tar demo/redis:8
 
 say "orc apply -f manifests/hits/compose.yaml builds the third one, and the other workers copy them"
 BASE=flask:1 REGISTRY=demo on_worker apply -f manifests/hits/compose.yaml

@@ -1,47 +1,59 @@
 #!/usr/bin/env bash
-# The three programs as they ship, in out/bin. Skips what is newer than every source.
-#   PROGRAM...: only these programs
-#   --quick: for a first look. Compiling orcd and orc wholly ahead of time takes minutes on a small machine; unless out/bin is up to date, out/quick
-#   holds them half compiled (they need the SDK's runtime, and start slower). The container runtime is the shipped one.
+# Makes the three programs as they ship, in out/bin. A program that is newer than all of its sources is skipped.
+#   publish.sh [--quick] [PROGRAM...]
+# With --quick, out/quick gets orcd and orc as ReadyToRun programs, because compiling them ahead of time takes minutes.
+# They need the SDK's runtime, and start slower. The container runtime is always the one that ships.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+export DOTNET_TieredPGO=0
 mkdir -p out/bin
+declare -A projects=([orcd]=src/Orchestrator.Daemon [orc-runtime]=src/Orchestrator.Runtime [orc]=src/Orchestrator.Cli
+  [store-host]=tests/Orchestrator.StoreHost)
 
-is_new() { # PROGRAM
-  [ -e "$1" ] && [ -z "$(find src Directory.*.props global.json \( -name obj -o -name bin \) -prune -o -type f -newer "$1" -print -quit)" ]
+# Prints the directory of a project, and those of all projects that it needs.
+sources_of() { # PROJECT
+  local needed
+  echo "$1"
+  for needed in $(sed -n 's|.*<ProjectReference Include="\(.*\)/.*\.csproj.*|\1|p' "$1"/*.csproj); do
+    sources_of "$(realpath --relative-to=. "$1/$needed")"
+  done
 }
 
-publish() { # PROJECT PROGRAM
-  is_new "out/bin/$2" && return
-  echo "publishing $2"
-  dotnet publish "src/Orchestrator.$1" -c Release -o "out/publish/$2" -v quiet -nologo
-  install -m 755 "out/publish/$2/$2" out/bin/
+is_new() { # FILE PROGRAM
+  [ -e "$1" ] && [ -z "$(find $(sources_of "${projects[$2]}" | sort -u) {.,src}/Directory.*.props global.json \
+    \( -name obj -o -name bin -o -name '*.md' \) -prune -o -type f -newer "$1" -print -quit)" ]
 }
 
-quick() { # PROJECT PROGRAM
-  is_new "out/quick/$2" && return
-  echo "building $2 (quick form; make publish compiles it ahead of time)"
-  dotnet publish "src/Orchestrator.$1" -c Release -p:PublishAot=false -p:PublishReadyToRun=true -r linux-x64 --self-contained false -o out/quick -v quiet -nologo
-  touch "out/quick/$2"
+publish() { # PROGRAM
+  is_new "out/bin/$1" "$1" && return
+  echo "compiling $1 ahead of time"
+  dotnet publish "${projects[$1]}" -c Release -o "out/publish/$1" -v quiet -nologo
+  install -m 755 "out/publish/$1/$1" out/bin/
 }
 
-if [ "${1:-}" = --quick ]; then
-  if is_new out/bin/orcd && is_new out/bin/orc && is_new out/bin/orc-runtime; then
-    rm -rf out/quick
-    ln -s bin out/quick
-    exit
-  fi
+# The switches are those of the programs that ship, so that code which needs reflection fails here, too.
+publish_ready_to_run() { # PROGRAM FILE
+  is_new "$2" "$1" && return
+  echo "compiling $1"
+  dotnet publish "${projects[$1]}" -c Release -r linux-x64 --self-contained false -o "$(dirname "$2")" \
+    -p:PublishAot=false -p:PublishReadyToRun=true -p:DynamicCodeSupport=false -p:EventSourceSupport=false \
+    -p:JsonSerializerIsReflectionEnabledByDefault=false -v quiet -nologo
+  touch "$2"
+}
+
+publish_quickly() { # PROGRAM
   [ ! -L out/quick ] || rm out/quick
-  # make test and make lint analyze; a first look does not.
-  export RunAnalyzers=false
-  publish Runtime orc-runtime
-  quick Daemon orcd
-  quick Cli orc
-  install -m 755 out/bin/orc-runtime out/quick/
-  exit
-fi
-declare -A projects=([orcd]=Daemon [orc-runtime]=Runtime [orc]=Cli)
+  case $1 in
+    orc-runtime) publish "$1"; install -CD -m 755 "out/bin/$1" "out/quick/$1" ;;
+    store-host) publish_ready_to_run "$1" out/store-host/Orchestrator.StoreHost ;;
+    *) publish_ready_to_run "$1" "out/quick/$1" ;;
+  esac
+}
+
+action=publish
+[ "${1:-}" != --quick ] || { action=publish_quickly; shift; }
 [ $# -gt 0 ] || set -- orcd orc-runtime orc
 for program in "$@"; do
-  publish "${projects[$program]:?publish: unknown program $program; one of: ${!projects[*]}}" "$program"
+  : "${projects[$program]:?publish: unknown program $program; one of: ${!projects[*]}}"
+  $action "$program"
 done

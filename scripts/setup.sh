@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Installs what the given uses need from Debian, and nothing that is already there. Uses: build, test, v2, demo, bench.
+# Installs what the given uses need from Debian, and nothing that is already there.
+# Uses: build, test, peers, v2, demo, bench.
 set -euo pipefail
 
 declare -A packages=(
   [build]="gcc libc6-dev zlib1g-dev"
   [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps"
-  [test]="faketime postgresql-15 runc strace gcc libc6-dev zlib1g-dev iproute2 nftables
-    libnftables1 docker-registry busybox-static curl util-linux
-    bsdutils git procps iputils-ping bzip2 xz-utils zstd docker.io skopeo openssl tini podman conmon pebble nginx-light
-    prometheus"
+  [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
+    curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd"
+  [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin"
   [v2]="qemu-system-x86 cpio busybox-static mmdebstrap e2fsprogs"
   [bench]="gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static curl util-linux procps docker.io podman conmon etcd-server etcd-client crun runc mmdebstrap wrk haproxy nginx-light caddy nghttp2-client openssl python3"
 )

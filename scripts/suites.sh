@@ -1,54 +1,70 @@
-# Sourced by test.sh: runs the programs of test suites, and adds up their results.
-passed=0 failed=0 skipped=0
-logs=$(mktemp -d)
-failures=$logs/failures
-trap 'rm -rf "$logs"' EXIT
-rm -rf out/test-results
-mkdir -p out/test-results
+# Sourced by scripts that run suites of tests: runs their programs in timed steps, and adds up the results.
+# The counts are in files, because suites run in pipes and in the background.
+results=out/test-results
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+touch "$work"/{times,failures,counts}
+mkdir -p $results
+# Compilers and tests end too soon to gain from the profiling of the JIT compiler.
+export DOTNET_TieredPGO=0
 
-step() { # NAME CMD...
-  local began=$SECONDS
+count() { echo "$1 $2 ${3:-0}" >>"$work/counts"; } # PASSED FAILED [SKIPPED]
+fail() { echo "    $*" | tee -a "$work/failures"; count 0 1; return 1; }
+failures_so_far() { awk '{ failed += $2 } END { print failed + 0 }' "$work/counts"; }
+
+# A budget is for people to see where time goes. No step fails by it.
+step() { # NAME BUDGET-SECONDS CMD...
+  local began=$SECONDS before status=0
+  before=$(failures_so_far)
   echo "== $1"
-  "${@:2}"
-  echo "== $1 took $((SECONDS - began)) s" | tee -a "$logs/times"
+  "${@:3}" || status=$?
+  [ $status -eq 0 ] || [ "$(failures_so_far)" -gt "$before" ] || fail "the step \"$1\" has failed"
+  printf '== %-36s %5d s, budget %5d s\n' "$1" $((SECONDS - began)) "$2" | tee -a "$work/times"
+  [ "$(failures_so_far)" -eq "$before" ]
 }
 
-suite() { step "$(basename "$1")${2:+ ${*:2}}" run_and_tally "$@"; } # DIRECTORY [FILTER...]
+program_of() { echo "$1/bin/Release/net10.0/$(basename "$1")"; } # DIRECTORY
 
-run_and_tally() { # DIRECTORY [FILTER...]
-  run "$@" | tee "$logs/suite"
-  tally "$(basename "$1")" "$logs/suite"
+# The seed fixes the order of the tests. A suite that hangs names its running tests, and fails at the limit.
+suite() { # DIRECTORY [OPTION...]
+  local log
+  log=$(mktemp "$results/$(basename "$1")-XXX.log")
+  timeout --foreground --kill-after=30 "${suite_seconds:-900}" "$(program_of "$1")" :1 -noColor -noLogo \
+    -longRunning 300 -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
+  tally "$log" && check_skips "$log"
 }
 
-# A suite that hangs is a failed suite, and the others still run.
-run() { # DIRECTORY [FILTER...]
-  local name
-  name=$(basename "$1")
-  timeout --kill-after=30 1500 "$1/bin/Release/net10.0/$name" -noColor -noLogo "${@:2}" \
-    -result-xml "out/test-results/$name-$SECONDS.xml" 2>&1
-}
+without_routine() { sed -uE '/\[SKIP\]$/,+1d; /^ +(Discover(ing|ed)|Starting|Finished): |^=== TEST/d'; }
 
 # Prints the failed tests in a suite's log, with their reasons.
 reasons() { awk '/^    [^ ].*\[FAIL\]$/ { left = 8 } /^ ? ? ? ?[^ ]/ && !/\[FAIL\]$/ { left = 0 } left-- > 0' "$1"; }
 
-tally() { # PROJECT LOG
-  local totals
-  totals=$(grep -E "^ +$1 +Total: " "$2" | tail -1 | tr -d ',')
-  reasons "$2" >>"$failures"
-  if [[ $totals =~ Total:\ ([0-9]+)\ Errors:\ ([0-9]+)\ Failed:\ ([0-9]+)\ Skipped:\ ([0-9]+) ]]; then
-    passed=$((passed + BASH_REMATCH[1] - BASH_REMATCH[3] - BASH_REMATCH[4]))
-    failed=$((failed + BASH_REMATCH[2] + BASH_REMATCH[3]))
-    skipped=$((skipped + BASH_REMATCH[4]))
-  else
-    { echo "    $1 ended without a summary, after:"; tail -5 "$2"; } | tee -a "$failures"
-    failed=$((failed + 1))
-  fi
+tally() { # LOG
+  local total errors failed skipped explicit
+  reasons "$1" >>"$work/failures"
+  read -r total errors failed skipped explicit _ \
+    <<<"$(sed -nE 's/^ +Orchestrator[.A-Za-z]* +Total: //p' "$1" | tail -1 | tr -cd '0-9 ')"
+  [ -n "$total" ] || fail "a suite has ended without a summary: see $1" || return
+  [ "$total" -gt 0 ] || fail "a suite has found no test: see $1" || return
+  count $((total - failed - skipped - explicit)) $((errors + failed)) "$skipped"
+  [ $((errors + failed)) -eq 0 ]
+}
+
+# A missing tool must not pass for a passed test.
+check_skips() { # LOG
+  local unexpected
+  unexpected=$(sed -n '/\[SKIP\]$/ { N; s/ \[SKIP\]\n */: /p }' "$1" |
+    grep -vFf <(grep '^[^#]' tests/expected-skips.txt))
+  [ -z "$unexpected" ] || fail "these skips are not in tests/expected-skips.txt:"$'\n'"$unexpected"
 }
 
 # Times and failures are repeated at the end, because readers look for them there.
 summarize() {
-  cat "$logs/times"
-  if [ -s "$failures" ]; then echo "== Failed"; cat "$failures"; fi
-  echo "$passed passed, $failed failed, $skipped skipped"
-  [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+  [ ! -s "$work/times" ] || { echo; cat "$work/times"; printf '== %-36s %5d s\n' "in all" $SECONDS; }
+  [ ! -s "$work/failures" ] || { echo "== Failed"; cat "$work/failures"; }
+  awk '{ passed += $1; failed += $2; skipped += $3 } END {
+    if (skipped) print skipped " skipped"
+    printf "%d passed, %d failed\n", passed, failed
+    exit failed || !passed
+  }' "$work/counts"
 }

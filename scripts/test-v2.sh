@@ -6,6 +6,7 @@
 #     runtime               the container runtime (tests/cgroup-v2/runtime)
 #     cluster               a cluster on three hosts (tests/cgroup-v2/cluster)
 #     paused                an agent whose machine is paused and resumed (tests/cgroup-v2/paused.sh)
+#     power                 a server whose machine loses its power (tests/cgroup-v2/power)
 # KERNEL=PACKAGE chooses another kernel of Debian's; VERBOSE=1 shows the guest's console.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -91,19 +92,25 @@ runtime() {
   boot runtime 400 1024
 }
 
-cluster() {
+# Prepares a guest with Debian and the programs, which runs a file of tests/cgroup-v2.
+prepare_guest() { # CASES
   scripts/images.sh busybox guest
   begin
-  mkdir -p "$work/root/project/out/bin" "$work/root/project/integration" "$work/disk"
-  cp "$bin"/{orcd,orc,orc-runtime} .cache/images/busybox.tar "$work/root/project/out/bin/"
-  cp integration/lab.sh "$work/root/project/integration/"
-  cp tests/cgroup-v2/cluster "$work/root/project/cases"
-  gcc -static -Os -o "$work/root/project/sctp" tests/cgroup-v2/sctp.c
-  chmod u+w "$work/root/project/out/bin/busybox.tar"
-  tar -C "$work/root/project" --append -f "$work/root/project/out/bin/busybox.tar" ./sctp
+  mkdir -p "$work/root/project/out/bin" "$work/disk"
+  cp "$bin"/{orcd,orc,orc-runtime} "$work/root/project/out/bin/"
+  cp "tests/cgroup-v2/$1" "$work/root/project/cases"
   install -m 755 tests/cgroup-v2/init-disk "$work/root/init"
   modules virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk
   make_disk .cache/images/guest.tar
+}
+
+cluster() {
+  prepare_guest cluster
+  cp .cache/images/busybox.tar "$work/root/project/out/bin/"
+  install -D -t "$work/root/project/integration" integration/lab.sh
+  gcc -static -Os -o "$work/root/project/sctp" tests/cgroup-v2/sctp.c
+  chmod u+w "$work/root/project/out/bin/busybox.tar"
+  tar -C "$work/root/project" --append -f "$work/root/project/out/bin/busybox.tar" ./sctp
   boot cluster 700 2500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
 }
 
@@ -168,17 +175,16 @@ packages() { # IMAGE
 bookworm() { packages guest; }
 trixie() { packages trixie; }
 
+power() {
+  prepare_guest power
+  boot "power" 300 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
+  boot "power after the cut" 300 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
+}
+
 # The server and a second agent run here, so the guest can be paused.
 paused() {
   scripts/setup.sh v2 demo
-  scripts/images.sh busybox guest
-  begin
-  mkdir -p "$work/root/project/out/bin" "$work/disk"
-  cp "$bin"/{orcd,orc-runtime} "$work/root/project/out/bin/"
-  cp tests/cgroup-v2/paused "$work/root/project/cases"
-  install -m 755 tests/cgroup-v2/init-disk "$work/root/init"
-  modules virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk
-  make_disk .cache/images/guest.tar
+  prepare_guest paused
   pack
   ORC_BIN=$(realpath "$bin") tests/cgroup-v2/paused.sh \
     "$kernel"/boot/vmlinuz-* "$work/initrd" "$work/disk.img" >"$work/lines" 2>&1 || true
@@ -186,7 +192,7 @@ paused() {
 }
 
 # The parts run in turn, because each emulated machine keeps two processors busy.
-[ $# -gt 0 ] || set -- bookworm runtime cluster paused
+[ $# -gt 0 ] || set -- bookworm runtime cluster paused power
 for part in "$@"; do
   began=$SECONDS
   $part

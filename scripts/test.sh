@@ -1,88 +1,60 @@
 #!/usr/bin/env bash
-# Runs every test suite and ends with one line for all: N passed, N failed, N skipped. SUITES names the directories of
-# some suites instead. The time of each step is printed, and out/test-results has the time of each test.
+# Runs tests, and ends with the line "N passed, N failed". CONTRIBUTING.md says what the gate and each part cover.
+#   test.sh                  the gate, which ends at its first failed step
+#   test.sh slow [PART...]   slow parts; without a name, those that the changes since the commit $SINCE concern
+#   test.sh all              the gate, and then all slow parts
 set -uo pipefail
 cd "$(dirname "$0")/.."
-scripts/setup.sh build test v2 || exit 1
+[ "$(id -u)" -eq 0 ] || { echo "test: containers need root; \`make unit\` runs the tests that need none" >&2; exit 1; }
 . scripts/sdk.sh
+rm -rf out/test-results
 . scripts/suites.sh
+. scripts/slow-parts.sh
+# A run must not depend on the settings of an earlier experiment.
+unset ORC_GOLDEN ORC_SEARCH ORC_LAB
+export STORE_HOST_PROGRAM=$PWD/out/store-host/Orchestrator.StoreHost
 
-# Compilers and tests end too soon to gain from the profiling of the JIT compiler.
-export DOTNET_TieredPGO=0
-export STORE_HOST_PROGRAM=$PWD/out/publish/store-host/Orchestrator.StoreHost
-# The launch stress is longer here than in `make unit`.
-export ORC_LAUNCHES=${ORC_LAUNCHES:-300}
-unit=tests/Orchestrator.Tests simulation=tests/Orchestrator.Simulation integration=integration/Orchestrator.Integration
-large_layer='*.ShareTests.A_small_change_of_a_large_layer*'
-first_release='*.UpgradeTests.A_cluster_of_the_first_release*'
-
-# These steps wait for downloads or use only one processor, so they run beside the compiler.
-fetch() {
-  scripts/images.sh busybox debian postgres guest && scripts/seaweedfs.sh || return
-  # The tests of upgrades need the first release. An error is ignored here, because these tests report it.
-  scripts/release.sh 90d4c25 >/dev/null || true
+# Runs a command that mostly waits beside one that needs the processors.
+beside() { # BACKGROUND CMD...
+  local pid status=0
+  "$1" &
+  pid=$!
+  "${@:2}" || status=$?
+  wait $pid && return $status
 }
 
-compile() {
-  dotnet build Orchestrator.sln -c Release -v quiet -nologo && scripts/publish.sh orc-runtime || return
-  # The kill matrix starts this server hundreds of times, so it is compiled ahead of time like the product.
-  dotnet publish tests/Orchestrator.StoreHost -c Release -o out/publish/store-host -v quiet -nologo
+compile() { dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
+fetch_tools() { scripts/setup.sh test && scripts/images.sh busybox; }
+lint() { scripts/lint.sh && count 1 0; }
+
+# Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
+publish_quickly() {
+  scripts/publish.sh --quick orc-runtime orcd orc store-host || return
+  export ORC_BIN=$work/bin
+  cp -r out/quick "$ORC_BIN" && chmod -R a+rX "$work"
 }
 
-prepare() {
-  fetch &
-  compile || { wait; exit 1; }
-  wait $! || exit 1
-  if scripts/lint.sh; then passed=1; else failed=1; fi
+short() { suite "$1" -trait- 'Part=*' "${@:2}"; } # DIRECTORY [OPTION...]
+units() { local subject; for subject; do short "tests/Orchestrator.$subject.Tests" || return; done; }
+
+gate() {
+  step "lint" 60 lint &&
+    step "build with analyzers" 360 beside fetch_tools compile &&
+    step "programs" 150 publish_quickly &&
+    step "model, images, HTTP and commands" 120 units Model Images Http Cli &&
+    step "simulator with fixed seeds" 60 short tests/Orchestrator.Simulation &&
+    step "servers" 90 short tests/Orchestrator.Control.Tests -maxThreads 6 &&
+    step "nodes" 120 units Node &&
+    step "container runtime" 40 short tests/Orchestrator.Conformance &&
+    ORC_ROUNDS=1 step "killed and paused servers" 40 short tests/Orchestrator.Durability &&
+    step "stored data and a real cluster" 240 short integration/Orchestrator.Integration
 }
 
-# The first suites do not need orcd and orc. So the processor time that they leave is used to compile these programs.
-suites_of_parts() {
-  nice -n 19 scripts/publish.sh orcd &
-  local daemon=$!
-  suite tests/Orchestrator.Conformance
-  suite tests/Orchestrator.Durability
-  nice -n 19 scripts/publish.sh orc &
-  # The launch stress collects garbage without a pause, which would stall all other tests of its process.
-  suite $unit -class '*.LaunchStressTests'
-  wait $daemon || { wait; exit 1; }
-  suite $unit -class- '*.LaunchStressTests'
-  wait $! || exit 1
-}
-
-# The integration tests mostly wait, so the simulator runs beside them. It has a clock of its own.
-suites_of_programs() {
-  suite integration/Orchestrator.Machine
-  { renice -n 19 -p $BASHPID >/dev/null; run $simulation; } >"$logs/simulation" &
-  suite $integration -method- "$large_layer" -method- "$first_release"
-  wait
-  cat "$logs/simulation"
-  tally "$(basename $simulation)" "$logs/simulation"
-  # This test runs alone, because its six nodes need all processors to unpack their layers in time.
-  suite $integration -method "$large_layer"
-  # This test runs alone, because a restarted agent must connect before the servers count its node as down.
-  suite $integration -method "$first_release"
-}
-
-# Emulated machines run alone, because they would miss their deadlines beside other programs.
-emulated_machines() {
-  scripts/test-v2.sh 2>&1 | tee "$logs/v2"
-  grep '^not ok' "$logs/v2" >>"$failures"
-  if [[ $(grep '^version 2:' "$logs/v2") =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed ]]; then
-    passed=$((passed + BASH_REMATCH[1])) failed=$((failed + BASH_REMATCH[2]))
-  else
-    echo "    the emulated machines ended without a summary" | tee -a "$failures"
-    failed=$((failed + 1))
-  fi
-}
-
-step "build and lint" prepare
-if [ -n "${SUITES:-}" ]; then
-  scripts/publish.sh || exit 1
-  for project in $SUITES; do suite "$project"; done
-else
-  suites_of_parts
-  suites_of_programs
-  step "cgroup version 2" emulated_machines
-fi
+scripts/setup.sh build || exit 1
+case ${1:-gate} in
+  gate) gate ;;
+  slow) run_parts "${@:2}" ;;
+  all) gate && run_parts "${parts[@]}" ;;
+  *) echo "test: unknown argument $1; expected slow or all" >&2; exit 2 ;;
+esac
 summarize

@@ -4,19 +4,18 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Replaces the CA of a cluster while it answers requests.</summary>
+[Slow(Part.Cluster)]
 public sealed class AuthorityTests : IAsyncLifetime
 {
     private const int Port = 8142;
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(40);
-
-    private readonly Lab _lab = new();
+    private readonly Lab _lab = new() { Timers = "--node-down-after 10s --election-timeout 2s" };
 
     public ValueTask InitializeAsync() => _lab.InitializeAsync();
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
-    [Fact(Timeout = 4 * 60_000)]
+    [Fact]
     public async Task A_rotation_loses_no_request_restarts_no_container_and_ends_the_old_CA()
     {
         Lab.NeedsRoot();
@@ -24,8 +23,7 @@ public sealed class AuthorityTests : IAsyncLifetime
         var oldAuthority = await SaveAuthorityAsync("old.pem");
         (await _lab.ApplyAsync(Stack)).Succeeded();
         var before = await StartedAsync();
-        using var asking = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var failures = _lab.AskAsync(Port, asking.Token);
+        var requests = await RequestLoop.StartAsync(_lab, Lab.Url("agent1", Port) + "passwd");
 
         await RotateWithoutAgent3Async();
         (await _lab.OrcAsync("--context", alice, "cluster", "context", "refresh")).Succeeded();
@@ -40,8 +38,7 @@ public sealed class AuthorityTests : IAsyncLifetime
         Assert.False(await IsRegistryTrustedAsync(oldAuthority));
         (await _lab.OrcAsync("exec", "web/web.1", "true")).Succeeded();
         await RestartProgramsAsync();
-        await asking.CancelAsync();
-        Assert.Equal(0, await failures);
+        await requests.AssertNoneFailedAsync();
         Assert.Equal(before, await StartedAsync());
     }
 
@@ -77,11 +74,11 @@ public sealed class AuthorityTests : IAsyncLifetime
     private async Task StopAgent3Async()
     {
         (await _lab.ScriptAsync("stop", "agent3")).Succeeded();
-        await Lab.AwaitAsync("the node to be down", s_patience, async () =>
+        await Wait.UntilAsync("the node to be down", async () =>
             (await _lab.OrcListAsync("node", "ls")).Any(n => Lab.Text(n!, "status") == "NODE_DOWN"));
     }
 
-    private Task<TimeSpan> AwaitNodesFollowAsync() => Lab.AwaitAsync("all machines to follow", s_patience, async () =>
+    private Task<TimeSpan> AwaitNodesFollowAsync() => Wait.UntilAsync("all machines to follow", async () =>
     {
         var status = await _lab.OrcAsync("cluster", "ca", "status", "-o", "json");
         return status.ExitCode == 0 && JsonNode.Parse(status.Output)!["behind"]!.AsArray()
@@ -90,14 +87,14 @@ public sealed class AuthorityTests : IAsyncLifetime
 
     private async Task<string> ContextAsync(string name)
     {
-        var path = Path.Combine(_lab.Directory, $"{name}.json");
+        var path = Path.Combine(_lab.Laptop, $"{name}.json");
         (await _lab.OrcAsync("cluster", "context", "create", name, "--out", path)).Succeeded();
         return path;
     }
 
     private async Task<string> SaveAuthorityAsync(string name)
     {
-        var path = Path.Combine(_lab.Directory, name);
+        var path = Path.Combine(_lab.Laptop, name);
         await File.WriteAllTextAsync(path, (await _lab.OrcAsync("registry", "ca")).Succeeded());
         return path;
     }

@@ -3,16 +3,15 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>A service with autoscaling gets more replicas under load.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class AutoscalingTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class AutoscalingTests(Lab lab) : LabTest
 {
     [Fact]
     public async Task A_busy_service_gets_another_replica_and_people_choose_within_its_bounds()
     {
-        Lab.NeedsRoot();
         // The reservation is small, so that the load exceeds it even if other processes need the CPU.
         (await lab.ApplyAsync($$"""
-            name: busy
+            name: {{Name}}
             services:
               web:
                 image: {{Lab.Registry}}/busybox:1
@@ -24,10 +23,12 @@ public sealed class AutoscalingTests(Lab lab)
                     reservations: {cpus: "0.05"}
                   x-orc-autoscale: {max: 2, cpu: 50%, warmup: 0s}
             """)).Succeeded();
-        var grown = await Lab.AwaitAsync("a second replica", TimeSpan.FromSeconds(40), async () => (await lab.RunningAsync("busy")).Count == 2);
+        var grown = await Wait.UntilAsync("a second replica", async () => (await lab.RunningAsync(Name)).Count == 2);
         lab.Report($"a second replica after {grown.TotalSeconds:F1} s");
-        Assert.Contains("2/2 (auto 1-2, cpu ", (await lab.OrcAsync("service", "ls", "busy")).Output, StringComparison.Ordinal);
-        Assert.Contains("x-orc-autoscale keeps it within 1 to 2", (await lab.OrcAsync("service", "scale", "busy/web", "3")).Error, StringComparison.Ordinal);
-        await lab.RemoveStackAsync("busy");
+        Assert.Contains(
+            "2/2 (auto 1-2, cpu ", (await lab.OrcAsync("service", "ls", Name)).Output, StringComparison.Ordinal);
+        Assert.Contains("x-orc-autoscale keeps it within 1 to 2",
+            (await lab.OrcAsync("service", "scale", $"{Name}/web", "3")).Error, StringComparison.Ordinal);
+        await lab.RemoveStackAsync(Name);
     }
 }

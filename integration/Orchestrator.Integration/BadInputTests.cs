@@ -3,8 +3,8 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Invalid input causes one clear error with its place, and changes nothing.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class BadInputTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class BadInputTests(Lab lab) : LabTest
 {
     private const string Image = Lab.Registry + "/busybox:1";
 
@@ -23,7 +23,6 @@ public sealed class BadInputTests(Lab lab)
     [Theory, MemberData(nameof(Composes))]
     public async Task A_bad_compose_file_is_refused_by_name_and_place(string what, string compose, int exitCode, string[] words)
     {
-        Lab.NeedsRoot();
         var result = await lab.ApplyAsync(compose);
         Assert.True(exitCode == result.ExitCode, $"{what}: exit code {result.ExitCode}\n{result.Output}\n{result.Error}");
         foreach (var word in words) Assert.Contains(word, result.Error, StringComparison.Ordinal);
@@ -33,7 +32,6 @@ public sealed class BadInputTests(Lab lab)
     [Fact]
     public async Task A_file_of_50_MB_is_refused_at_once()
     {
-        Lab.NeedsRoot();
         var result = await lab.ApplyAsync("# " + new string('x', 50_000_000));
         Assert.Equal(2, result.ExitCode);
         Assert.Contains("MB", result.Error + result.Error.Replace("MiB", "MB", StringComparison.Ordinal), StringComparison.Ordinal);
@@ -42,24 +40,23 @@ public sealed class BadInputTests(Lab lab)
     [Fact]
     public async Task A_published_port_that_another_service_has_is_refused_by_name()
     {
-        Lab.NeedsRoot();
-        string Compose(string stack) => $"name: {stack}\nservices:\n  a:\n    image: {Image}\n    command: [\"sleep\", \"1000\"]\n    stop_grace_period: 1s\n    ports: [\"8190:80\"]\n";
-        (await lab.ApplyAsync(Compose("first"), "--detach")).Succeeded();
+        string Compose(string stack) => $"name: {stack}\nservices:\n  a:\n    image: {Image}\n"
+            + $"    command: [\"sleep\", \"1000\"]\n    stop_grace_period: 1s\n    ports: [\"{Port}:80\"]\n";
+        (await lab.ApplyAsync(Compose(Name), "--detach")).Succeeded();
         var result = await lab.ApplyAsync(Compose("second"));
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("8190", result.Error, StringComparison.Ordinal);
-        Assert.Contains("first", result.Error, StringComparison.Ordinal);
+        Assert.Contains($"{Port}", result.Error, StringComparison.Ordinal);
+        Assert.Contains(Name, result.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(await lab.OrcListAsync("stack", "ls"), s => Lab.Text(s!, "name") == "second");
-        await lab.RemoveStackAsync("first");
+        await lab.RemoveStackAsync(Name);
     }
 
     [Fact]
     public async Task A_wrong_token_is_refused()
     {
-        Lab.NeedsRoot();
         var token = System.Text.Json.Nodes.JsonNode.Parse((await lab.OrcAsync("cluster", "info", "--tokens", "-o", "json")).Succeeded())!["agentToken"]!.ToString();
         var wrong = token[..^4] + (token.EndsWith("aaaa", StringComparison.Ordinal) ? "bbbb" : "aaaa");
-        var orcd = Path.Combine(AppContext.BaseDirectory, "../../../../../out/bin/orcd");
+        var orcd = Lab.Program("orcd");
         var nodes = (await lab.OrcListAsync("node", "ls")).Count;
         var result = await lab.ScriptAsync("run", "client", orcd, "agent", "--join", "10.99.0.1:4600", "--token", wrong, "--data-dir", lab.Directory + "/intruder", "--run-dir", lab.Directory + "/intruder/run", "--advertise", "10.99.0.254", "--hostname", "intruder");
         Assert.NotEqual(0, result.ExitCode);
@@ -70,7 +67,6 @@ public sealed class BadInputTests(Lab lab)
     [Theory, InlineData(4600), InlineData(4601)]
     public async Task Garbage_and_strangers_at_a_port_change_nothing(int port)
     {
-        Lab.NeedsRoot();
         var before = await RevisionAsync();
         await lab.ScriptAsync("run", "client", "sh", "-c", $"head -c 100000 /dev/urandom | busybox nc -w 1 10.99.0.1 {port} >/dev/null");
         var stranger = await lab.ScriptAsync("run", "client", "curl", "-skS", "--max-time", "2", "--http2-prior-knowledge", "-X", "POST", "-H", "content-type: application/grpc", $"https://10.99.0.1:{port}/orchestrator.v1.Api/ListStacks");

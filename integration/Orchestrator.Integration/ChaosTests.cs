@@ -9,28 +9,30 @@ namespace Orchestrator.Integration;
 /// and in the end the cluster must match the specs. ORC_CHAOS_SECONDS sets the duration (<c>make chaos</c>: ten
 /// minutes), and ORC_CHAOS_SEED the random events.
 /// </summary>
-[Collection(LabDefinition.Name)]
-public sealed class ChaosTests(Lab lab)
+[Slow(Part.Store)]
+public sealed class ChaosTests(Lab lab) : LabTest
 {
-    private const int Stacks = 4, FirstPort = 8121;
+    private const int Stacks = 4;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
 
     private readonly int[] _acknowledged = new int[Stacks];
+    private readonly int[] _ports = [.. Enumerable.Range(0, Stacks).Select(_ => TestPorts.Next())];
     private int _applied, _refused;
 
-    [Fact]
+    [Fact, DetectsFailures]
     public async Task Random_kills_and_cuts_lose_nothing_that_was_acknowledged()
     {
-        Lab.NeedsRoot();
-        var seed = Number("ORC_CHAOS_SEED", Random.Shared.Next(1, 100_000));
-        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(Number("ORC_CHAOS_SECONDS", 15)));
+        var seed = Number("ORC_CHAOS_SEED", 1);
+        var duration = TimeSpan.FromSeconds(Number("ORC_CHAOS_SECONDS", 15));
+        TestCommands.SetLimit(duration + s_patience * 4);
+        using var stop = new CancellationTokenSource();
         var faults = new FaultInjector(lab, seed);
         lab.Report($"chaos with ORC_CHAOS_SEED={seed}");
         var users = Enumerable.Range(0, Stacks).Select(i => UseAsync(i, new Random(seed + i), stop.Token));
-        await Task.WhenAll([faults.RunAsync(stop.Token), .. users]);
+        await Task.WhenAll([faults.RunAsync(stop.Token), .. users, StopAsync(stop, duration)]);
         lab.Report($"{faults.Summary}; {_applied} applies acknowledged, {_refused} not");
 
-        await Lab.AwaitAsync("all nodes to be ready", s_patience, async () =>
+        await Wait.UntilAsync("all nodes to be ready", async () =>
             (await lab.OrcAsync("node", "ls", "-o", "json")) is { ExitCode: 0 } nodes && JsonNode.Parse(nodes.Output)!.AsArray().Count(n => Lab.Text(n!, "status") == "NODE_READY") == Lab.Agents.Length);
         var services = (await lab.OrcListAsync("service", "ls")).Where(s => Lab.Text(s!, "stack").StartsWith("chaos", StringComparison.Ordinal)).Select(s => s!).ToList();
         foreach (var service in services)
@@ -41,6 +43,20 @@ public sealed class ChaosTests(Lab lab)
         lab.Report($"everything as asked {took.TotalSeconds:F1} s after the last fault");
         foreach (var service in services)
             await lab.RemoveStackAsync(Lab.Text(service, "stack"));
+    }
+
+    /// <summary>The faults go on until each stack has an acknowledged update, because only that can be lost.</summary>
+    private async Task StopAsync(CancellationTokenSource stop, TimeSpan duration)
+    {
+        try
+        {
+            await Task.Delay(duration);
+            await Wait.UntilAsync(() => _acknowledged.All(version => version > 1));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
     }
 
     private async Task UseAsync(int stack, Random random, CancellationToken stop)
@@ -69,7 +85,8 @@ public sealed class ChaosTests(Lab lab)
         var wrong = "";
         try
         {
-            return await Lab.AwaitAsync("everything as asked", s_patience, async () => (wrong = await WrongAsync(services)).Length == 0);
+            return await Wait.UntilAsync("everything as asked", async () =>
+                (wrong = await WrongAsync(services)).Length == 0, s_patience);
         }
         catch (Xunit.Sdk.XunitException)
         {
@@ -95,7 +112,7 @@ public sealed class ChaosTests(Lab lab)
             return $"nobody asked for the containers {string.Join(' ', strays)}";
         foreach (var service in services)
             foreach (var agent in Lab.Agents)
-                if (await lab.GetAsync(agent, FirstPort + NumberOf(service)) is var body && body != $"{VersionOf(service)}")
+                if (await lab.GetAsync(agent, _ports[NumberOf(service)]) is var body && body != $"{VersionOf(service)}")
                     return $"{agent} answers '{body}' for {service["id"]}, asked is version {VersionOf(service)}";
         return "";
     }
@@ -107,13 +124,13 @@ public sealed class ChaosTests(Lab lab)
     private static int Number(string variable, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
 
-    private static string Compose(int stack, int version, int replicas) => $"""
+    private string Compose(int stack, int version, int replicas) => $"""
         name: chaos{stack}
         services:
           web:
             image: {Lab.Registry}/busybox:1
             command: ["sh", "-c", "mkdir -p /tmp/w && echo {version} > /tmp/w/index.html && exec httpd -f -p 8000 -h /tmp/w"]
-            ports: ["{FirstPort + stack}:8000"]
+            ports: ["{_ports[stack]}:8000"]
             stop_grace_period: 200ms
             deploy:
               replicas: {replicas}

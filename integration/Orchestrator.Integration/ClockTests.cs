@@ -3,8 +3,8 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Tests a server whose clock was wrong by hours when it created the cluster.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class ClockTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class ClockTests(Lab lab) : LabTest
 {
     // This server is separate from the lab's cluster. It runs in the lab's network, but on none of its hosts.
     private const string Script = """
@@ -25,8 +25,7 @@ public sealed class ClockTests(Lab lab)
     [InlineData("-5h")]
     public async Task A_cluster_that_began_with_a_wrong_clock_answers_when_the_clock_is_right(string wrong)
     {
-        Lab.NeedsRoot();
-        var bin = Environment.GetEnvironmentVariable("ORC_BIN") ?? Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../../out/bin"));
+        var bin = SourceTree.Programs;
         var data = Directory.CreateDirectory(Path.Combine(lab.Directory, $"clock{wrong}")).FullName;
         var result = await lab.ScriptAsync("run", "client", "bash", "-c", Script, "clock", bin, data, wrong);
         Assert.True(result.ExitCode == 0, $"{result.Error}\n{await File.ReadAllTextAsync(Path.Combine(data, "log"), TestContext.Current.CancellationToken)}");

@@ -4,25 +4,22 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Tests a machine that was copied after it had joined, so that it has the identity of the original.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class CopiedMachineTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class CopiedMachineTests(Lab lab) : LabTest
 {
-    private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(15);
-
     [Fact]
     public async Task The_copy_is_refused_and_doctor_says_how_it_becomes_a_node_of_its_own()
     {
-        Lab.NeedsRoot();
         var (original, copy) = (IdentityOf("agent1"), IdentityOf("agent3"));
         var before = await AddressAsync("agent1");
         (await lab.ScriptAsync("stop", "agent3")).Succeeded();
         System.IO.Directory.Move(copy, copy + ".aside");
         try
         {
-            (await Lab.RunAsync("cp", ["-a", original, copy], null)).Succeeded();
+            (await TestCommands.RunAsync("cp", ["-a", original, copy])).Succeeded();
             (await lab.ScriptAsync("start", "agent3")).Succeeded();
             JsonNode? finding = null;
-            await Lab.AwaitAsync("doctor to name the copy", s_soon, async () => (finding = await FindingAsync()) is not null);
+            await Wait.UntilAsync("doctor to name the copy", async () => (finding = await FindingAsync()) is not null);
             Assert.Equal("agent3", Lab.Text(finding!, "machine"));
             Assert.Contains($"remove {copy},", Lab.Text(finding!, "remedy"), StringComparison.Ordinal);
             Assert.Equal(before, await AddressAsync("agent1"));
@@ -39,7 +36,7 @@ public sealed class CopiedMachineTests(Lab lab)
             System.IO.Directory.Move(copy + ".aside", copy);
             await lab.ScriptAsync("start", "agent3");
         }
-        await Lab.AwaitAsync("agent3 to be back", s_soon, async () => await StatusAsync("agent3") == "NODE_READY");
+        await Wait.UntilAsync("agent3 to be back", async () => await StatusAsync("agent3") == "NODE_READY");
     }
 
     private string IdentityOf(string host) => Path.Combine(lab.Directory, host, "data", "agent");

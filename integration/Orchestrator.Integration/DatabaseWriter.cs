@@ -6,7 +6,8 @@ namespace Orchestrator.Integration;
 /// acknowledged.</summary>
 internal sealed class DatabaseWriter(Lab lab, string service, int port)
 {
-    private readonly string _file = Path.Combine(lab.Directory, $"rows-{service}"), _stop = Path.Combine(lab.Directory, $"stop-{service}");
+    private readonly string _file = Path.Combine(lab.Laptop, $"rows-{service}"),
+        _stop = Path.Combine(lab.Laptop, $"stop-{service}");
     private Task<CommandResult>? _writing;
 
     public string Service => service;
@@ -19,7 +20,7 @@ internal sealed class DatabaseWriter(Lab lab, string service, int port)
 
     public async Task StartAsync()
     {
-        await Lab.AwaitAsync($"a table in {service}", TimeSpan.FromSeconds(30), async () =>
+        await Wait.UntilAsync($"a table in {service}", async () =>
             (await AskAsync("create table if not exists written (n int primary key)")).ExitCode == 0);
         const string Write = """
             n=0

@@ -3,11 +3,11 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Commands report a full disk.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class DiskTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class DiskTests(Lab lab) : LabTest
 {
-    private static string Database => $$"""
-        name: full
+    private string Database => $$"""
+        name: {{Name}}
         services:
           db:
             image: {{Lab.Registry}}/busybox:1
@@ -21,12 +21,12 @@ public sealed class DiskTests(Lab lab)
     [Fact]
     public async Task A_full_volume_is_named_by_ps_node_ls_and_doctor()
     {
-        Lab.NeedsRoot();
-        const string full = "volume full_data is 100% full: 0 B of 1 MiB left";
+        var full = $"volume {Name}_data is 100% full: 0 B of 1 MiB left";
         (await lab.ApplyAsync(Database)).Succeeded();
-        await Lab.AwaitAsync("ps to say it", TimeSpan.FromSeconds(20), async () => (await lab.OrcAsync("ps", "full")).Output.Contains(full, StringComparison.Ordinal));
+        await Wait.UntilAsync("ps to say it", async () =>
+            (await lab.OrcAsync("ps", Name)).Output.Contains(full, StringComparison.Ordinal));
         Assert.Contains($": {full}", (await lab.OrcAsync("node", "ls")).Error, StringComparison.Ordinal);
         Assert.Contains(full, (await lab.OrcAsync("doctor")).Output, StringComparison.Ordinal);
-        await lab.RemoveStackAsync("full");
+        await lab.RemoveStackAsync(Name);
     }
 }

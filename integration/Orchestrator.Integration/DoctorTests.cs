@@ -3,13 +3,12 @@ using Xunit;
 
 namespace Orchestrator.Integration;
 
-[Collection(LabDefinition.Name)]
-public sealed class DoctorTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class DoctorTests(Lab lab) : LabTest
 {
     [Fact]
     public async Task A_cut_port_and_a_narrow_path_between_two_nodes_are_named_with_both_ends()
     {
-        Lab.NeedsRoot();
         try
         {
             (await DropAsync("agent2", $"ip saddr {Lab.Address("agent1")} udp dport 4789")).Succeeded();

@@ -3,26 +3,23 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>A node is drained while its services continue to serve.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class DrainTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class DrainTests(Lab lab) : LabTest
 {
     [Fact]
     public async Task A_drain_loses_no_request_and_waits_until_the_node_is_empty()
     {
-        Lab.NeedsRoot();
-        (await lab.ApplyAsync(SlowToServe("moving", 8121))).Succeeded();
-        var before = Assert.Single(await lab.RunningAsync("moving"));
+        (await lab.ApplyAsync(SlowToServe(Name, Port))).Succeeded();
+        var before = Assert.Single(await lab.RunningAsync(Name));
         var host = await lab.HostnameAsync(Lab.Text(before, "nodeId"));
-        using var asking = new CancellationTokenSource();
-        var failures = lab.AskAsync(8121, asking.Token);
+        var requests = await RequestLoop.StartAsync(lab, Lab.Url("agent1", Port));
         var drained = (await lab.OrcAsync("node", "drain", host, "--wait", "--deadline", "1m")).Succeeded();
         Assert.EndsWith($"node {host} is empty\n", drained, StringComparison.Ordinal);
         Assert.DoesNotContain(await lab.OrcListAsync("ps", "--node", host), r => Lab.State(r!) == "RUNNING");
-        Assert.NotEqual(Lab.Text(before, "nodeId"), Lab.Text(Assert.Single(await lab.RunningAsync("moving")), "nodeId"));
-        await asking.CancelAsync();
-        Assert.Equal(0, await failures);
+        Assert.NotEqual(Lab.Text(before, "nodeId"), Lab.Text(Assert.Single(await lab.RunningAsync(Name)), "nodeId"));
+        await requests.AssertNoneFailedAsync();
         (await lab.OrcAsync("node", "activate", host)).Succeeded();
-        await lab.RemoveStackAsync("moving");
+        await lab.RemoveStackAsync(Name);
     }
 
     // The replica runs at once but answers a second later, which only its health check shows.

@@ -3,18 +3,17 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Runs the example stacks in manifests/ for which the tests have images.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class ExampleTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class ExampleTests(Lab lab) : LabTest
 {
     private const int WebPort = 8080;
 
     [Fact]
     public async Task Five_web_servers_answer_behind_one_port()
     {
-        Lab.NeedsRoot();
         (await lab.ApplyExampleAsync("web")).Succeeded();
         var hosts = new HashSet<string>();
-        await Lab.AwaitAsync("an answer of each replica", TimeSpan.FromSeconds(30), async () =>
+        await Wait.UntilAsync("an answer of each replica", async () =>
         {
             if (await lab.GetAsync("agent1", WebPort) is { } page)
                 hosts.Add(page.Split(" on ")[0]);
@@ -28,7 +27,6 @@ public sealed class ExampleTests(Lab lab)
     [Fact]
     public async Task Jobs_run_to_their_end_in_order()
     {
-        Lab.NeedsRoot();
         (await lab.ApplyExampleAsync("jobs")).Succeeded();
         var parts = (await lab.OrcAsync("logs", "jobs/parts")).Succeeded();
         foreach (var part in (int[])[1, 2, 3, 4])
@@ -41,7 +39,6 @@ public sealed class ExampleTests(Lab lab)
     [Fact]
     public async Task A_backup_of_the_database_holds_its_tables()
     {
-        Lab.NeedsRoot();
         await PushPostgresAsync();
         (await lab.ApplyExampleAsync("database")).Succeeded();
         string[] psql = ["exec", "database/postgres.1", "psql", "-h", "127.0.0.1", "-U", "postgres", "-c"];
@@ -57,9 +54,9 @@ public sealed class ExampleTests(Lab lab)
     /// <summary>Pushes an image with Debian's PostgreSQL and an entry point like that of the official image.</summary>
     private async Task PushPostgresAsync()
     {
-        var tree = Path.Combine(lab.Directory, "postgres");
+        var tree = Path.Combine(lab.Laptop, "postgres");
         var program = Path.Combine(tree, "usr/local/bin/docker-entrypoint.sh");
-        var image = Path.Combine(lab.Directory, "postgres.tar");
+        var image = Path.Combine(lab.Laptop, "postgres.tar");
         Directory.CreateDirectory(Path.GetDirectoryName(program)!);
         await File.WriteAllTextAsync(program, """
             #!/bin/sh -e
@@ -80,7 +77,7 @@ public sealed class ExampleTests(Lab lab)
         File.SetUnixFileMode(program, (UnixFileMode)0x1ED);
         File.Copy(Lab.ImageFile("postgres"), image);
         string[] append = ["-C", tree, "--owner=0", "--group=0", "--append", "-f", image, "./usr/local"];
-        (await Lab.RunAsync("tar", append, null)).Succeeded();
+        (await TestCommands.RunAsync("tar", append)).Succeeded();
         (await lab.ScriptAsync(
             "push", "postgres:17", image, "--entrypoint", "docker-entrypoint.sh", "--cmd", "postgres",
             "--env", "PATH=/usr/local/bin:/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin:/sbin:/bin")).Succeeded();

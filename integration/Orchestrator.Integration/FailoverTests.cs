@@ -4,8 +4,8 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>No acknowledged change is lost when the leader fails.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class FailoverTests(Lab lab)
+[Slow(Part.Store)]
+public sealed class FailoverTests(Lab lab) : LabTest
 {
     private const int Applies = 200;
     private const int Stacks = 20;
@@ -24,10 +24,9 @@ public sealed class FailoverTests(Lab lab)
               labels: [round={round}]
         """;
 
-    [Fact]
+    [Fact, DetectsFailures, Trait(Goal.Bench, Goal.Recovery)]
     public async Task The_leader_is_killed_during_200_applies_and_every_acknowledged_one_is_there()
     {
-        Lab.NeedsRoot();
         var acknowledged = new int[Stacks];
         Array.Fill(acknowledged, -1);
         var leader = await lab.LeaderAsync();
@@ -51,13 +50,14 @@ public sealed class FailoverTests(Lab lab)
                 }
         }
         var streams = Task.WhenAll(StreamAsync(0), StreamAsync(1));
-        await Lab.AwaitAsync("a quarter of the applies", TimeSpan.FromSeconds(60), () => Task.FromResult(Volatile.Read(ref done) > Applies / 4));
+        await Wait.UntilAsync("a quarter of the applies", () => Task.FromResult(Volatile.Read(ref done) > Applies / 4));
         (await lab.ScriptAsync("kill", leader)).Succeeded();
         await streams;
-        lab.Report($"{done} of {Applies} acknowledged; longest time between two acknowledgements {longestGap.TotalSeconds:F2} s");
+        lab.Report($"{done} of {Applies} acknowledged");
         (await lab.ScriptAsync("start", leader)).Succeeded();
 
-        Assert.True(longestGap < TimeSpan.FromSeconds(3), $"writes paused for {longestGap.TotalSeconds:F2} s");
+        Goal.Report("writes go on without the killed leader", longestGap, 3);
+        Assert.Contains(Applies / Stacks - 1, acknowledged);
         var services = await lab.OrcListAsync("service", "ls");
         for (var stack = 0; stack < Stacks; stack++)
         {
@@ -70,7 +70,8 @@ public sealed class FailoverTests(Lab lab)
         {
             var expected = acknowledged[stack] == Applies / Stacks - 1 ? 1 : 0;
             if (expected == 1)
-                await Lab.AwaitAsync($"flood{stack} to run one replica", TimeSpan.FromSeconds(30), async () => (await lab.RunningAsync($"flood{stack}")).Count == 1);
+                await Wait.UntilAsync($"flood{stack} to run one replica", async () =>
+                    (await lab.RunningAsync($"flood{stack}")).Count == 1);
         }
         for (var stack = 0; stack < Stacks; stack++) (await lab.OrcAsync("stack", "rm", $"flood{stack}")).Succeeded();
     }

@@ -4,11 +4,11 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>A replica with a stable identity never runs twice, whatever is cut off or killed.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class FencingTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class FencingTests(Lab lab) : LabTest
 {
-    private const string Compose = $"""
-        name: fence
+    private string Compose => $"""
+        name: {Name}
         services:
           db:
             image: {Lab.Registry}/busybox:1
@@ -20,14 +20,14 @@ public sealed class FencingTests(Lab lab)
               replicas: 2
         """;
 
-    [Fact]
+    [Fact, DetectsFailures]
     public async Task A_cut_off_stable_replica_is_dead_before_its_successor_starts_with_and_without_its_agent()
     {
-        Lab.NeedsRoot();
         (await lab.ApplyAsync(Compose)).Succeeded();
-        var lost = await lab.RunningAsync("fence");
-        Assert.Equal("db-1", (await lab.OrcAsync("exec", "db.1", "hostname")).Succeeded().Trim());
-        Assert.Contains(Address(lost, "1"), (await lab.OrcAsync("exec", "db.2", "nslookup", "db-1")).Output, StringComparison.Ordinal);
+        var lost = await lab.RunningAsync(Name);
+        Assert.Equal("db-1", (await lab.OrcAsync("exec", $"{Name}/db.1", "hostname")).Succeeded().Trim());
+        Assert.Contains(Address(lost, "1"), (await lab.OrcAsync("exec", $"{Name}/db.2", "nslookup", "db-1")).Output,
+            StringComparison.Ordinal);
         string[] hosts = [await HostAsync(lost, "1"), await HostAsync(lost, "2")];
         var spared = Lab.Agents.Except(hosts).Single();
         var since = await StatusSinceAsync(spared);
@@ -38,10 +38,11 @@ public sealed class FencingTests(Lab lab)
         await PauseAsync(spared);
         Assert.Contains(
             "when the node has surely stopped it",
-            (await lab.OrcAsync("ps", "fence")).Succeeded(), StringComparison.Ordinal);
+            (await lab.OrcAsync("ps", Name)).Succeeded(), StringComparison.Ordinal);
         IReadOnlyList<JsonNode> next = [];
-        await Lab.AwaitAsync($"both slots on {spared}", TimeSpan.FromSeconds(30), async () =>
-            (next = [.. (await lab.RunningAsync("fence")).Where(r => lost.All(l => Lab.Text(l, "id") != Lab.Text(r, "id")))]).Count == 2);
+        await Wait.UntilAsync($"both slots on {spared}", async () =>
+            (next = [.. (await lab.RunningAsync(Name)).Where(r =>
+                lost.All(l => Lab.Text(l, "id") != Lab.Text(r, "id")))]).Count == 2);
         foreach (var (death, old) in (await deaths).Zip(lost))
         {
             var successor = next.Single(r => Lab.Text(r, "slot") == Lab.Text(old, "slot"));
@@ -53,9 +54,9 @@ public sealed class FencingTests(Lab lab)
         foreach (var host in hosts)
             (await lab.ScriptAsync("heal", host)).Succeeded();
         (await lab.ScriptAsync("start", hosts[1])).Succeeded();
-        await Lab.AwaitAsync("all nodes to be ready", TimeSpan.FromSeconds(20), async () =>
+        await Wait.UntilAsync("all nodes to be ready", async () =>
             (await lab.OrcListAsync("node", "ls")).Count(n => Lab.Text(n!, "status") == "NODE_READY") == Lab.Agents.Length);
-        await lab.RemoveStackAsync("fence");
+        await lab.RemoveStackAsync(Name);
     }
 
     /// <summary>After a pause of its machine, an agent freezes replicas with a stable identity until a server has
@@ -63,22 +64,21 @@ public sealed class FencingTests(Lab lab)
     [Fact]
     public async Task A_replica_that_an_earlier_agent_froze_goes_on_when_a_server_has_confirmed_it()
     {
-        Lab.NeedsRoot();
-        (await lab.ApplyAsync(Compose.Replace("name: fence", "name: frozen", StringComparison.Ordinal))).Succeeded();
-        var replicas = await lab.RunningAsync("frozen");
+        (await lab.ApplyAsync(Compose)).Succeeded();
+        var replicas = await lab.RunningAsync(Name);
         var (id, host) = (Lab.Text(replicas[0], "id"), await HostAsync(replicas, Lab.Text(replicas[0], "slot")));
         (await RuntimeAsync(host, "pause", id)).Succeeded();
         Assert.Contains("paused", (await RuntimeAsync(host, "state", id)).Succeeded(), StringComparison.Ordinal);
         (await lab.ScriptAsync("kill", host)).Succeeded();
         (await lab.ScriptAsync("start", host)).Succeeded();
-        await Lab.AwaitAsync("the replica to go on", TimeSpan.FromSeconds(20), async () =>
+        await Wait.UntilAsync("the replica to go on", async () =>
             (await RuntimeAsync(host, "state", id)).Succeeded().Contains("running", StringComparison.Ordinal));
-        Assert.Contains(await lab.RunningAsync("frozen"), r => Lab.Text(r, "id") == id);
-        await lab.RemoveStackAsync("frozen");
+        Assert.Contains(await lab.RunningAsync(Name), r => Lab.Text(r, "id") == id);
+        await lab.RemoveStackAsync(Name);
     }
 
-    private Task<CommandResult> RuntimeAsync(string host, string verb, string id) => Lab.RunAsync(
-        Lab.Program("orc-runtime"), ["--root", Path.Combine(lab.Directory, host, "run/runtime"), verb, id], null);
+    private Task<CommandResult> RuntimeAsync(string host, string verb, string id) => lab.ScriptAsync(
+        "run", host, Lab.Program("orc-runtime"), "--root", Path.Combine(lab.Directory, host, "run/runtime"), verb, id);
 
     /// <summary>Pauses the host's agent for a second, ten times. The node must not count as lost.</summary>
     private async Task PauseAsync(string host)
@@ -86,9 +86,9 @@ public sealed class FencingTests(Lab lab)
         var pid = (await lab.ScriptAsync("pid", host)).Succeeded().Trim();
         for (var times = 0; times < 10; times++)
         {
-            (await Lab.RunAsync("kill", ["-STOP", pid], null)).Succeeded();
+            (await TestCommands.RunAsync("kill", ["-STOP", pid])).Succeeded();
             await Task.Delay(1000);
-            (await Lab.RunAsync("kill", ["-CONT", pid], null)).Succeeded();
+            (await TestCommands.RunAsync("kill", ["-CONT", pid])).Succeeded();
             await Task.Delay(100);
         }
     }
@@ -98,7 +98,7 @@ public sealed class FencingTests(Lab lab)
     private static async Task<long> DeathAsync(JsonNode replica)
     {
         var process = "/proc/" + Lab.Text(replica["observed"]!, "pid");
-        await Lab.AwaitAsync($"{process} to end", TimeSpan.FromSeconds(60), () => Task.FromResult(!Directory.Exists(process)));
+        await Wait.UntilAsync($"{process} to end", () => Task.FromResult(!Directory.Exists(process)));
         return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
     }
 

@@ -1,15 +1,13 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Orchestrator.Tests;
-using Orchestrator.Tests.Docs;
 using Xunit;
 
 namespace Orchestrator.Integration;
 
-/// <summary>Runs each command of the guides on a worker of a real cluster. A file in <c>integration/guides/</c>
+/// <summary>Runs each command of the guides against a real cluster. A file in <c>integration/guides/</c>
 /// prepares the things that a guide's reader has.</summary>
-[Collection(LabDefinition.Name)]
-public sealed partial class GuideTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed partial class GuideTests(Lab lab) : LabTest
 {
     private const string Host = "agent1", Stack = "shop";
 
@@ -25,32 +23,42 @@ public sealed partial class GuideTests(Lab lab)
     [MemberData(nameof(Guides))]
     public async Task The_commands_of_a_guide_succeed(string page)
     {
-        Lab.NeedsRoot();
-        var directory = Directory.CreateDirectory(
-            Path.Combine(lab.Directory, "guides", Path.GetFileNameWithoutExtension(page), Stack)).FullName;
-        var script = Path.Combine(directory, "guide.sh");
-        await File.WriteAllTextAsync(script, ScriptOf(page, directory), TestContext.Current.CancellationToken);
-        var result = await lab.ScriptAsync("run", Host, "timeout", "120", "bash", script);
-        if ((await lab.OrcListAsync("stack", "ls")).Any(s => Lab.Text(s!, "name") == Stack))
-            await lab.RemoveStackAsync(Stack);
-        result.Succeeded();
+        var guide = Path.GetFileNameWithoutExtension(page);
+        var machine = MachineFor(guide);
+        var home = Path.Combine(lab.Directory, machine, Name);
+        var files = Directory.CreateDirectory(Path.Combine(lab.Directory, "guides", Name, Stack)).Parent!.FullName;
+        Directory.CreateDirectory(Path.Combine(lab.Directory, machine));
+        File.Copy(Lab.ImageFile("busybox"), Path.Combine(files, "busybox.tar"));
+        File.Copy(Path.Combine(lab.Laptop, "admin.json"), Path.Combine(files, "context.json"));
+        File.WriteAllText(Path.Combine(files, "guide.sh"), ScriptOf(page, home));
+        await lab.CopyToAsync(machine, files);
+
+        (await lab.ScriptAsync("run", machine, "timeout", "180", "bash", Path.Combine(home, "guide.sh"))).Succeeded();
     }
 
-    private string ScriptOf(string page, string directory)
+    private static string MachineFor(string guide) => guide switch
+    {
+        "build" or "images" or "one-machine" or "registry" => Host,
+        // This guide restarts an agent, so its shell must see the lab.
+        "networks" => "client",
+        _ => "laptop",
+    };
+
+    private string ScriptOf(string page, string home)
     {
         var script = new StringBuilder($"""
-            cd {directory}
-            export PATH={Path.GetDirectoryName(Lab.Program("orc"))}:$PATH REGISTRY={Lab.Registry}
-            export ORC_CONTEXT={lab.Directory}/admin.json ORC_ENGINE={lab.Directory}/{Host}/run/engine.sock
-            export BUSYBOX={Lab.ImageFile("busybox")} IMAGE={lab.Directory}/guides/image.tar
-            export HOME={directory} DOCKER_CONFIG={directory}/docker
-            export LAB={SourceTree.Root}/integration/lab.sh DIRECTORY={lab.Directory}
-            . {s_preparations}/common.sh
+            cd {home}/{Stack}
+            export PATH={SourceTree.Programs}:$PATH REGISTRY={Lab.Registry}
+            export ORC_CONTEXT={home}/context.json ORC_ENGINE={Path.GetDirectoryName(home)}/run/engine.sock
+            export BUSYBOX={home}/busybox.tar IMAGE={home}/image.tar
+            export HOME={home}/{Stack} DOCKER_CONFIG={home}/docker
+            export LAB={Lab.Script} DIRECTORY={lab.Directory}
 
             """);
+        script.Append(File.ReadAllText(Path.Combine(s_preparations, "common.sh")));
         var own = Path.Combine(s_preparations, Path.GetFileNameWithoutExtension(page) + ".sh");
         if (File.Exists(own))
-            script.Append($". {own}\n");
+            script.Append(File.ReadAllText(own));
         script.Append("make_images\n");
         foreach (var example in Manual.ExamplesOf(page, InLab(Manual.Read(page))))
             if (example.Language == "yaml")

@@ -3,8 +3,8 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Readiness decides about traffic, and liveness about restarts.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class HealthTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class HealthTests(Lab lab) : LabTest
 {
     private const string Serve =
         "mkdir -p /tmp/w && cd /tmp/w && hostname > index.html && touch ready alive && exec httpd -f -p 8000 -h /tmp/w";
@@ -12,27 +12,29 @@ public sealed class HealthTests(Lab lab)
     [Fact]
     public async Task A_replica_that_is_not_ready_gets_no_traffic_and_one_that_is_not_alive_is_replaced()
     {
-        Lab.NeedsRoot();
-        (await lab.ApplyAsync(Web("probes", 8121))).Succeeded();
+        (await lab.ApplyAsync(Web(Name, Port))).Succeeded();
         var before = await WebsAsync();
         Assert.Equal(2, before.Count);
-        await lab.OrcAsync("exec", "probes/web.1", "rm", "/tmp/w/ready");
-        var gone = await Lab.AwaitAsync("web.1 to be shown as not ready", TimeSpan.FromSeconds(10), async () =>
-            (await lab.OrcAsync("ps", "probes")).Output.Contains("running (not ready: HTTP 404)", StringComparison.Ordinal));
-        await Lab.AwaitAsync("one backend", TimeSpan.FromSeconds(5), async () => (await AnswersAsync(8121)).Count == 1);
-        await lab.OrcAsync("exec", "probes/web.1", "touch", "/tmp/w/ready");
-        var back = await Lab.AwaitAsync("two backends", TimeSpan.FromSeconds(10), async () => (await AnswersAsync(8121)).Count == 2);
+        await lab.OrcAsync("exec", $"{Name}/web.1", "rm", "/tmp/w/ready");
+        var gone = await Wait.UntilAsync("web.1 to be shown as not ready", async () =>
+            (await lab.OrcAsync("ps", Name))
+                .Output.Contains("running (not ready: HTTP 404)", StringComparison.Ordinal));
+        await Wait.UntilAsync("one backend", async () => (await AnswersAsync(Port)).Count == 1);
+        await lab.OrcAsync("exec", $"{Name}/web.1", "touch", "/tmp/w/ready");
+        var back = await Wait.UntilAsync("two backends", async () => (await AnswersAsync(Port)).Count == 2);
         lab.Report($"not ready seen after {gone.TotalSeconds:F2} s, back after {back.TotalSeconds:F2} s");
         Assert.Equal(before, await WebsAsync());
-        await lab.OrcAsync("exec", "probes/web.1", "rm", "/tmp/w/alive");
-        await Lab.AwaitAsync("web.1 to be replaced", TimeSpan.FromSeconds(10), async () =>
+        await lab.OrcAsync("exec", $"{Name}/web.1", "rm", "/tmp/w/alive");
+        await Wait.UntilAsync("web.1 to be replaced", async () =>
             await WebsAsync() is { Count: 2 } now && now.Intersect(before).Count() == 1);
-        Assert.Contains("unhealthy: HTTP 404", (await lab.OrcAsync("ps", "probes", "--all")).Output, StringComparison.Ordinal);
-        await lab.RemoveStackAsync("probes");
+        Assert.Contains(
+            "unhealthy: HTTP 404", (await lab.OrcAsync("ps", Name, "--all")).Output, StringComparison.Ordinal);
+        await lab.RemoveStackAsync(Name);
     }
 
     private async Task<List<string>> WebsAsync() =>
-        [.. (await lab.RunningAsync("probes")).Where(r => Lab.Text(r, "service") == "web").Select(r => Lab.Text(r, "id")).Order(StringComparer.Ordinal)];
+        [.. (await lab.RunningAsync(Name)).Where(r => Lab.Text(r, "service") == "web").Select(r =>
+            Lab.Text(r, "id")).Order(StringComparer.Ordinal)];
 
     /// <summary>Sends eight requests, and returns the names of the replicas that answered.</summary>
     private async Task<HashSet<string>> AnswersAsync(int port)

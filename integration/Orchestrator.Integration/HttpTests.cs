@@ -6,11 +6,8 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Tests HTTP routes. Every node must answer requests from outside by their host and path.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class HttpTests(Lab lab)
+public sealed class HttpTests(Lab lab) : LabTest
 {
-    private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(20);
-
     // The service accepts an upgrade and returns all data, as a WebSocket server could.
     private const string Echo = """
         while read -r line; do [ "$line" = "$(printf '\r')" ] && break; done
@@ -18,8 +15,8 @@ public sealed class HttpTests(Lab lab)
         exec cat
         """;
 
-    private static string Stack(int version) => $$$"""
-        name: http
+    private string Stack(int version) => $$$"""
+        name: {{{Name}}}
         services:
           web:
             image: {{{Lab.Registry}}}/busybox:1
@@ -49,52 +46,54 @@ public sealed class HttpTests(Lab lab)
     [Fact]
     public async Task Every_node_answers_by_host_and_path_and_loses_no_request_while_the_service_is_updated()
     {
-        Lab.NeedsRoot();
         await WriteCertificateAsync("one");
         await WriteCertificateAsync("two");
-        await File.WriteAllTextAsync(Path.Combine(lab.Directory, "echo.sh"), Echo, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(lab.Laptop, "echo.sh"), Echo, TestContext.Current.CancellationToken);
         // Another program has the port on one node. This is reported, and the port is opened when the program ends.
-        var foreign = lab.ScriptAsync("run", "agent3", "timeout", "6", "busybox", "nc", "-l", "-p", "80");
-        await Lab.AwaitAsync("the foreign program", s_soon, async () => (await lab.ScriptAsync("run", "agent3", "grep", "-q", ":0050 ", "/proc/net/tcp", "/proc/net/tcp6")).ExitCode == 0);
+        var foreign = lab.ScriptAsync("run", "agent3", "busybox", "nc", "-l", "-p", "80", "-e", "true");
+        await Wait.UntilAsync("the foreign program", async () => (await lab.ScriptAsync(
+            "run", "agent3", "grep", "-q", ":0050 ", "/proc/net/tcp", "/proc/net/tcp6")).ExitCode == 0);
         var applying = lab.ApplyAsync(Stack(1));
-        await Lab.AwaitAsync("`node ls` to report the fault", s_soon, async () =>
+        await Wait.UntilAsync("`node ls` to report the fault", async () =>
             (await lab.OrcAsync("node", "ls")).Error.Contains(
                 "agent3: HTTP routes do not work on port 80, which cannot be opened: another program on this machine "
                 + "uses it", StringComparison.Ordinal));
+        await AskAsync("agent3", "http://ends-the-program.test/");
         await foreign;
         (await applying).Succeeded();
 
         foreach (var agent in Lab.Agents)
         {
-            await Lab.AwaitAsync($"{agent} to answer", s_soon, async () => await AskAsync(agent, "http://shop.test/") == "web");
+            await Wait.UntilAsync($"{agent} to answer", async () =>
+                await AskAsync(agent, "http://shop.test/") == "web");
             Assert.Equal("below", await AskAsync(agent, "http://shop.test/app/"));
             Assert.Equal("api", await AskAsync(agent, "http://shop.test/api/"));
             Assert.Equal("404: no route for other.test/", await AskAsync(agent, "http://other.test/"));
+            foreach (var host in (string[])["one", "two"])
+                await Wait.UntilAsync(async () => await AskAsync(agent, $"https://{host}.test/api/", "-k") == "api");
             // Each certificate is its own authority, so curl accepts it only for its own name.
-            Assert.Equal("api", await AskAsync(agent, "https://one.test/api/", "--cacert", Path.Combine(lab.Directory, "one.pem")));
-            Assert.Equal("api", await AskAsync(agent, "http://two.test/api/", "-L", "--cacert", Path.Combine(lab.Directory, "two.pem")));
+            Assert.Equal(
+                "api", await AskAsync(agent, "https://one.test/api/", "--cacert", Path.Combine(lab.Laptop, "one.pem")));
+            Assert.Equal("api",
+                await AskAsync(agent, "http://two.test/api/", "-L", "--cacert", Path.Combine(lab.Laptop, "two.pem")));
             Assert.Equal("hello", await EchoAsync(agent));
         }
         // The report ends with the node's next heartbeat.
-        await Lab.AwaitAsync("`node ls` to report no fault", s_soon, async () =>
+        await Wait.UntilAsync("`node ls` to report no fault", async () =>
             (await lab.OrcAsync("node", "ls")).Error.Length == 0);
 
-        var stop = Path.Combine(lab.Directory, "http-stop");
-        var asking = Lab.Agents.Select(agent => AskUntilAsync(agent, stop)).ToArray();
+        var requests = await StartRequestsAsync(Lab.Agents);
         (await lab.ApplyAsync(Stack(2))).Succeeded();
-        File.Create(stop).Dispose();
-        foreach (var said in await Task.WhenAll(asking))
-            Assert.Equal(["200"], said.Distinct());
-        await lab.RemoveStackAsync("http");
-        await Lab.AwaitAsync("port 80 to be closed", s_soon, async () => await AskAsync("agent1", "http://shop.test/") == "");
+        await Task.WhenAll(requests.Select(r => r.AssertNoneFailedAsync()));
+        await lab.RemoveStackAsync(Name);
+        await Wait.UntilAsync("port 80 to be closed", async () => await AskAsync("agent1", "http://shop.test/") == "");
     }
 
-    [Fact]
+    [Fact, Slow(Part.Cluster)]
     public async Task No_request_is_lost_while_agents_are_killed_and_restarted()
     {
-        Lab.NeedsRoot();
         (await lab.ApplyAsync($$"""
-            name: steady
+            name: {{Name}}
             services:
               web:
                 image: {{Lab.Registry}}/busybox:1
@@ -105,49 +104,49 @@ public sealed class HttpTests(Lab lab)
             """)).Succeeded();
         string[] agents = ["agent1", "agent2"];
         foreach (var agent in agents)
-            await Lab.AwaitAsync($"{agent} to answer", s_soon, async () => await AskAsync(agent, "http://shop.test/") == "web");
+            await Wait.UntilAsync($"{agent} to answer", async () =>
+                await AskAsync(agent, "http://shop.test/") == "web");
 
-        var stop = Path.Combine(lab.Directory, "steady-stop");
-        var asking = agents.Select(agent => AskUntilAsync(agent, stop)).ToArray();
+        var requests = await StartRequestsAsync(agents);
         foreach (var agent in agents)
         {
             (await lab.ScriptAsync("kill", agent)).Succeeded();
             Assert.Equal("web", await AskAsync(agent, "http://shop.test/"));
             (await lab.ScriptAsync("start", agent)).Succeeded();
         }
-        File.Create(stop).Dispose();
-        foreach (var said in await Task.WhenAll(asking))
-            Assert.Equal(["200"], said.Distinct());
+        await Task.WhenAll(requests.Select(r => r.AssertNoneFailedAsync()));
 
-        await lab.RemoveStackAsync("steady");
+        await lab.RemoveStackAsync(Name);
         // A restarted agent can close the port only if it has found its HTTP process again.
         foreach (var agent in agents)
-            await Lab.AwaitAsync($"{agent} to close port 80", s_soon, async () => await AskAsync(agent, "http://shop.test/") == "");
+            await Wait.UntilAsync($"{agent} to close port 80", async () =>
+                await AskAsync(agent, "http://shop.test/") == "");
     }
 
     [Fact]
     public async Task A_certificate_is_ordered_from_an_authority_that_asks_a_node_for_the_proof()
     {
-        Lab.NeedsRoot();
         await WriteCertificateAsync("authority", IPAddress.Parse("10.99.0.254"));
-        await File.WriteAllTextAsync(Path.Combine(lab.Directory, "pebble.json"), $$$"""
+        await File.WriteAllTextAsync(Path.Combine(lab.Laptop, "pebble.json"), $$$"""
             {"pebble": {"listenAddress": "10.99.0.254:14000", "managementListenAddress": "10.99.0.254:15000", "httpPort": 80, "tlsPort": 443,
-             "certificate": "{{{lab.Directory}}}/authority.pem", "privateKey": "{{{lab.Directory}}}/authority.pem"}}
+             "certificate": "{{{lab.Laptop}}}/authority.pem", "privateKey": "{{{lab.Laptop}}}/authority.pem"}}
             """, TestContext.Current.CancellationToken);
         // All names lead to the same node, which is not the leader.
         var programs = lab.ScriptAsync("run", "client", "sh", "-c", $$"""
             pebble-challtestsrv -defaultIPv4 {{Lab.Address("agent2")}} -defaultIPv6 "" -dns01 10.99.0.254:8053 -http01 "" -https01 "" -tlsalpn01 "" -management 127.0.0.1:8055 & names=$!
-            PEBBLE_VA_NOSLEEP=1 pebble -config {{lab.Directory}}/pebble.json -dnsserver 10.99.0.254:8053 & authority=$!
-            until [ -e {{lab.Directory}}/pebble-stop ]; do sleep 0.1; done
+            PEBBLE_VA_NOSLEEP=1 pebble -config {{lab.Laptop}}/pebble.json -dnsserver 10.99.0.254:8053 & authority=$!
+            until [ -e {{lab.Laptop}}/pebble-stop ]; do sleep 0.1; done
             kill $names $authority
             """);
         try
         {
-            var root = Path.Combine(lab.Directory, "issuer.pem");
-            await Lab.AwaitAsync("the authority", s_soon, async () => (await lab.ScriptAsync("run", "client", "curl", "-sko", root, "https://10.99.0.254:15000/roots/0")).ExitCode == 0);
-            (await lab.OrcAsync("cluster", "set", "acme-directory=https://10.99.0.254:14000/dir", $"acme-root={lab.Directory}/authority.pem")).Succeeded();
+            var root = Path.Combine(lab.Laptop, "issuer.pem");
+            await Wait.UntilAsync("the authority", async () => (await lab.ScriptAsync(
+                "run", "client", "curl", "-sko", root, "https://10.99.0.254:15000/roots/0")).ExitCode == 0);
+            (await lab.OrcAsync("cluster", "set", "acme-directory=https://10.99.0.254:14000/dir",
+                $"acme-root={lab.Laptop}/authority.pem")).Succeeded();
             (await lab.ApplyAsync($$"""
-                name: auto
+                name: {{Name}}
                 services:
                   web:
                     image: {{Lab.Registry}}/busybox:1
@@ -156,12 +155,13 @@ public sealed class HttpTests(Lab lab)
                     x-orc-http: {host: auto.test, port: 8000, tls: auto}
                 """)).Succeeded();
             foreach (var agent in Lab.Agents)
-                await Lab.AwaitAsync($"{agent} to have the certificate", s_soon, async () => await AskAsync(agent, "http://auto.test/", "-L", "--cacert", root) == "auto");
-            await lab.RemoveStackAsync("auto");
+                await Wait.UntilAsync($"{agent} to have the certificate", async () =>
+                    await AskAsync(agent, "http://auto.test/", "-L", "--cacert", root) == "auto");
+            await lab.RemoveStackAsync(Name);
         }
         finally
         {
-            File.Create(Path.Combine(lab.Directory, "pebble-stop")).Dispose();
+            File.Create(Path.Combine(lab.Laptop, "pebble-stop")).Dispose();
             await programs;
             await lab.OrcAsync("cluster", "set", "acme-directory=", "acme-root=");
         }
@@ -177,7 +177,8 @@ public sealed class HttpTests(Lab lab)
             names.AddIpAddress(address);
         request.CertificateExtensions.Add(names.Build());
         using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(90));
-        return File.WriteAllTextAsync(Path.Combine(lab.Directory, $"{name}.pem"), $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+        return File.WriteAllTextAsync(Path.Combine(lab.Laptop, $"{name}.pem"),
+            $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
     }
 
     /// <summary>Sends a request to the node as if DNS had returned its address.</summary>
@@ -196,12 +197,6 @@ public sealed class HttpTests(Lab lab)
         return (await lab.ScriptAsync("run", "client", "bash", "-c", talk)).Output.Trim();
     }
 
-    /// <summary>
-    /// Sends requests on kept and new connections until the file exists. Returns the status of each response.
-    /// </summary>
-    private async Task<string[]> AskUntilAsync(string agent, string stop)
-    {
-        var loop = $"while [ ! -e {stop} ]; do curl -sS --max-time 5 --rate 100/s -H 'Host: shop.test' -o /dev/null -w '%{{http_code}}\\n' 'http://{Lab.Address(agent)}/?[1-20]' 2>&1; done";
-        return (await lab.ScriptAsync("run", "client", "sh", "-c", loop)).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-    }
+    private Task<RequestLoop[]> StartRequestsAsync(IEnumerable<string> agents) => Task.WhenAll(
+        agents.Select(agent => RequestLoop.StartAsync(lab, Lab.Url(agent, 80), "laptop", "-H", "Host: shop.test")));
 }

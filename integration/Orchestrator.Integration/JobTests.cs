@@ -4,11 +4,10 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Tests scheduled jobs, single runs and deadlines.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class JobTests(Lab lab)
+public sealed class JobTests(Lab lab) : LabTest
 {
-    private const string Stack = $"""
-        name: jobs
+    private string Stack => $"""
+        name: {Name}
         services:
           tick:
             image: {Lab.Registry}/busybox:1
@@ -25,20 +24,20 @@ public sealed class JobTests(Lab lab)
         """;
 
     private async Task<List<JsonNode>> RunsAsync() =>
-        [.. (await lab.OrcListAsync("service", "ls", "jobs")).Where(s => s!["run"] is not null && Lab.Text(s["run"]!, "state") == "RUN_SUCCEEDED").Select(s => s!["run"]!)];
+        [.. (await lab.OrcListAsync("service", "ls", Name)).Where(s =>
+            s!["run"] is not null && Lab.Text(s["run"]!, "state") == "RUN_SUCCEEDED").Select(s => s!["run"]!)];
 
     [Fact]
     public async Task A_job_keeps_its_time_when_the_leader_is_killed()
     {
-        Lab.NeedsRoot();
         (await lab.ApplyAsync(Stack, "--detach")).Succeeded();
-        await Lab.AwaitAsync("two runs", TimeSpan.FromSeconds(20), async () => (await RunsAsync()).Count >= 2);
+        await Wait.UntilAsync("two runs", async () => (await RunsAsync()).Count >= 2);
         var single = lab.OrcAsync("run", "--cluster", "--rm", $"{Lab.Registry}/busybox:1", "sh", "-c", "echo begun; sleep 8; echo done; exit 7");
-        await Lab.AwaitAsync("the single run", TimeSpan.FromSeconds(10), async () => (await lab.RunningAsync("run")).Count == 1);
+        await Wait.UntilAsync("the single run", async () => (await lab.RunningAsync("run")).Count == 1);
         var leader = await lab.LeaderAsync();
         (await lab.ScriptAsync("kill", leader)).Succeeded();
         var before = (await RunsAsync()).Count;
-        await Lab.AwaitAsync("three more runs", TimeSpan.FromSeconds(20), async () => (await RunsAsync()).Count >= before + 3);
+        await Wait.UntilAsync("three more runs", async () => (await RunsAsync()).Count >= before + 3);
 
         var times = (await RunsAsync()).Select(r => long.Parse(Lab.Text(r, "scheduledMs"))).Order().ToList();
         lab.Report($"runs at {string.Join(", ", times.Select(t => t % 100_000 / 1000))}");
@@ -47,9 +46,9 @@ public sealed class JobTests(Lab lab)
         var (exitCode, output, _) = await single;
         Assert.Equal((7, "begun\ndone\n"), (exitCode, output));
         Assert.Empty(await lab.OrcListAsync("ps", "run"));
-        var slow = Assert.Single(await lab.OrcListAsync("ps", "jobs", "--service", "slow"))!;
+        var slow = Assert.Single(await lab.OrcListAsync("ps", Name, "--service", "slow"))!;
         Assert.Equal("stopped: it ran longer than 1 s (x-orc-deadline)", Lab.Text(slow["observed"]!, "message"));
         (await lab.ScriptAsync("start", leader)).Succeeded();
-        await lab.RemoveStackAsync("jobs");
+        await lab.RemoveStackAsync(Name);
     }
 }

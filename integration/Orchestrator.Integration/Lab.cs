@@ -4,28 +4,20 @@ using Xunit;
 
 namespace Orchestrator.Integration;
 
-/// <summary>The output and the exit code of a command.</summary>
-public sealed record CommandResult(int ExitCode, string Output, string Error)
-{
-    /// <summary>Returns the output. If the exit code is not 0, the test fails with the command's output.</summary>
-    public string Succeeded()
-    {
-        Assert.True(ExitCode == 0, $"exit code {ExitCode}\n{Output}\n{Error}");
-        return Output;
-    }
-}
-
 /// <summary>
-/// A cluster with three servers and three agents on six hosts, which are network namespaces. All tests share it, and
-/// <c>integration/lab.sh</c> manages it.
+/// A cluster of real programs, which <c>integration/lab.sh</c> manages. Each host has its own network and files, and
+/// orc runs on a laptop without root or an agent.
 /// </summary>
 public sealed class Lab : IAsyncLifetime
 {
     public const string Registry = "10.99.0.254:5000";
+
+    /// <summary>The flags with which a busy machine causes neither a lost node nor an election.</summary>
+    public const string LongTimers = "--node-down-after 30s --election-timeout 2s";
+    public const string ShippedTimers = "";
+
     public static readonly string[] Agents = ["agent1", "agent2", "agent3"];
     public static readonly string[] Servers = ["server1", "server2", "server3"];
-    private static readonly string s_root = FindRoot(AppContext.BaseDirectory);
-    private static readonly Dictionary<string, string> s_ownPrograms = new() { ["ORC_LAB_OWN_PROGRAMS"] = "1" };
     private readonly Stopwatch _up = Stopwatch.StartNew();
 
     public int ServerCount { get; init; } = 3;
@@ -38,20 +30,58 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>The directory of the programs that the next commands start. Null means those of this release.</summary>
     public string? Programs { get; set; }
 
-    public string Directory { get; } = $"/tmp/orc-lab-{Guid.NewGuid():N}"[..20];
+    /// <summary>The flags for the timers of the servers that start next.</summary>
+    public string Timers { get; set; } = LongTimers;
+
+    public string Directory { get; private set; } = $"/tmp/orc-lab-{Guid.NewGuid():N}"[..21];
+
+    /// <summary>The only directory of the lab that orc sees.</summary>
+    public string Laptop => Path.Combine(Directory, "laptop");
+
+    /// <summary>ORC_LAB names the directory of a shared lab that stays up between runs.</summary>
+    private static string? KeptDirectory =>
+        TestContext.Current.Test is null ? Environment.GetEnvironmentVariable("ORC_LAB") : null;
 
     public async ValueTask InitializeAsync()
     {
-        if (!Environment.IsPrivilegedProcess) return;
-        (await ScriptAsync("up", $"{ServerCount}", $"{WorkerCount}")).Succeeded();
-        (await PushAsync("busybox:1", "--cmd", "sh")).Succeeded();
+        Directory = KeptDirectory ?? Directory;
+        if (Environment.IsPrivilegedProcess && !System.IO.Directory.Exists(Laptop))
+            await CreateAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
-        var keep = Environment.GetEnvironmentVariable("ORC_KEEP_LAB");
-        if (!string.IsNullOrEmpty(keep)) Console.WriteLine($"lab kept: integration/lab.sh ... {Directory}");
-        else if (Environment.IsPrivilegedProcess) (await ScriptAsync("down")).Succeeded();
+        TestCommands.KillAll();
+        if (TestOutcome.HasFailed)
+            await SaveLogsAsync();
+        if (Environment.IsPrivilegedProcess && Directory != KeptDirectory)
+            (await ScriptAsync("down")).Succeeded();
+    }
+
+    /// <summary>Makes a new cluster. It replaces the present one, if there is one.</summary>
+    public async Task CreateAsync()
+    {
+        (await ScriptAsync("down")).Succeeded();
+        var made = await ScriptAsync("up", $"{ServerCount}", $"{WorkerCount}");
+        if (made.ExitCode != 0)
+        {
+            await SaveLogsAsync();
+            await ScriptAsync("down");
+        }
+        made.Succeeded();
+        (await PushAsync("busybox:1", "--cmd", "sh")).Succeeded();
+    }
+
+    public Task SaveLogsAsync() => ScriptAsync("save-logs", TestOutcome.CreateLogDirectory());
+
+    /// <summary>Copies a file or directory to a machine, as scp would, and returns its path there.</summary>
+    public async Task<string> CopyToAsync(string machine, string source)
+    {
+        var home = Path.Combine(Directory, machine);
+        var copy = Path.Combine(home, Path.GetFileName(source));
+        (await TestCommands.RunAsync("cp", ["-rL", source, home])).Succeeded();
+        (await TestCommands.RunAsync("chown", ["-R", "--reference", home, copy])).Succeeded();
+        return copy;
     }
 
     public static void NeedsRoot()
@@ -60,20 +90,24 @@ public sealed class Lab : IAsyncLifetime
     }
 
     /// <summary>The path of lab.sh.</summary>
-    public static string Script => Path.Combine(s_root, "integration/lab.sh");
+    public static string Script => Path.Combine(SourceTree.Root, "integration/lab.sh");
 
     /// <summary>The path of machine.sh, which runs a single machine.</summary>
-    public static string MachineScript => Path.Combine(s_root, "integration/machine.sh");
+    public static string MachineScript => Path.Combine(SourceTree.Root, "integration/machine.sh");
 
     /// <summary>Returns the path of a script in scripts/.</summary>
-    public static string Tool(string name) => Path.Combine(s_root, "scripts", name);
+    public static string Tool(string name) => Path.Combine(SourceTree.Root, "scripts", name);
 
     /// <summary>Runs a command of lab.sh.</summary>
     public Task<CommandResult> ScriptAsync(string verb, params string[] arguments) =>
-        RunAsync(
-            Script, [verb, Directory, .. arguments],
-            Programs is null ? OwnPrograms ? s_ownPrograms : null
-                : new Dictionary<string, string> { ["ORC_BIN"] = Programs, ["ORC_CLI"] = Program("orc") });
+        TestCommands.RunAsync(Script, [verb, Directory, .. arguments], new Dictionary<string, string>
+        {
+            ["ORC_BIN"] = Programs ?? SourceTree.Programs,
+            ["ORC_CLI"] = Program("orc"),
+            ["ORC_LAB_OWN_FILES"] = "1",
+            ["ORC_LAB_OWN_PROGRAMS"] = OwnPrograms ? "1" : "",
+            ["ORC_LAB_SERVER_FLAGS"] = Timers,
+        });
 
     /// <summary>Runs orc on a worker without the administrator's context, so that it reaches the worker's
     /// agent.</summary>
@@ -88,13 +122,13 @@ public sealed class Lab : IAsyncLifetime
         ScriptAsync("push", [name, ImageFile("busybox"), .. options]);
 
     /// <summary>Returns the path of a root file system that scripts/images.sh has made.</summary>
-    public static string ImageFile(string name) => Path.Combine(s_root, $".cache/images/{name}.tar");
+    public static string ImageFile(string name) => Path.Combine(SourceTree.Root, $".cache/images/{name}.tar");
 
     public Task<CommandResult> OrcAsync(params string[] arguments) => ScriptAsync("orc", arguments);
 
     /// <summary>Runs orc with input, as if a user typed it.</summary>
     public Task<CommandResult> TypeAsync(string input, params string[] arguments) =>
-        RunAsync(Path.Combine(s_root, "integration/lab.sh"), ["orc", Directory, .. arguments], null, input);
+        TestCommands.RunAsync(Script, ["orc", Directory, .. arguments], null, input);
 
     public async Task<JsonArray> OrcListAsync(params string[] arguments) =>
         JsonNode.Parse((await OrcAsync([.. arguments, "-o", "json"])).Succeeded())!.AsArray();
@@ -102,16 +136,23 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>Writes the text to a compose file and applies it.</summary>
     public async Task<CommandResult> ApplyAsync(string compose, params string[] arguments)
     {
-        var file = Path.Combine(Directory, $"{Guid.NewGuid():N}.yaml");
+        var file = Path.Combine(Laptop, $"{Guid.NewGuid():N}.yaml");
         await File.WriteAllTextAsync(file, compose);
         return await OrcAsync(["apply", "-f", file, .. arguments]);
     }
 
     /// <summary>Applies a stack of manifests/ with the images of the lab's registry.</summary>
-    public Task<CommandResult> ApplyExampleAsync(string name) => RunAsync(
-        Path.Combine(s_root, "integration/lab.sh"),
-        ["orc", Directory, "apply", "-f", Path.Combine(s_root, "manifests", name, "compose.yaml"), "--timeout", "90s"],
-        new Dictionary<string, string> { ["REGISTRY"] = Registry, ["POSTGRES_PASSWORD"] = "a long password" });
+    public async Task<CommandResult> ApplyExampleAsync(string name)
+    {
+        var copy = await CopyToAsync("laptop", Path.Combine(SourceTree.Root, "manifests", name));
+        return await TestCommands.RunAsync(
+            Script, ["orc", Directory, "apply", "-f", Path.Combine(copy, "compose.yaml"), "--timeout", "90s"],
+            new Dictionary<string, string> { ["REGISTRY"] = Registry, ["POSTGRES_PASSWORD"] = "a long password" });
+    }
+
+    /// <summary>Waits until the agent of a replica has a session. A node is ready even while it has none.</summary>
+    public Task AwaitAgentOfAsync(JsonNode replica) =>
+        Wait.UntilAsync(async () => (await OrcAsync("exec", Text(replica, "id"), "true")).ExitCode == 0);
 
     /// <summary>Returns the running replicas of a stack, except for those that must stop.</summary>
     public async Task<IReadOnlyList<JsonNode>> RunningAsync(string stack) =>
@@ -132,71 +173,26 @@ public sealed class Lab : IAsyncLifetime
     }
 
     /// <summary>Sends a request to a published port of a node from outside the cluster. Returns the body, or null if
-    /// there was no response.</summary>
-    public async Task<string?> GetAsync(string host, int port)
+    /// the request has failed.</summary>
+    public async Task<string?> GetAsync(string host, int port, string path = "")
     {
-        var result = await ScriptAsync("run", "client", "curl", "-sS", "--max-time", "2", $"http://{Address(host)}:{port}/");
+        var result = await ScriptAsync("run", "client", "curl", "-fsS", "--max-time", "5", Url(host, port) + path);
         return result.ExitCode == 0 ? result.Output.Trim() : null;
     }
 
-    /// <summary>Sends requests until it is cancelled, and returns how many got no response.</summary>
-    public async Task<int> AskAsync(int port, CancellationToken cancellation)
-    {
-        for (var failures = 0; ; failures += await GetAsync("agent1", port) is null ? 1 : 0)
-            if (cancellation.IsCancellationRequested)
-                return failures;
-    }
+    public static string Url(string host, int port) => $"http://{Address(host)}:{port}/";
 
     public static string Address(string host) =>
         host.StartsWith("agent", StringComparison.Ordinal) ? $"10.99.0.{10 + int.Parse(host[5..])}" : $"10.99.0.{host[6..]}";
 
-    /// <summary>
-    /// Polls until the condition is true, and returns how long that took. A failure names the condition.
-    /// </summary>
-    public static async Task<TimeSpan> AwaitAsync(string what, TimeSpan limit, Func<Task<bool>> condition)
-    {
-        var clock = Stopwatch.StartNew();
-        while (!await condition())
-        {
-            Assert.True(clock.Elapsed < limit, $"not within {limit.TotalSeconds} s: {what}");
-            // The pause grows, because most conditions start programs, which slow down the cluster.
-            var pause = Math.Min(clock.Elapsed.TotalMilliseconds / 10, (limit - clock.Elapsed).TotalMilliseconds);
-            await Task.Delay((int)Math.Clamp(pause, 20, 200));
-        }
-        return clock.Elapsed;
-    }
-
     public async Task RemoveStackAsync(string stack)
     {
         (await OrcAsync("stack", "rm", stack)).Succeeded();
-        await AwaitAsync($"stack {stack} to be gone", TimeSpan.FromSeconds(30), async () => (await OrcListAsync("ps", stack)).Count == 0);
+        await Wait.UntilAsync($"stack {stack} to be gone", async () => (await OrcListAsync("ps", stack)).Count == 0);
     }
 
     public void Report(string text) => TestContext.Current.TestOutputHelper?.WriteLine($"[{_up.Elapsed.TotalSeconds:F1} s] {text}");
 
     /// <summary>The path of "orc", "orcd" or "orc-runtime".</summary>
-    public static string Program(string name) =>
-        Path.Combine(Environment.GetEnvironmentVariable("ORC_BIN") ?? Path.Combine(s_root, "out/bin"), name);
-
-    public static async Task<CommandResult> RunAsync(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, string input = "")
-    {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
-        foreach (var (name, value) in environment ?? new Dictionary<string, string>()) start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return new CommandResult(process.ExitCode, await output, await error);
-    }
-
-    private static string FindRoot(string from) =>
-        File.Exists(Path.Combine(from, "Orchestrator.sln")) ? from : FindRoot(Path.GetDirectoryName(from)!);
-}
-
-[CollectionDefinition(Name)]
-public sealed class LabDefinition : ICollectionFixture<Lab>
-{
-    public const string Name = "lab";
+    public static string Program(string name) => Path.Combine(SourceTree.Programs, name);
 }

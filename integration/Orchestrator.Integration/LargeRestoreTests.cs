@@ -5,7 +5,9 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Restores an hour-old backup of 100 services on three new servers with other addresses.</summary>
-[Collection(LabDefinition.Name)]
+[Collection(nameof(LargeRestoreTests))]
+[CollectionDefinition(nameof(LargeRestoreTests), DisableParallelization = true)]
+[Slow(Part.Cluster)]
 public sealed class LargeRestoreTests : IAsyncLifetime
 {
     private const int Services = 100, Port = 8141;
@@ -14,15 +16,15 @@ public sealed class LargeRestoreTests : IAsyncLifetime
 
     private readonly Lab _lab = new() { ServerCount = 1 };
 
-    private string Backup => Path.Combine(_lab.Directory, "backup");
+    private string Backup => Path.Combine(_lab.Laptop, "backup");
 
-    private string Password => Path.Combine(_lab.Directory, "password");
+    private string Password => Path.Combine(_lab.Laptop, "password");
 
     public ValueTask InitializeAsync() => _lab.InitializeAsync();
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
-    [Fact(Timeout = 6 * 60_000)]
+    [Fact, Trait(Goal.Bench, Goal.Recovery)]
     public async Task All_services_run_again_and_those_of_surviving_workers_lose_no_request()
     {
         Lab.NeedsRoot();
@@ -30,20 +32,18 @@ public sealed class LargeRestoreTests : IAsyncLifetime
         foreach (var number in Enumerable.Range(1, 10))
             (await _lab.OrcAsync("rollout", "restart", $"many/s{number * 9}")).Succeeded();
         (await _lab.OrcAsync("rollout", "restart", "many/web", "--wait")).Succeeded();
-        await Lab.AwaitAsync("the rollouts", TimeSpan.FromSeconds(60), AreRolloutsCompleteAsync);
+        await Wait.UntilAsync("the rollouts", AreRolloutsCompleteAsync);
         var lost = (await _lab.OrcListAsync("node", "ls")).Single(n => Lab.Text(n!, "hostname") == "agent3")!;
         var kept = Started((await _lab.RunningAsync("many")).Where(r => Lab.Text(r, "nodeId") != Lab.Text(lost, "id")));
         Assert.InRange(kept.Count, Services / 2, Services - 10);
-        using var asking = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var failures = _lab.AskAsync(Port, asking.Token);
+        var requests = await RequestLoop.StartAsync(_lab, Lab.Url("agent1", Port) + "passwd");
 
         (await _lab.ScriptAsync("power-off", "server1")).Succeeded();
         (await _lab.ScriptAsync("power-off", "agent3")).Succeeded();
         var took = await RestoreAsync(Lab.Text(lost, "id"));
-        await asking.CancelAsync();
 
-        _lab.Report($"all {Services} services run {took.TotalSeconds:F1} s after the start of the first new server");
-        Assert.Equal(0, await failures);
+        Goal.Report($"{Services} restored services run", took, 60);
+        await requests.AssertNoneFailedAsync();
         Assert.Superset(kept, Started(await _lab.RunningAsync("many")));
     }
 
@@ -66,15 +66,20 @@ public sealed class LargeRestoreTests : IAsyncLifetime
 
     private async Task RestartServerAsync(Dictionary<string, string> environment)
     {
-        (await Lab.RunAsync(Lab.Script, ["restart", _lab.Directory, "server1"], environment)).Succeeded();
-        await Lab.AwaitAsync(
-            "the server", TimeSpan.FromSeconds(30), async () => (await _lab.OrcAsync("node", "ls")).ExitCode == 0);
+        (await TestCommands.RunAsync(Lab.Script, ["restart", _lab.Directory, "server1"], environment)).Succeeded();
+        await Wait.UntilAsync(
+            "the server", async () => (await _lab.OrcAsync("node", "ls")).ExitCode == 0);
     }
 
     private async Task<TimeSpan> RestoreAsync(string lostNode)
     {
+        Directory.CreateDirectory(Path.Combine(_lab.Directory, "server2"));
+        var (backup, password) =
+            (await _lab.CopyToAsync("server2", Backup), await _lab.CopyToAsync("server2", Password));
+        // The new servers must notice the lost worker.
+        _lab.Timers = Lab.ShippedTimers;
         var clock = Stopwatch.StartNew();
-        (await _lab.ScriptAsync("new-servers", "--restore", Backup, "--restore-password-file", Password)).Succeeded();
+        (await _lab.ScriptAsync("new-servers", "--restore", backup, "--restore-password-file", password)).Succeeded();
         Assert.Contains(
             "orcd agent --join 10.99.0.2:4600\n", File.ReadAllText(Path.Combine(_lab.Directory, "server2/log")),
             StringComparison.Ordinal);
@@ -83,9 +88,8 @@ public sealed class LargeRestoreTests : IAsyncLifetime
             (await _lab.ScriptAsync("stop", agent)).Succeeded();
             (await _lab.ScriptAsync("start", agent)).Succeeded();
         }
-        await Lab.AwaitAsync("all services", TimeSpan.FromSeconds(90), async () =>
+        await Wait.UntilAsync("all services", async () =>
         {
-            await Task.Delay(250, TestContext.Current.CancellationToken);
             var running = (await _lab.RunningAsync("many")).Where(r => Lab.Text(r, "nodeId") != lostNode);
             return running.DistinctBy(r => Lab.Text(r, "service")).Count() == Services;
         });

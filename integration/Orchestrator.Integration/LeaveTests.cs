@@ -4,12 +4,10 @@ namespace Orchestrator.Integration;
 
 /// <summary>Tests <c>orcd leave</c>, which removes a worker from its cluster, and <c>orc</c> on a worker without the
 /// administrator's context.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class LeaveTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class LeaveTests(Lab lab) : LabTest
 {
     private const string Host = "agent3";
-
-    private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(20);
 
     // Lists everything that an agent can have made. The lab's own bridge and cables do not match.
     private const string FindTraces = """
@@ -26,8 +24,7 @@ public sealed class LeaveTests(Lab lab)
     [Fact]
     public async Task A_worker_lists_its_own_containers_and_removes_everything_when_it_leaves()
     {
-        Lab.NeedsRoot();
-        (await lab.ApplyAsync(Everywhere("leaving"))).Succeeded();
+        (await lab.ApplyAsync(Everywhere(Name))).Succeeded();
         var listed = await OrcOnHostAsync("ps");
         Assert.Contains("web.", listed.Succeeded(), StringComparison.Ordinal);
         Assert.Contains("this list shows only this machine", listed.Error, StringComparison.Ordinal);
@@ -41,8 +38,8 @@ public sealed class LeaveTests(Lab lab)
         {
             Assert.Contains("started here with `orc run` (1)", (await LeaveAsync()).Error, StringComparison.Ordinal);
             (await lab.ScriptAsync("start", Host)).Succeeded();
-            await Lab.AwaitAsync(
-                "the container to be removed", s_soon,
+            await Wait.UntilAsync(
+                "the container to be removed",
                 async () => (await OrcOnHostAsync("rm", "-f", "by-hand")).ExitCode == 0);
             (await lab.ScriptAsync("stop", Host)).Succeeded();
             (await LeaveAsync()).Succeeded();
@@ -54,17 +51,16 @@ public sealed class LeaveTests(Lab lab)
         {
             await lab.ScriptAsync("start", Host);
             // Other tests need the port, also after a failure.
-            await lab.OrcAsync("stack", "rm", "leaving");
+            await lab.OrcAsync("stack", "rm", Name);
         }
-        await Lab.AwaitAsync("the machine to be a node again", s_soon, async () => await StatusAsync() == "NODE_READY");
-        await AwaitRemovalAsync("leaving");
+        await Wait.UntilAsync("the machine to be a node again", async () => await StatusAsync() == "NODE_READY");
+        await AwaitRemovalAsync(Name);
     }
 
-    [Fact]
+    [Fact, DetectsFailures]
     public async Task Without_servers_a_worker_leaves_only_by_force_and_names_the_remaining_step()
     {
-        Lab.NeedsRoot();
-        (await lab.ApplyAsync(Everywhere("alone"))).Succeeded();
+        (await lab.ApplyAsync(Everywhere(Name))).Succeeded();
         var id = Lab.Text((await lab.OrcListAsync("node", "ls")).Single(n => Lab.Text(n!, "hostname") == Host)!, "id");
         (await lab.ScriptAsync("stop", Host)).Succeeded();
         try
@@ -88,11 +84,11 @@ public sealed class LeaveTests(Lab lab)
             await lab.ScriptAsync("heal", Host);
             await lab.ScriptAsync("start", Host);
             // Other tests need the port, also after a failure.
-            await lab.OrcAsync("stack", "rm", "alone");
+            await lab.OrcAsync("stack", "rm", Name);
         }
         (await lab.OrcAsync("node", "rm", "--force", id)).Succeeded();
-        await Lab.AwaitAsync("the machine to be another node", s_soon, async () => await StatusAsync() == "NODE_READY");
-        await AwaitRemovalAsync("alone");
+        await Wait.UntilAsync("the machine to be another node", async () => await StatusAsync() == "NODE_READY");
+        await AwaitRemovalAsync(Name);
     }
 
     /// <summary>Runs orc on the host without the administrator's context.</summary>
@@ -113,8 +109,8 @@ public sealed class LeaveTests(Lab lab)
     private async Task<IEnumerable<string>> TracesWithoutProcessesAsync() =>
         (await TracesAsync()).Split('\n').Where(line => !line.StartsWith("/proc/", StringComparison.Ordinal));
 
-    private Task<TimeSpan> AwaitRemovalAsync(string stack) => Lab.AwaitAsync(
-        $"stack {stack} to be gone", s_soon, async () => (await lab.OrcListAsync("ps", stack)).Count == 0);
+    private Task<TimeSpan> AwaitRemovalAsync(string stack) => Wait.UntilAsync(
+        $"stack {stack} to be gone", async () => (await lab.OrcListAsync("ps", stack)).Count == 0);
 
     private async Task<string?> StatusAsync()
     {
@@ -126,14 +122,14 @@ public sealed class LeaveTests(Lab lab)
 
     private string Group => $"{File.ReadAllText(Path.Combine(lab.Directory, "prefix")).Trim()}-{Host}";
 
-    private static string Everywhere(string stack) => $$"""
+    private string Everywhere(string stack) => $$"""
         name: {{stack}}
         services:
           web:
             image: {{Lab.Registry}}/busybox:1
             command: ["httpd", "-f", "-p", "8000"]
             stop_grace_period: 1s
-            ports: ["8127:8000"]
+            ports: ["{{Port}}:8000"]
             deploy: {mode: global}
             x-orc-http: {host: leaving.example.com, port: 8000}
         """;

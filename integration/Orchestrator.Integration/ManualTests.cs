@@ -1,26 +1,21 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Tests;
-using Orchestrator.Tests.Docs;
 using Xunit;
 
 namespace Orchestrator.Integration;
 
 /// <summary>Runs the commands of the manual's first pages and compares their output.</summary>
-[Collection(LabDefinition.Name)]
-public sealed partial class ManualTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed partial class ManualTests(Lab lab) : LabTest
 {
     private const string Stack = "hello";
-
-    private static readonly string s_programs =
-        Environment.GetEnvironmentVariable("ORC_BIN") ?? Path.Combine(SourceTree.Root, "out/bin");
 
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/getting-started.md")]
     public async Task The_commands_of_a_page_work_as_shown(string page)
     {
-        Lab.NeedsRoot();
-        var directory = Directory.CreateDirectory(Path.Combine(lab.Directory, Stack)).FullName;
+        var directory = Path.Combine(lab.Laptop, Stack);
+        (await lab.ScriptAsync("run", "laptop", "mkdir", directory)).Succeeded();
         foreach (var example in Manual.ExamplesOf(page, Manual.Read(page)))
         {
             if (example.Language == "yaml")
@@ -33,7 +28,7 @@ public sealed partial class ManualTests(Lab lab)
         }
         if (!Manual.Read(page).Contains($"$ orc stack rm {Stack}", StringComparison.Ordinal))
             (await lab.OrcAsync("stack", "rm", Stack)).Succeeded();
-        await Lab.AwaitAsync("no replica is left", TimeSpan.FromSeconds(30), IsGoneAsync);
+        await Wait.UntilAsync("no replica is left", IsGoneAsync);
     }
 
     private async Task<bool> IsGoneAsync() => (await lab.OrcListAsync("ps", Stack)).Count == 0;
@@ -47,9 +42,9 @@ public sealed partial class ManualTests(Lab lab)
         foreach (var entry in example.Text.Split("$ ", StringSplitOptions.RemoveEmptyEntries))
         {
             var lines = entry.TrimEnd().Split('\n');
-            var settings = $"PATH={s_programs}:$PATH ORC_CONTEXT={lab.Directory}/admin.json";
+            var settings = $"PATH={SourceTree.Programs}:$PATH ORC_CONTEXT={lab.Laptop}/admin.json";
             var script = $"cd {directory}; {settings}; {lines[0]}";
-            var output = (await lab.ScriptAsync("run", "client", "bash", "-ac", script)).Succeeded();
+            var output = (await lab.ScriptAsync("run", "laptop", "bash", "-ac", script)).Succeeded();
             // Only the last line is compared, because the progress before it depends on timing.
             if (lines.Length > 1)
                 Assert.Contains(Comparable(lines[^1]), output.Split('\n').Select(Comparable));

@@ -1,9 +1,9 @@
-using Orchestrator.Tests;
 using Xunit;
 
 namespace Orchestrator.Integration;
 
 /// <summary>Installs, loses and restores a cluster as the manual says.</summary>
+[Slow(Part.Cluster)]
 public sealed class OperateTests
 {
     [Fact]
@@ -12,7 +12,7 @@ public sealed class OperateTests
         Lab.NeedsRoot();
         var directory = $"/tmp/orc-operate-{Guid.NewGuid():N}"[..24];
         var script = Path.Combine(SourceTree.Root, "integration/operate.sh");
-        var result = await Lab.RunAsync("timeout", ["240", script, directory], null);
+        var result = await TestCommands.RunAsync("timeout", ["240", script, directory]);
         Assert.Contains("all examples work", result.Succeeded(), StringComparison.Ordinal);
     }
 }

@@ -4,19 +4,19 @@ namespace Orchestrator.Integration;
 
 /// <summary>Writes rows into real databases during updates, moves and failures. No acknowledged row may be lost, and
 /// two servers must never run on one volume.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class PostgresTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class PostgresTests(Lab lab) : LabTest
 {
-    private const int MinutesMax = 5, PlainPort = 8151, StablePort = 8152;
+    private const int MinutesMax = 5;
     private const string First = "agent1", Second = "agent2";
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private readonly int _stablePort = TestPorts.Next();
 
     /// <summary>
     /// Both services need a node with a label, so that each step affects both. A server locks the volume before it
     /// starts. A second server on the same volume leaves a file there.
     /// </summary>
-    private static string Compose(int version) => $$"""
-        name: pg
+    private string Compose(int version) => $$"""
+        name: {{Name}}
         x-server: &server
           image: {{Lab.Registry}}/postgres:1
           command:
@@ -36,26 +36,25 @@ public sealed class PostgresTests(Lab lab)
           plain:
             <<: *server
             volumes: ["plain:/pg"]
-            ports: ["{{PlainPort}}:5432"]
+            ports: ["{{Port}}:5432"]
             deploy: {placement: {constraints: [node.labels.pg==yes]}, update_config: {order: start-first} }
           stable:
             <<: *server
             volumes: ["stable:/pg"]
-            ports: ["{{StablePort}}:5432"]
+            ports: ["{{_stablePort}}:5432"]
             x-orc-identity: stable
             x-orc-fence-after: 10s
             deploy: {placement: {constraints: [node.labels.pg==yes]} }
         volumes: {plain: , stable: }
         """;
 
-    [Fact(Timeout = MinutesMax * 60_000)]
+    [Fact(Timeout = MinutesMax * 60_000), DetectsFailures]
     public async Task No_acknowledged_row_is_lost_through_updates_drains_moves_cut_cables_and_lost_nodes()
     {
-        Lab.NeedsRoot();
         (await lab.ScriptAsync("push", "postgres:1", Lab.ImageFile("postgres"), "--cmd", "sh")).Succeeded();
         (await lab.OrcAsync("node", "label", First, "pg=yes")).Succeeded();
         (await lab.ApplyAsync(Compose(1), "--timeout", "60s")).Succeeded();
-        DatabaseWriter[] writers = [new(lab, "plain", PlainPort), new(lab, "stable", StablePort)];
+        DatabaseWriter[] writers = [new(lab, "plain", Port), new(lab, "stable", _stablePort)];
         await Task.WhenAll(writers.Select(w => w.StartAsync()));
         try
         {
@@ -83,13 +82,13 @@ public sealed class PostgresTests(Lab lab)
         await StepAsync("a cable cut until the lease is over", writers, async () =>
         {
             (await lab.ScriptAsync("cut", Second)).Succeeded();
-            await Lab.AwaitAsync("the stable server to stop", s_patience, async () => await ServersAsync() == 1);
+            await Wait.UntilAsync("the stable server to stop", async () => await ServersAsync() == 1);
             (await lab.ScriptAsync("heal", Second)).Succeeded();
         });
         await StepAsync("a machine without power", writers, async () =>
         {
             (await lab.ScriptAsync("power-off", Second)).Succeeded();
-            await Lab.AwaitAsync("the node to be down", s_patience, async () => await StatusAsync(Second) == "NODE_DOWN");
+            await Wait.UntilAsync("the node to be down", async () => await StatusAsync(Second) == "NODE_DOWN");
             (await lab.ScriptAsync("heal", Second)).Succeeded();
             (await lab.ScriptAsync("start", Second)).Succeeded();
         });
@@ -99,7 +98,7 @@ public sealed class PostgresTests(Lab lab)
     {
         (await lab.OrcAsync("node", "label", Second, "pg=yes")).Succeeded();
         (await lab.OrcAsync("node", "drain", First)).Succeeded();
-        foreach (var volume in (string[])["pg_plain", "pg_stable.1"])
+        foreach (var volume in (string[])[$"{Name}_plain", $"{Name}_stable.1"])
             (await lab.OrcAsync("volume", "move", volume, Second, "--stop")).Succeeded();
     }
 
@@ -109,7 +108,7 @@ public sealed class PostgresTests(Lab lab)
         var before = writers.Sum(w => w.Acknowledged);
         await happens();
         var marks = writers.Select(w => w.Acknowledged).ToArray();
-        await Lab.AwaitAsync($"both databases to take rows after {what}", s_patience, () =>
+        await Wait.UntilAsync($"both databases to take rows after {what}", () =>
             Task.FromResult(writers.Zip(marks).All(w => w.First.Acknowledged > w.Second + 5)));
         lab.Report($"{what}: {writers.Sum(w => w.Acknowledged) - before} rows");
     }
@@ -127,7 +126,10 @@ public sealed class PostgresTests(Lab lab)
     /// plane.</summary>
     private static async Task<int> ServersAsync()
     {
-        var found = await Lab.RunAsync("sh", ["-c", $"find /sys/fs/cgroup -path '*-{Second}/*' -name cgroup.procs -exec cat {{}} + 2>/dev/null | sort -u | xargs -r ps -o args= -p | grep -c 'postgres -D data'"], null);
+        var found = await TestCommands.RunAsync("sh", [
+            "-c", $"find /sys/fs/cgroup -path '*-{Second}/*' -name cgroup.procs -exec cat {{}} + 2>/dev/null "
+                + "| sort -u | xargs -r ps -o args= -p | grep -c 'postgres -D data'",
+        ]);
         return int.Parse(found.Output);
     }
 
@@ -136,7 +138,7 @@ public sealed class PostgresTests(Lab lab)
 
     private async Task CleanUpAsync()
     {
-        await lab.RemoveStackAsync("pg");
+        await lab.RemoveStackAsync(Name);
         (await lab.OrcAsync("node", "activate", First)).Succeeded();
         foreach (var host in (string[])[First, Second])
             (await lab.OrcAsync("node", "label", host, "pg-")).Succeeded();

@@ -4,9 +4,9 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>All machines lose their power at the same moment, and are switched on again.</summary>
+[Slow(Part.Cluster)]
 public sealed class PowerTests : IAsyncLifetime
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
     private readonly Lab _lab = new();
 
     public ValueTask InitializeAsync() => _lab.InitializeAsync();
@@ -50,17 +50,18 @@ public sealed class PowerTests : IAsyncLifetime
         foreach (var result in await Task.WhenAll(starts))
             result.Succeeded();
 
-        await Lab.AwaitAsync("a leader", s_limit, async () => (await _lab.OrcAsync("service", "ls")).ExitCode == 0);
+        await Wait.UntilAsync("a leader", async () => (await _lab.OrcAsync("service", "ls")).ExitCode == 0);
         _lab.Report($"the servers answer after {clock.Elapsed.TotalSeconds:F1} s");
-        await Lab.AwaitAsync("all replicas", s_limit, async () => (await _lab.RunningAsync("power")).Count == 10);
+        await Wait.UntilAsync("all replicas", async () => (await _lab.RunningAsync("power")).Count == 10);
         _lab.Report($"all services run after {clock.Elapsed.TotalSeconds:F1} s");
         foreach (var agent in Lab.Agents)
-            await Lab.AwaitAsync($"answers through {agent}", s_limit, async () =>
-                await _lab.GetAsync(agent, 8181) is not null && await _lab.GetAsync(agent, 8182) is not null);
-        await Lab.AwaitAsync("the container of agent1", s_limit, async () => await IsOpenAsync("agent1", 8183));
+            await Wait.UntilAsync($"answers through {agent}", async () =>
+                await _lab.GetAsync(agent, 8181) is not null && await _lab.GetAsync(agent, 8182, "log") is not null);
+        await Wait.UntilAsync("the container of agent1", async () => await IsOpenAsync("agent1", 8183));
         _lab.Report($"all endpoints answer after {clock.Elapsed.TotalSeconds:F1} s");
         foreach (var replica in new[] { "power/db.1", "power/db.2", "power/files.1" })
-            Assert.Equal("begun\nbegun\n", (await _lab.OrcAsync("exec", replica, "cat", "/data/log")).Succeeded());
+            await Wait.UntilAsync($"both starts in the volume of {replica}", async () =>
+                (await _lab.OrcAsync("exec", replica, "cat", "/data/log")).Output == "begun\nbegun\n");
     }
 
     private async Task<bool> IsOpenAsync(string host, int port) => (await _lab.ScriptAsync(

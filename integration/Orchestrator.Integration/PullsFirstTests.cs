@@ -3,35 +3,32 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>An update stops the old replica only after a node has the new image.</summary>
-[Collection(LabDefinition.Name)]
-public sealed class PullsFirstTests(Lab lab)
+[Slow(Part.Cluster)]
+public sealed class PullsFirstTests(Lab lab) : LabTest
 {
-    private const int Port = 8131;
-
     [Fact]
     public async Task Without_the_new_image_the_old_replica_serves_on_and_the_update_follows_when_the_registry_is_back()
     {
-        Lab.NeedsRoot();
         (await lab.PushAsync("fresh:1", "--cmd", "true")).Succeeded();
         (await lab.ApplyAsync(Web("busybox:1"))).Succeeded();
         await ReachRegistryAsync(may: false);
         try
         {
-            using var asking = new CancellationTokenSource();
-            var failures = lab.AskAsync(Port, asking.Token);
+            var requests = await RequestLoop.StartAsync(lab, Lab.Url("agent1", Port));
             (await lab.ApplyAsync(Web("fresh:1"), "-d")).Succeeded();
-            await Lab.AwaitAsync("the failed pull to be told", TimeSpan.FromSeconds(60), async () =>
-                (await lab.OrcAsync("ps", "pulls")).Output.Contains("the update stops here until it runs", StringComparison.Ordinal));
-            await asking.CancelAsync();
-            Assert.Equal(0, await failures);
+            await Wait.UntilAsync("the failed pull to be told", async () =>
+                (await lab.OrcAsync("ps", Name))
+                    .Output.Contains("the update stops here until it runs", StringComparison.Ordinal));
+            await requests.AssertNoneFailedAsync();
         }
         finally
         {
             await ReachRegistryAsync(may: true);
         }
-        await Lab.AwaitAsync("version 2 to be complete", TimeSpan.FromSeconds(90), async () =>
-            (await lab.OrcAsync("rollout", "status", "pulls/web")).Output.Contains("version 2 is complete", StringComparison.Ordinal));
-        await lab.RemoveStackAsync("pulls");
+        await Wait.UntilAsync("version 2 to be complete", async () =>
+            (await lab.OrcAsync("rollout", "status", $"{Name}/web"))
+                .Output.Contains("version 2 is complete", StringComparison.Ordinal), Wait.Limit * 2);
+        await lab.RemoveStackAsync(Name);
     }
 
     // Allows or blocks access to the registry for agents. Servers can always reach it.
@@ -41,8 +38,8 @@ public sealed class PullsFirstTests(Lab lab)
             (await lab.ScriptAsync("run", agent, "ip", "rule", may ? "del" : "add", "pref", "50", "to", "10.99.0.254", "ipproto", "tcp", "dport", "5000", "prohibit")).Succeeded();
     }
 
-    private static string Web(string image) => $"""
-        name: pulls
+    private string Web(string image) => $"""
+        name: {Name}
         services:
           web:
             image: {Lab.Registry}/{image}

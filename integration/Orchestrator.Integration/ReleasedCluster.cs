@@ -14,8 +14,6 @@ internal sealed class ReleasedCluster(Lab lab, string present)
     private const int Networks = 2;
     private const string FirstVersion = "0.1.0";
 
-    private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(30);
-
     private static readonly string[][] s_lists =
     [
         ["stack", "ls"], ["service", "ls"], ["ps"], ["node", "ls"], ["volume", "ls"], ["secret", "ls"],
@@ -75,9 +73,9 @@ internal sealed class ReleasedCluster(Lab lab, string present)
     /// <summary>Creates the objects, with an earlier version of a service in its history.</summary>
     public async Task FillAsync()
     {
-        await File.WriteAllTextAsync(Path.Combine(lab.Directory, "password"), "correct horse");
+        await File.WriteAllTextAsync(Path.Combine(lab.Laptop, "password"), "correct horse");
         (await lab.OrcAsync("network", "create", "shared", "--ipv6")).Succeeded();
-        (await lab.OrcAsync("secret", "create", "key", Path.Combine(lab.Directory, "password"))).Succeeded();
+        (await lab.OrcAsync("secret", "create", "key", Path.Combine(lab.Laptop, "password"))).Succeeded();
         (await lab.ApplyAsync(Shop)).Succeeded();
         (await lab.ApplyAsync(Shop.Replace("\"1\"}", "\"2\"}", StringComparison.Ordinal))).Succeeded();
         const string serve = "date >>/data/started; exec httpd -f -h /data";
@@ -89,7 +87,7 @@ internal sealed class ReleasedCluster(Lab lab, string present)
     /// <summary>Returns what the lists of orc show.</summary>
     public async Task<IReadOnlyDictionary<string, JsonNode>> ListAsync()
     {
-        await Lab.AwaitAsync("the networks of removed stacks to be gone", s_soon, async () =>
+        await Wait.UntilAsync("the networks of removed stacks to be gone", async () =>
             (await lab.OrcListAsync("network", "ls")).Count == Networks);
         var lists = new Dictionary<string, JsonNode>();
         foreach (var command in s_lists)
@@ -124,7 +122,7 @@ internal sealed class ReleasedCluster(Lab lab, string present)
             (await lab.ScriptAsync("start", host)).Succeeded();
             lab.Programs = present;
             var isUpgraded = programs == present;
-            await Lab.AwaitAsync($"{host} to be back", s_soon, () => IsBackAsync(host, isUpgraded));
+            await Wait.UntilAsync($"{host} to be back", () => IsBackAsync(host, isUpgraded));
             lab.Report($"{host} is back");
         }
     }
@@ -143,8 +141,8 @@ internal sealed class ReleasedCluster(Lab lab, string present)
         var earlier = (await File.ReadAllTextAsync(log)).Length;
         (await lab.ScriptAsync("start", host)).Succeeded();
         var process = (await lab.ScriptAsync("pid", host)).Succeeded().Trim();
-        await Lab.AwaitAsync(
-            $"{host} to end", s_soon, async () => (await Lab.RunAsync("kill", ["-0", process], null)).ExitCode != 0);
+        await Wait.UntilAsync(
+            $"{host} to end", async () => (await TestCommands.RunAsync("kill", ["-0", process])).ExitCode != 0);
         return (await File.ReadAllTextAsync(log))[earlier..];
     }
 
@@ -167,7 +165,7 @@ internal sealed class ReleasedCluster(Lab lab, string present)
     {
         var context = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(lab.Directory, "admin.json")))!;
         context["servers"] = new JsonArray($"{Lab.Address(server)}:4600");
-        var file = Path.Combine(lab.Directory, $"only-{server}.json");
+        var file = Path.Combine(lab.Laptop, $"only-{server}.json");
         await File.WriteAllTextAsync(file, context.ToJsonString());
         var info = await lab.OrcAsync("--context", file, "cluster", "info", "-o", "json");
         return info.ExitCode == 0 && JsonNode.Parse(info.Output) is { } told

@@ -16,7 +16,7 @@ public sealed class RestoreTests : IAsyncLifetime
     public async Task A_restored_cluster_takes_over_its_nodes_and_running_containers()
     {
         Lab.NeedsRoot();
-        var (backup, password) = (Path.Combine(_lab.Directory, "backup"), Path.Combine(_lab.Directory, "password"));
+        var (backup, password) = (Path.Combine(_lab.Laptop, "backup"), Path.Combine(_lab.Laptop, "password"));
         await File.WriteAllTextAsync(password, "correct horse\n", TestContext.Current.CancellationToken);
         (await _lab.ApplyAsync(Stack("kept"))).Succeeded();
         (await _lab.OrcAsync("cluster", "backup", backup, "--password-file", password)).Succeeded();
@@ -24,17 +24,16 @@ public sealed class RestoreTests : IAsyncLifetime
         (await _lab.OrcAsync("rollout", "restart", "kept/web", "--wait")).Succeeded();
         (await _lab.ApplyAsync(Stack("late"))).Succeeded();
         var before = Started([.. await _lab.RunningAsync("kept"), .. await _lab.RunningAsync("late")]);
-        using var asking = new CancellationTokenSource();
-        var failures = _lab.AskAsync(8131, asking.Token);
+        var requests = await RequestLoop.StartAsync(_lab, Lab.Url("agent1", 8131) + "passwd");
         (await _lab.ScriptAsync("power-off", "server1")).Succeeded();
         Directory.Delete(Path.Combine(_lab.Directory, "server1/data"), recursive: true);
         (await _lab.ScriptAsync("heal", "server1")).Succeeded();
+        (backup, password) = (await _lab.CopyToAsync("server1", backup), await _lab.CopyToAsync("server1", password));
         (await _lab.ScriptAsync(
             "start", "server1", "--restore", backup, "--restore-password-file", password)).Succeeded();
-        await Lab.AwaitAsync("both nodes are ready", TimeSpan.FromSeconds(30), AreNodesReadyAsync);
+        await Wait.UntilAsync("both nodes are ready", AreNodesReadyAsync);
         (await _lab.OrcAsync("service", "scale", "kept/web", "5", "--wait")).Succeeded();
-        await asking.CancelAsync();
-        Assert.Equal(0, await failures);
+        await requests.AssertNoneFailedAsync();
         var after = Started([.. await _lab.RunningAsync("kept"), .. await _lab.RunningAsync("late")]);
         Assert.Equal(9, after.Count);
         Assert.Superset(before, after);
@@ -50,6 +49,10 @@ public sealed class RestoreTests : IAsyncLifetime
             image: {Lab.Registry}/busybox:1
             command: ["sh", "-c", "exec httpd -f -p 8000 -h /etc"]
             ports: ["{(name == "kept" ? 8131 : 8132)}:8000"]
+            init: true
+            x-orc-probes:
+              readiness:
+                tcp: 8000
             deploy:
               replicas: 4
         """;

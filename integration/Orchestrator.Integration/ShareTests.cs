@@ -6,33 +6,26 @@ namespace Orchestrator.Integration;
 
 /// <summary>Six nodes copy images from each other. They have a lab of their own, because the other one has three
 /// workers.</summary>
+[Slow(Part.Cluster)]
 public sealed class ShareTests : IAsyncLifetime
 {
     private const int Nodes = 6;
 
-    private readonly string _directory = $"/tmp/orc-share-{Guid.NewGuid():N}"[..22];
+    private readonly Lab _lab = new() { ServerCount = 1, WorkerCount = Nodes };
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    private string RegistryLog => Path.Combine(_directory, "registry/log");
+    private string RegistryLog => Path.Combine(_lab.Directory, "registry/log");
 
-    public async ValueTask InitializeAsync()
-    {
-        if (Environment.IsPrivilegedProcess)
-            (await LabAsync("up", "1", $"{Nodes}")).Succeeded();
-    }
+    public ValueTask InitializeAsync() => _lab.InitializeAsync();
 
-    public async ValueTask DisposeAsync()
-    {
-        if (Environment.IsPrivilegedProcess)
-            (await LabAsync("down")).Succeeded();
-    }
+    public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
     public async Task Six_nodes_get_an_image_by_one_download_and_an_image_of_one_node_without_a_registry()
     {
         Lab.NeedsRoot();
-        (await LabAsync("push", "once:1", Lab.ImageFile("busybox"), "--cmd", "sh")).Succeeded();
+        (await _lab.ScriptAsync("push", "once:1", Lab.ImageFile("busybox"), "--cmd", "sh")).Succeeded();
         var before = (await File.ReadAllLinesAsync(RegistryLog, Stop)).Length;
 
         await DeployAsync("once", $"{Lab.Registry}/once:1");
@@ -56,9 +49,9 @@ public sealed class ShareTests : IAsyncLifetime
     {
         Lab.NeedsRoot();
         const int layerBytes = 300_000_000, sentMost = 1_000_000;
-        var content = Directory.CreateDirectory(Path.Combine(_directory, "content")).FullName;
-        (await Lab.RunAsync("tar", ["-xf", Lab.ImageFile("busybox"), "-C", content], null)).Succeeded();
-        (await Lab.RunAsync("sh", ["-c", $"head -c {layerBytes} /dev/urandom > {content}/data"], null)).Succeeded();
+        var content = Directory.CreateDirectory(Path.Combine(_lab.Directory, "content")).FullName;
+        (await TestCommands.RunAsync("tar", ["-xf", Lab.ImageFile("busybox"), "-C", content])).Succeeded();
+        (await TestCommands.RunAsync("sh", ["-c", $"head -c {layerBytes} /dev/urandom > {content}/data"])).Succeeded();
         await LoadOnAsync("agent1", content, "large:1");
         await DeployAsync("large", "large:1");
         await File.WriteAllTextAsync(Path.Combine(content, "changed"), new string('x', 5000), Stop);
@@ -74,39 +67,40 @@ public sealed class ShareTests : IAsyncLifetime
     public async Task An_update_waits_when_the_only_node_with_the_image_is_lost()
     {
         Lab.NeedsRoot();
-        (await LabAsync("push", "once:1", Lab.ImageFile("busybox"), "--cmd", "sh")).Succeeded();
+        (await _lab.ScriptAsync("push", "once:1", Lab.ImageFile("busybox"), "--cmd", "sh")).Succeeded();
         var image = $"{Lab.Registry}/greeting:1";
         await MakeOnAsync("agent2", image);
-        await ApplyOnOneAsync($"{Lab.Registry}/once:1", "--timeout", "60s");
+        await ApplyOnOneAsync($"{Lab.Registry}/once:1", "--timeout", "180s");
         var old = await RunningAsync("one");
         // The cluster knows the new image, but no other node can copy it before agent2 is lost.
         string[] rule = ["ip", "rule", "add", "pref", "50", "ipproto", "tcp", "sport", "4602", "prohibit"];
-        (await LabAsync("run", ["agent2", .. rule])).Succeeded();
+        (await _lab.ScriptAsync("run", ["agent2", .. rule])).Succeeded();
         await ApplyOnOneAsync(image, "-d");
-        (await LabAsync("power-off", "agent2")).Succeeded();
+        (await _lab.ScriptAsync("power-off", "agent2")).Succeeded();
 
         await SaysAsync("the update stops here until it runs", "ps", "one");
         Assert.Equal(old, await RunningAsync("one"));
 
-        await OnAsync("agent3", "load", "-i", Archive);
+        await OnAsync("agent3", "load", "-i", await _lab.CopyToAsync("agent3", Archive));
         await SaysAsync("version 2 is complete", "rollout", "status", "one/app");
         Assert.NotEqual(old, await RunningAsync("one"));
     }
 
     private Task<TimeSpan> SaysAsync(string expected, params string[] arguments) =>
-        Lab.AwaitAsync($"orc to say: {expected}", TimeSpan.FromSeconds(120), async () =>
-            (await LabAsync("orc", arguments)).Output.Contains(expected, StringComparison.Ordinal));
+        Wait.UntilAsync($"orc to say: {expected}", async () =>
+            (await _lab.ScriptAsync("orc", arguments)).Output.Contains(expected, StringComparison.Ordinal),
+                Wait.Limit * 2);
 
     private static IEnumerable<int> Count(IEnumerable<string> requests, string kind) =>
         requests.Where(r => r.Contains(kind, StringComparison.Ordinal))
             .CountBy(r => r.Split('"')[1]).Select(r => r.Value);
 
-    private string Archive => Path.Combine(_directory, "greeting.tar");
+    private string Archive => Path.Combine(_lab.Directory, "agent2/greeting.tar");
 
     private async Task DeployAsync(string name, string image)
     {
-        await ApplyAsync(name, image, "{mode: global}", "--timeout", "60s");
-        var running = (await LabAsync("orc", "ps", name)).Succeeded().Split('\n')
+        await ApplyAsync(name, image, "{mode: global}", "--timeout", "180s");
+        var running = (await _lab.ScriptAsync("orc", "ps", name)).Succeeded().Split('\n')
             .Count(l => l.Contains("running", StringComparison.OrdinalIgnoreCase));
         Assert.Equal(Nodes, running);
     }
@@ -117,7 +111,7 @@ public sealed class ShareTests : IAsyncLifetime
 
     private async Task ApplyAsync(string name, string image, string deploy, params string[] arguments)
     {
-        var file = Path.Combine(_directory, $"{name}.yaml");
+        var file = Path.Combine(_lab.Laptop, $"{name}.yaml");
         await File.WriteAllTextAsync(file, $"""
             name: {name}
             services:
@@ -127,27 +121,29 @@ public sealed class ShareTests : IAsyncLifetime
                 stop_grace_period: 0s
                 deploy: {deploy}
             """, Stop);
-        (await LabAsync("orc", ["apply", "-f", file, .. arguments])).Succeeded();
+        (await _lab.ScriptAsync("orc", ["apply", "-f", file, .. arguments])).Succeeded();
     }
 
     /// <summary>Returns the ids of the running replicas of a stack.</summary>
     private async Task<string> RunningAsync(string stack)
     {
-        var replicas = JsonNode.Parse((await LabAsync("orc", "ps", stack, "-o", "json")).Succeeded())!.AsArray();
+        var replicas =
+            JsonNode.Parse((await _lab.ScriptAsync("orc", "ps", stack, "-o", "json")).Succeeded())!.AsArray();
         var running = replicas.Where(r => Lab.State(r!) == "RUNNING").Select(r => Lab.Text(r!, "id"));
         return string.Join(' ', running.Order());
     }
 
     /// <summary>Returns the number of bytes that the network has brought to a node.</summary>
     private async Task<long> ReceivedByAsync(string node) => long.Parse(
-        (await LabAsync("run", "client", "awk", $"$1 == \"p-{node}:\" {{ print $10 }}", "/proc/net/dev")).Succeeded(),
+        (await _lab.ScriptAsync("run", "client", "awk", $"$1 == \"p-{node}:\" {{ print $10 }}", "/proc/net/dev"))
+            .Succeeded(),
         CultureInfo.InvariantCulture);
 
     /// <summary>Loads a directory as an image with one uncompressed layer.</summary>
     private async Task LoadOnAsync(string node, string content, string name)
     {
-        var archive = Path.Combine(_directory, "large.tar");
-        (await Lab.RunAsync(Lab.Tool("archive.sh"), [content, name, archive], null)).Succeeded();
+        var archive = Path.Combine(_lab.Directory, node, "large.tar");
+        (await TestCommands.RunAsync(Lab.Tool("archive.sh"), [content, name, archive])).Succeeded();
         await OnAsync(node, "load", "-i", archive);
         File.Delete(archive);
     }
@@ -164,7 +160,7 @@ public sealed class ShareTests : IAsyncLifetime
 
     private async Task DamageAllBlobsAsync(string node)
     {
-        foreach (var path in Directory.GetFiles(Path.Combine(_directory, node, "data/images/blobs/sha256")))
+        foreach (var path in Directory.GetFiles(Path.Combine(_lab.Directory, node, "data/images/blobs/sha256")))
         {
             var content = await File.ReadAllBytesAsync(path, Stop);
             content[content.Length / 2] ^= 1;
@@ -172,13 +168,6 @@ public sealed class ShareTests : IAsyncLifetime
         }
     }
 
-    /// <returns>The output of the command.</returns>
-    private async Task<string> OnAsync(string node, params string[] arguments)
-    {
-        var engine = $"ORC_ENGINE={_directory}/{node}/run/engine.sock";
-        return (await LabAsync("run", [node, "env", engine, Lab.Program("orc"), .. arguments])).Succeeded();
-    }
-
-    private Task<CommandResult> LabAsync(string verb, params string[] arguments) =>
-        Lab.RunAsync(Lab.Script, [verb, _directory, .. arguments], null);
+    private async Task<string> OnAsync(string node, params string[] arguments) =>
+        (await _lab.OrcOnAsync(node, arguments)).Succeeded();
 }

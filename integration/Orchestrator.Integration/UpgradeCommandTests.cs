@@ -7,11 +7,15 @@ namespace Orchestrator.Integration;
 
 /// <summary>Runs <c>orc upgrade</c> on a cluster with three servers and four agents. Each host has its own
 /// programs.</summary>
+[Collection(nameof(UpgradeCommandTests))]
+[CollectionDefinition(nameof(UpgradeCommandTests), DisableParallelization = true)]
+[Slow(Part.Release)]
 public sealed class UpgradeCommandTests : IAsyncLifetime
 {
     private const int Port = 8141;
 
-    private readonly Lab _lab = new() { ServerCount = 3, WorkerCount = 4, OwnPrograms = true };
+    // An upgrade must keep nodes up although their agents restart, which only the timers that ship can show.
+    private readonly Lab _lab = new() { WorkerCount = 4, OwnPrograms = true, Timers = Lab.ShippedTimers };
 
     private static readonly string[] s_hosts = [.. Lab.Servers, .. Lab.Agents, "agent4"];
 
@@ -19,14 +23,15 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
-    [Fact(Timeout = 600_000)]
+    [Fact]
     public async Task An_upgrade_loses_no_request_and_a_broken_release_is_rolled_back()
     {
         Lab.NeedsRoot();
         (await _lab.ApplyAsync(Web)).Succeeded();
         var before = await StartedAsync();
-        var stop = Path.Combine(_lab.Directory, "stop");
-        var asking = new[] { "agent1", "agent4" }.Select(a => AskAsync(a, stop)).ToArray();
+        var requests = await Task.WhenAll(
+            RequestLoop.StartAsync(_lab, Lab.Url("agent1", Port)),
+                RequestLoop.StartAsync(_lab, Lab.Url("agent4", Port)));
 
         // Bytes after the end of a program change nothing but its digest.
         var good = await PackAsync("good", program => [.. File.ReadAllBytes(program), .. "new"u8]);
@@ -42,16 +47,10 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("has its old programs again", refused.Error, StringComparison.Ordinal);
         Assert.All(s_hosts, host => Assert.True(RunsNew(host), $"{host} has other programs than before"));
-        await Lab.AwaitAsync("all servers to answer", TimeSpan.FromSeconds(20), async () =>
+        await Wait.UntilAsync("all servers to answer", async () =>
             (await UpgradeAsync(good, "2m", "--check")).Output.Split("not needed").Length == s_hosts.Length + 1);
 
-        File.Create(stop).Dispose();
-        foreach (var (answers, failures) in await Task.WhenAll(asking).WaitAsync(TestContext.Current.CancellationToken))
-        {
-            _lab.Report($"{answers} answers");
-            Assert.True(answers > 100, $"only {answers} answers");
-            Assert.Equal("", failures);
-        }
+        await Task.WhenAll(requests.Select(r => r.AssertNoneFailedAsync()));
         Assert.Equal(before, await StartedAsync());
     }
 
@@ -75,7 +74,7 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     /// <summary>Packs the programs of the lab after a change, as <c>make package</c> does.</summary>
     private async Task<string> PackAsync(string name, Func<string, byte[]> change)
     {
-        var archive = Path.Combine(_lab.Directory, $"{name}.tar.gz");
+        var archive = Path.Combine(_lab.Laptop, $"{name}.tar.gz");
         await using var file = File.Create(archive);
         await using var zipped = new GZipStream(file, CompressionLevel.Fastest);
         await using var tar = new TarWriter(zipped, TarEntryFormat.Gnu);
@@ -98,15 +97,4 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
         .. from replica in await _lab.RunningAsync("upgraded")
         select $"{Lab.Text(replica, "id")} {Lab.Text(replica["observed"]!, "startedMs")}",
     ];
-
-    /// <summary>Sends requests to a node, each on its own connection, until the file <paramref name="stop"/>
-    /// exists.</summary>
-    private async Task<(int Answers, string Failures)> AskAsync(string agent, string stop)
-    {
-        var loop = $"while [ ! -e {stop} ]; do curl -sS --max-time 5 --rate 20/s -o /dev/null -w '%{{http_code}}\\n' "
-            + $"'http://{Lab.Address(agent)}:{Port}/?[1-10]' 2>&1; done";
-        var said = (await _lab.ScriptAsync("run", "client", "sh", "-c", loop)).Output
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return (said.Count(line => line == "200"), string.Join('\n', said.Where(line => line != "200")));
-    }
 }

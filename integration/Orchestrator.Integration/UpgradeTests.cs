@@ -7,19 +7,24 @@ namespace Orchestrator.Integration;
 /// Creates a cluster and a single machine with the first release, and upgrades them. The programs of that release are
 /// built from the repository's history.
 /// </summary>
-public sealed class UpgradeTests
+[Slow(Part.Release)]
+public sealed class UpgradeTests : IAsyncDisposable
 {
     private const string FirstRelease = "90d4c25";
-    private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(30);
+
+    // The first release has no flag for the election timeout.
+    private readonly Lab _lab = new() { Timers = "--node-down-after 30s" };
+
+    public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
     public async Task A_cluster_of_the_first_release_keeps_everything_and_works_between_both_releases()
     {
         Lab.NeedsRoot();
         var (old, present) = (await BuildAsync(), Path.GetDirectoryName(Lab.Program("orcd"))!);
-        await using var lab = new Lab { Programs = old };
-        await lab.InitializeAsync();
-        var cluster = new ReleasedCluster(lab, present);
+        _lab.Programs = old;
+        await _lab.InitializeAsync();
+        var cluster = new ReleasedCluster(_lab, present);
         await cluster.FillAsync();
         var (before, inside) = (await cluster.ListAsync(), await cluster.LookInsideAsync());
 
@@ -31,25 +36,25 @@ public sealed class UpgradeTests
         await cluster.StartWithAsync(old, "server1");
         Assert.Equal(inside, await cluster.LookInsideAsync());
         Assert.Empty(Missing(before, await cluster.ListAsync()));
-        await AssertMainCasesPassAsync(lab);
-        lab.Report("the main cases passed with both releases");
-        var refused = await lab.ApplyAsync(ReleasedCluster.NewFeature);
+        await AssertMainCasesPassAsync(_lab);
+        _lab.Report("the main cases passed with both releases");
+        var refused = await _lab.ApplyAsync(ReleasedCluster.NewFeature);
         Assert.Contains("a server of the cluster runs an earlier release", refused.Error, StringComparison.Ordinal);
         // The cases have drained nodes, so replicas may have moved. The first release's orc leaves out what only new
         // agents report.
-        lab.Programs = old;
+        _lab.Programs = old;
         (before, inside) = (await cluster.ListAsync(), await cluster.LookInsideAsync());
 
         await cluster.StartWithAsync(present, "server1", "agent2", "agent3");
-        await Lab.AwaitAsync("the new feature to work", s_soon, async () =>
-            (await lab.ApplyAsync(ReleasedCluster.NewFeature)).ExitCode == 0);
-        await lab.RemoveStackAsync("dotted");
-        await Lab.AwaitAsync("all servers to have the same state", s_soon, cluster.IsSameEverywhereAsync);
+        await Wait.UntilAsync("the new feature to work", async () =>
+            (await _lab.ApplyAsync(ReleasedCluster.NewFeature)).ExitCode == 0);
+        await _lab.RemoveStackAsync("dotted");
+        await Wait.UntilAsync("all servers to have the same state", cluster.IsSameEverywhereAsync);
         Assert.Equal(inside, await cluster.LookInsideAsync());
         var after = await cluster.ListAsync();
         Assert.Empty(Missing(before, after));
         // The first release's orc can also use the new servers.
-        lab.Programs = old;
+        _lab.Programs = old;
         Assert.Empty(Missing(await cluster.ListAsync(), after));
         var log = await cluster.StartOldServerAsync("server3");
         Assert.Contains("was it written by a newer version", log, StringComparison.Ordinal);
@@ -61,7 +66,7 @@ public sealed class UpgradeTests
         Lab.NeedsRoot();
         var directory = $"/tmp/orc-upgrade-{Guid.NewGuid():N}"[..24];
         var programs = await BuildAsync();
-        Task<CommandResult> RunAsync(string verb, params string[] arguments) => Lab.RunAsync(
+        Task<CommandResult> RunAsync(string verb, params string[] arguments) => TestCommands.RunAsync(
             Lab.MachineScript, [verb, directory, .. arguments],
             new Dictionary<string, string> { ["ORC_BIN"] = programs });
         async Task<string> LookAsync() =>
@@ -105,9 +110,9 @@ public sealed class UpgradeTests
     private static async Task<string> BuildAsync()
     {
         var scripts = Path.GetDirectoryName(Lab.Tool("release.sh"))!;
-        var known = await Lab.RunAsync("git", ["-C", scripts, "cat-file", "-e", FirstRelease + "^{commit}"], null);
+        var known = await TestCommands.RunAsync("git", ["-C", scripts, "cat-file", "-e", FirstRelease + "^{commit}"]);
         Assert.SkipWhen(known.ExitCode != 0, "this clone has no history; `git fetch --unshallow` gets it");
-        return (await Lab.RunAsync(Lab.Tool("release.sh"), [FirstRelease], null)).Succeeded().Trim();
+        return (await TestCommands.RunAsync(Lab.Tool("release.sh"), [FirstRelease])).Succeeded().Trim();
     }
 
     private static IEnumerable<string> Missing(

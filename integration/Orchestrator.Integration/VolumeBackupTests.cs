@@ -3,6 +3,7 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Backs the volume of a real PostgreSQL up with pg_dump, and restores it.</summary>
+[Slow(Part.Cluster)]
 public sealed class VolumeBackupTests : IAsyncLifetime
 {
     private const string Bin = "/usr/lib/postgresql/15/bin", Volume = "pg_data";
@@ -12,9 +13,9 @@ public sealed class VolumeBackupTests : IAsyncLifetime
 
     private readonly Lab _lab = new() { ServerCount = 1, WorkerCount = 2 };
 
-    private string Place => Path.Combine(_lab.Directory, "backups");
+    private string Place => Path.Combine(_lab.Directory, "backups/pg");
 
-    private string Password => Path.Combine(_lab.Directory, "password");
+    private string Password => Path.Combine(_lab.Laptop, "password");
 
     public ValueTask InitializeAsync() => _lab.InitializeAsync();
 
@@ -35,11 +36,11 @@ public sealed class VolumeBackupTests : IAsyncLifetime
             .Succeeded();
         var first = Assert.Single(Directory.GetFiles(Place));
         Assert.NotEqual(0, (await ExecAsync("test", "-e", "/pg/dump.sql")).ExitCode);
-        await CheckRestoreFromFileAsync(first);
+        await CheckRestoreFromFileAsync(await _lab.CopyToAsync("laptop", first));
         (await QueryAsync("insert into notes values ('second')")).Succeeded();
 
-        await Lab.AwaitAsync("the next backup", s_patience, () => Task.FromResult(Backups().Length == 2));
-        await Lab.AwaitAsync("a backup by hand", s_patience, async () =>
+        await Wait.UntilAsync("the next backup", () => Task.FromResult(Backups().Length == 2), s_patience);
+        await Wait.UntilAsync("a backup by hand", async () =>
             (await _lab.OrcAsync("volume", "backup", "now", Volume)).ExitCode == 0);
         Assert.Equal(2, Backups().Length);
         Assert.False(File.Exists(first));
@@ -77,7 +78,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         await File.WriteAllTextAsync(Password, "correct horse\n");
         (await _lab.ScriptAsync("push", "postgres:1", Lab.ImageFile("postgres"), "--cmd", "sh")).Succeeded();
         (await _lab.ApplyAsync(Stack, "--timeout", "60s")).Succeeded();
-        await Lab.AwaitAsync("the database", s_patience, async () =>
+        await Wait.UntilAsync("the database", async () =>
             (await QueryAsync("create table notes as select 'first' as note")).ExitCode == 0);
     }
 
@@ -89,7 +90,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         var late = await ScheduleAsync("--before", "sleep 777", "--after", "touch /pg/after", "--timeout", "2s");
         Assert.Contains("did not end within 2 s", late.Error);
         (await ExecAsync("rm", "/pg/after")).Succeeded();
-        await Lab.AwaitAsync("the end of the command", s_patience, async () =>
+        await Wait.UntilAsync("the end of the command", async () =>
             !(await ExecAsync("ps")).Succeeded().Contains("sleep 777"));
         Assert.Contains("nonesuch", (await ScheduleAsync("--before", "nonesuch")).Error);
         Assert.Contains("without a shell", (await ScheduleAsync("--before", "pg_dump > dump.sql")).Error);
@@ -102,9 +103,9 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         string[] restore = ["volume", "restore", "copy", file, "--node", "agent2"];
         Assert.Contains("the password is wrong", (await _lab.TypeAsync("wrong horse\n", restore)).Error);
         (await _lab.OrcAsync([.. restore, "--password-file", Password])).Succeeded();
-        var tar = Path.Combine(_lab.Directory, "copy.tar");
+        var tar = Path.Combine(_lab.Laptop, "copy.tar");
         (await _lab.OrcAsync("volume", "snapshot", "copy", "-o", tar)).Succeeded();
-        Assert.Contains("dump.sql", (await Lab.RunAsync("tar", ["-tf", tar], null)).Succeeded());
+        Assert.Contains("dump.sql", (await TestCommands.RunAsync("tar", ["-tf", tar])).Succeeded());
     }
 
     private async Task CheckDamagedBackupAsync()
@@ -120,7 +121,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
     private async Task CheckDoctorAsync()
     {
         Directory.Move(Place, Place + "-gone");
-        await Lab.AwaitAsync("a failed backup", s_patience, async () =>
+        await Wait.UntilAsync("a failed backup", async () =>
             (await _lab.OrcAsync("volume", "backup", "now", Volume)).Error.Contains("no such directory"));
         Assert.Contains($"the last backup of volume {Volume} failed", (await _lab.OrcAsync("doctor")).Output);
         (await _lab.OrcAsync("volume", "backup", "schedule", Volume, "--off")).Succeeded();
@@ -129,11 +130,12 @@ public sealed class VolumeBackupTests : IAsyncLifetime
 
     private string[] Backups() => Directory.GetFiles(Place, "*.backup");
 
-    private Task<TimeSpan> AwaitRowsAsync() => Lab.AwaitAsync(
-        "the rows", s_patience, async () => (await QueryAsync("select note from notes")).Output == "first\nsecond\n");
+    private Task<TimeSpan> AwaitRowsAsync() => Wait.UntilAsync(
+        "the rows", async () => (await QueryAsync("select note from notes")).Output == "first\nsecond\n");
 
     private Task<CommandResult> ScheduleAsync(params string[] options) =>
-        _lab.OrcAsync(["volume", "backup", "schedule", Volume, Place, "--password-file", Password, .. options]);
+        _lab.OrcAsync(
+            ["volume", "backup", "schedule", Volume, "/mnt/backups/pg", "--password-file", Password, .. options]);
 
     private Task<CommandResult> QueryAsync(string sql) =>
         ExecAsync($"{Bin}/psql", "-h", "127.0.0.1", "-U", "postgres", "-Atc", sql);

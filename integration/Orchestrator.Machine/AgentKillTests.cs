@@ -6,8 +6,7 @@ namespace Orchestrator.Machine;
 /// <summary>
 /// Kills the agent at random moments, while clients start, use and stop containers. ORC_AGENT_KILLS sets how often.
 /// </summary>
-[Collection(MachineDefinition.Name)]
-public sealed class AgentKillTests
+public sealed class AgentKillTests : MachineTest
 {
     private const int Containers = 8;
     private static readonly int s_kills = int.Parse(Environment.GetEnvironmentVariable("ORC_AGENT_KILLS") ?? "4", CultureInfo.InvariantCulture);

@@ -7,8 +7,7 @@ using Xunit;
 namespace Orchestrator.Machine;
 
 /// <summary>Tests the options of compose files that decide how a service is found and who may call it.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class CallerTests
+public sealed class CallerTests : MachineTest
 {
     private readonly Machine _machine;
 
@@ -36,7 +35,7 @@ public sealed class CallerTests
               other: { image: "{{Machine.Image}}", command: [sleep, "1000"], init: true }
             """);
         (await _machine.OrcAsync("apply", "-f", file)).Succeeded();
-        await Machine.AwaitAsync("an answer for the caller", async () => await AskAsync("caller.1") == "stored\n");
+        await Wait.UntilAsync("an answer for the caller", async () => await AskAsync("caller.1") == "stored\n");
         Assert.Equal("", await AskAsync("other.1"));
         Assert.Equal("\0P\u0005store\u00011\u0007callers\0", await PlaceAsync("other"));
         (await _machine.OrcAsync("stack", "rm", "callers")).Succeeded();

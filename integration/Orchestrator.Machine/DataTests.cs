@@ -3,8 +3,7 @@ using Xunit;
 namespace Orchestrator.Machine;
 
 /// <summary>Tests volumes, mounts, copied files, logs and images.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class DataTests
+public sealed class DataTests : MachineTest
 {
     private readonly Machine _machine;
 
@@ -95,10 +94,12 @@ public sealed class DataTests
         var first = await _machine.BackgroundAsync("echo named > /n/file; echo anonymous > /a/file", "-v", $"{volume}:/n", "-v", "/a");
         (await _machine.OrcAsync("wait", first)).Succeeded();
         var second = await _machine.BackgroundAsync("cat /n/file /a/file; touch /n/x || echo refused; sleep 1000", "--volumes-from", $"{first}:ro");
-        await Machine.AwaitAsync("its files", async () => (await _machine.OrcAsync("logs", second)).Output == "named\nanonymous\nrefused\n");
+        await Wait.UntilAsync("its files", async () =>
+            (await _machine.OrcAsync("logs", second)).Output == "named\nanonymous\nrefused\n");
         await _machine.RemoveAsync(first);
         (await _machine.OrcAsync("restart", "-t", "0", second)).Succeeded();
-        await Machine.AwaitAsync("them again", async () => (await _machine.OrcAsync("logs", second)).Output == "named\nanonymous\nrefused\nnamed\nanonymous\nrefused\n");
+        await Wait.UntilAsync("them again", async () => (await _machine.OrcAsync("logs", second))
+            .Output == "named\nanonymous\nrefused\nnamed\nanonymous\nrefused\n");
         Assert.Contains("nobody", (await _machine.ShellAsync("true", "--rm", "--volumes-from", "nobody")).Refused(125), StringComparison.Ordinal);
         await _machine.RemoveAsync(second);
     }
@@ -109,7 +110,7 @@ public sealed class DataTests
         var secret = Path.Combine(_machine.Directory, "secret");
         await File.WriteAllTextAsync(secret, "of the machine\n");
         var name = await _machine.BackgroundAsync($"ln -s {_machine.Directory} /way; ln -s ../../../../..{_machine.Directory} /up; echo ready; sleep 1000");
-        await Machine.AwaitAsync("its links", async () => (await _machine.OrcAsync("logs", name)).Output == "ready\n");
+        await Wait.UntilAsync("its links", async () => (await _machine.OrcAsync("logs", name)).Output == "ready\n");
         (await _machine.OrcAsync("cp", $"{name}:/way/secret", Path.Combine(_machine.Directory, "stolen"))).Refused();
         (await _machine.OrcAsync("cp", $"{name}:/up/secret", Path.Combine(_machine.Directory, "stolen"))).Refused();
         (await _machine.OrcAsync("cp", secret, $"{name}:/way/planted")).Refused();
@@ -134,7 +135,8 @@ public sealed class DataTests
     public async Task Logs_are_cut_by_lines_and_time_and_followed_to_the_end()
     {
         var name = await _machine.BackgroundAsync("for i in 1 2 3 4 5; do echo line $i; done; echo bad >&2; while [ ! -e /go ]; do sleep 0.05; done; echo last");
-        await Machine.AwaitAsync("its lines", async () => (await _machine.OrcAsync("logs", name)).Error.Contains("bad", StringComparison.Ordinal));
+        await Wait.UntilAsync("its lines", async () =>
+            (await _machine.OrcAsync("logs", name)).Error.Contains("bad", StringComparison.Ordinal));
         Assert.Equal("line 5\n", (await _machine.OrcAsync("logs", "--tail", "2", name)).Succeeded());
         Assert.Equal("", (await _machine.OrcAsync("logs", "--since", "2050-01-01T00:00:00Z", name)).Succeeded());
         Assert.Equal("", (await _machine.OrcAsync("logs", "--until", "1h", name)).Succeeded());

@@ -4,8 +4,7 @@ using Xunit;
 namespace Orchestrator.Machine;
 
 /// <summary><c>orc doctor</c> finds problems on a real kernel, and its advice solves them.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class DoctorTests(Machine machine)
+public sealed class DoctorTests(Machine machine) : MachineTest
 {
     [Fact]
     public async Task A_forward_drop_is_found_and_mended_by_the_advice()
@@ -35,7 +34,7 @@ public sealed class DoctorTests(Machine machine)
         {
             // The agent enables this setting every few seconds, and may do so before the check.
             IReadOnlyList<JsonNode> findings = [];
-            await Machine.AwaitAsync("the setting to be found", async () =>
+            await Wait.UntilAsync("the setting to be found", async () =>
             {
                 (await machine.ScriptAsync("inside", "sh", "-c", "echo 0 > /proc/sys/net/ipv4/ip_forward")).Succeeded();
                 return (findings = await FindingsAsync("forwarding")).Count > 0;

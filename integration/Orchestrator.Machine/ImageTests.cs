@@ -3,8 +3,7 @@ using Xunit;
 namespace Orchestrator.Machine;
 
 /// <summary>Tests images that are made from containers, and their way to other machines.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class ImageTests
+public sealed class ImageTests : MachineTest
 {
     private readonly Machine _machine;
 
@@ -44,7 +43,7 @@ public sealed class ImageTests
     {
         const string image = "127.0.0.1:5000/running:1";
         var name = await _machine.BackgroundAsync("echo changed > /file; echo ready; sleep 1000", "-v", "/data");
-        await Machine.AwaitAsync("its file", async () => (await OrcAsync("logs", name)).Output == "ready\n");
+        await Wait.UntilAsync("its file", async () => (await OrcAsync("logs", name)).Output == "ready\n");
         var digest = (await OrcAsync("commit", name, image)).Succeeded().Trim();
         Assert.Equal("running", await _machine.InspectAsync(name, "{{.State.Status}}"));
         Assert.Equal($"{image} {digest}\n", (await OrcAsync("push", image)).Succeeded());
@@ -62,12 +61,12 @@ public sealed class ImageTests
         var name = await _machine.BackgroundAsync(
             $"echo changed > /file; ln /file /hard; echo kept > /data/x; echo ready; {(runs ? "sleep 1000" : "true")}",
             "-v", "/data");
-        await Machine.AwaitAsync("its files", async () => (await OrcAsync("logs", name)).Output == "ready\n");
+        await Wait.UntilAsync("its files", async () => (await OrcAsync("logs", name)).Output == "ready\n");
         if (!runs)
             (await OrcAsync("wait", name)).Succeeded();
         var archive = Path.Combine(_machine.Directory, $"{name}.tar");
         (await OrcAsync("export", "-o", archive, name)).Succeeded();
-        var files = (await Machine.RunAsync("tar", ["-tf", archive])).Succeeded().Split('\n');
+        var files = (await TestCommands.RunAsync("tar", ["-tf", archive])).Succeeded().Split('\n');
         Assert.Contains("data/", files);
         Assert.DoesNotContain("data/x", files);
         Assert.DoesNotContain(files, f => f.StartsWith("proc/1", StringComparison.Ordinal));
@@ -95,7 +94,7 @@ public sealed class ImageTests
     {
         var name = await _machine.BackgroundAsync(
             "head -c 3000000 /dev/zero > /data/file; echo ready; sleep 1000", "-v", "/data");
-        await Machine.AwaitAsync("its file", async () => (await OrcAsync("logs", name)).Output == "ready\n");
+        await Wait.UntilAsync("its file", async () => (await OrcAsync("logs", name)).Output == "ready\n");
         var rows = (await OrcAsync("system", "df")).Succeeded().Split('\n');
         Assert.Matches("^TYPE +TOTAL +ACTIVE +SIZE +RECLAIMABLE$", rows[0]);
         Assert.Matches(@"^Images +[1-9]\d* +[1-9]\d* +\S+ MiB", rows[1]);

@@ -10,8 +10,7 @@ namespace Orchestrator.Machine;
 
 /// <summary>Sends forbidden packets from a container through raw sockets. After each attack an allowed packet is sent,
 /// and only that one may arrive.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class IsolationTests : IAsyncLifetime
+public sealed class IsolationTests : MachineTest
 {
     private const int Port = 9999, ArpType = 0x0806, IpType = 0x0800;
 
@@ -24,7 +23,7 @@ public sealed class IsolationTests : IAsyncLifetime
         _machine = machine;
     }
 
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         var file = Path.Combine(_machine.Directory, "isolation.yaml");
         await File.WriteAllTextAsync(file, $$"""
@@ -41,7 +40,8 @@ public sealed class IsolationTests : IAsyncLifetime
         (_attacker, _neighbour, _stranger) = (Netns("attacker"), Netns("neighbour"), Netns("stranger"));
     }
 
-    public async ValueTask DisposeAsync() => (await _machine.OrcAsync("stack", "rm", "isolation")).Succeeded();
+    protected override async ValueTask CleanUpAsync() =>
+        (await _machine.OrcAsync("stack", "rm", "isolation")).Succeeded();
 
     [Fact]
     public void No_packet_passes_between_networks_whoever_its_sender_claims_to_be()

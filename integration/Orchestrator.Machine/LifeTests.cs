@@ -4,8 +4,7 @@ namespace Orchestrator.Machine;
 
 /// <summary>Tests restarts, pauses, changed limits, health checks and events of containers, also when the agent is
 /// restarted.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class LifeTests
+public sealed class LifeTests : MachineTest
 {
     private readonly Machine _machine;
 
@@ -53,10 +52,11 @@ public sealed class LifeTests
         var first = await File.ReadAllTextAsync(file);
         // Another container makes progress meanwhile, so this one had enough time for it.
         var passed = new HashSet<string>();
-        await Machine.AwaitAsync("another container to get on", async () => passed.Add(await File.ReadAllTextAsync(beside)) && passed.Count >= 10);
+        await Wait.UntilAsync("another container to get on", async () =>
+            passed.Add(await File.ReadAllTextAsync(beside)) && passed.Count >= 10);
         Assert.Equal(first, await File.ReadAllTextAsync(file));
         (await _machine.OrcAsync("unpause", name)).Succeeded();
-        await Machine.AwaitAsync("it to go on", async () => await File.ReadAllTextAsync(file) != first);
+        await Wait.UntilAsync("it to go on", async () => await File.ReadAllTextAsync(file) != first);
         await _machine.RemoveAsync(name);
         await _machine.RemoveAsync(witness);
     }
@@ -84,9 +84,11 @@ public sealed class LifeTests
     public async Task Health_shows_the_result_of_the_check()
     {
         var name = await _machine.BackgroundAsync("touch /ok; sleep 1000", "--health-cmd", "test -e /ok", "--health-interval", "200ms", "--health-retries", "2", "--health-timeout", "2s");
-        await Machine.AwaitAsync("it to be healthy", async () => await _machine.InspectAsync(name, "{{.State.Health.Status}}") == "healthy");
+        await Wait.UntilAsync("it to be healthy", async () =>
+            await _machine.InspectAsync(name, "{{.State.Health.Status}}") == "healthy");
         (await _machine.OrcAsync("exec", name, "rm", "/ok")).Succeeded();
-        await Machine.AwaitAsync("it to be unhealthy", async () => await _machine.InspectAsync(name, "{{.State.Health.Status}}") == "unhealthy");
+        await Wait.UntilAsync("it to be unhealthy", async () =>
+            await _machine.InspectAsync(name, "{{.State.Health.Status}}") == "unhealthy");
         Assert.Equal("running", await _machine.InspectAsync(name, "{{.State.Status}}"));
         await _machine.RemoveAsync(name);
     }
@@ -96,12 +98,14 @@ public sealed class LifeTests
     {
         string[] check = ["--health-cmd", "true", "--health-interval", "100ms", "--health-retries", "1", "--health-timeout", "200ms"];
         var name = await _machine.BackgroundAsync("sleep 1000", check);
-        await Machine.AwaitAsync("it to be healthy", async () => await _machine.InspectAsync(name, "{{.State.Health.Status}}") == "healthy");
+        await Wait.UntilAsync("it to be healthy", async () =>
+            await _machine.InspectAsync(name, "{{.State.Health.Status}}") == "healthy");
         (await _machine.OrcAsync("pause", name)).Succeeded();
         // Another container fails its probes meanwhile, so this one would have had enough time to fail, too.
         string[] failing = ["--health-cmd", "false", "--health-interval", "200ms", "--health-retries", "5", "--health-timeout", "1s"];
         var witness = await _machine.BackgroundAsync("sleep 1000", failing);
-        await Machine.AwaitAsync("the other to be unhealthy", async () => await _machine.InspectAsync(witness, "{{.State.Health.Status}}") == "unhealthy");
+        await Wait.UntilAsync("the other to be unhealthy", async () =>
+            await _machine.InspectAsync(witness, "{{.State.Health.Status}}") == "unhealthy");
         Assert.Equal("healthy", await _machine.InspectAsync(name, "{{.State.Health.Status}}"));
         (await _machine.OrcAsync("unpause", name)).Succeeded();
         await _machine.RemoveAsync(name);
@@ -112,11 +116,14 @@ public sealed class LifeTests
     public async Task A_restart_policy_keeps_its_limit_and_ignores_stopped_containers()
     {
         var failing = await _machine.BackgroundAsync("exit 2", "--restart", "on-failure:2");
-        await Machine.AwaitAsync("two restarts", async () => await _machine.InspectAsync(failing, "{{.RestartCount}} {{.State.Status}}") == "2 exited");
+        await Wait.UntilAsync("two restarts", async () =>
+            await _machine.InspectAsync(failing, "{{.RestartCount}} {{.State.Status}}") == "2 exited");
         var always = await _machine.BackgroundAsync("sleep 1000", "--restart", "always");
         var pid = await _machine.InspectAsync(always, "{{.State.Pid}}");
-        await Machine.RunAsync("kill", ["-KILL", pid]);
-        await Machine.AwaitAsync("another process", async () => await _machine.InspectAsync(always, "{{.State.Status}} {{.State.Pid}}") is var now && now.StartsWith("running", StringComparison.Ordinal) && now != $"running {pid}");
+        await TestCommands.RunAsync("kill", ["-KILL", pid]);
+        await Wait.UntilAsync("another process", async () =>
+            await _machine.InspectAsync(always, "{{.State.Status}} {{.State.Pid}}") is var now
+            && now.StartsWith("running", StringComparison.Ordinal) && now != $"running {pid}");
         (await _machine.OrcAsync("stop", "-t", "0", always)).Succeeded();
         Assert.Equal("exited", await _machine.InspectAsync(always, "{{.State.Status}}"));
         await _machine.RemoveAsync(failing, always);
@@ -147,7 +154,8 @@ public sealed class LifeTests
         Assert.Equal("up\n", (await _machine.OrcAsync("logs", plain)).Succeeded());
         (await _machine.ScriptAsync("crash")).Succeeded();
         (await _machine.ScriptAsync("start")).Succeeded();
-        await Machine.AwaitAsync("the policy to hold", async () => await _machine.InspectAsync(always, "{{.State.Status}}") == "running");
+        await Wait.UntilAsync("the policy to hold", async () =>
+            await _machine.InspectAsync(always, "{{.State.Status}}") == "running");
         Assert.Equal("exited", await _machine.InspectAsync(plain, "{{.State.Status}}"));
         Assert.Equal("exited", await _machine.InspectAsync(stopped, "{{.State.Status}}"));
         (await _machine.OrcAsync("start", plain)).Succeeded();

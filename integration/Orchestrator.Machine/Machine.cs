@@ -4,24 +4,6 @@ using Xunit;
 
 namespace Orchestrator.Machine;
 
-/// <summary>The output and the exit code of a command.</summary>
-public sealed record CommandResult(int ExitCode, string Output, string Error)
-{
-    /// <summary>Returns the output. If the exit code is not 0, the test fails with the command's output.</summary>
-    public string Succeeded()
-    {
-        Assert.True(ExitCode == 0, $"exit code {ExitCode}\n{Output}\n{Error}");
-        return Output;
-    }
-
-    /// <summary>Returns the error message of a refused command.</summary>
-    public string Refused(int exitCode = 1)
-    {
-        Assert.True(ExitCode == exitCode, $"exit code {ExitCode}, expected {exitCode}\n{Output}\n{Error}");
-        return Error;
-    }
-}
-
 /// <summary>
 /// One machine with <c>orcd dev</c> in its own network namespace. All tests share it, and <c>integration/machine.sh</c>
 /// manages it.
@@ -31,9 +13,6 @@ public sealed class Machine : IAsyncLifetime
     public const string Image = "127.0.0.1:5000/busybox:1", Address = "10.97.0.1";
 
     private int _names;
-
-    /// <summary>The directory of the source tree.</summary>
-    public static string Root { get; } = FindRoot(AppContext.BaseDirectory);
 
     public string Directory { get; } = $"/tmp/orc-machine-{Guid.NewGuid():N}"[..24];
 
@@ -53,6 +32,16 @@ public sealed class Machine : IAsyncLifetime
             (await ScriptAsync("down")).Succeeded();
     }
 
+    /// <summary>Keeps the logs of a failed test, and gives the next test a new machine.</summary>
+    public async Task ReplaceAsync()
+    {
+        var kept = TestOutcome.CreateLogDirectory();
+        foreach (var log in System.IO.Directory.GetFiles(Directory, "*.log"))
+            File.Copy(log, Path.Combine(kept, Path.GetFileName(log)));
+        (await ScriptAsync("down")).Succeeded();
+        (await ScriptAsync("up")).Succeeded();
+    }
+
     public static void NeedsRoot()
     {
         if (!Environment.IsPrivilegedProcess)
@@ -61,7 +50,8 @@ public sealed class Machine : IAsyncLifetime
 
     public string NewName() => $"c{Interlocked.Increment(ref _names)}";
 
-    public Task<CommandResult> ScriptAsync(string verb, params string[] arguments) => RunAsync(Script, [verb, Directory, .. arguments]);
+    public Task<CommandResult> ScriptAsync(string verb, params string[] arguments) =>
+        TestCommands.RunAsync(Script, [verb, Directory, .. arguments]);
 
     public Task<CommandResult> OrcAsync(params string[] arguments) => ScriptAsync("orc", arguments);
 
@@ -81,30 +71,19 @@ public sealed class Machine : IAsyncLifetime
     public async Task RemoveAsync(params string[] names) => (await OrcAsync(["rm", "-f", "-v", .. names])).Succeeded();
 
     /// <summary>Starts orc as a process that the test can talk to.</summary>
-    public Process Start(params string[] arguments) => Start(Script, ["orc", Directory, .. arguments]);
+    public Process Start(params string[] arguments) => TestCommands.Start(Script, ["orc", Directory, .. arguments]);
 
     /// <summary>Starts orc on a terminal. Text that is written to its input counts as typed.</summary>
     public Process StartOnTerminal(string stty, params string[] arguments)
     {
         var line = string.Join(' ', ((string[])["orc", Directory, .. arguments]).Prepend(Script).Select(a => $"'{a.Replace("'", "'\\''", StringComparison.Ordinal)}'"));
-        return Start("script", ["-qefc", $"{stty}; exec {line}", "/dev/null"]);
-    }
-
-    /// <summary>Polls until the condition is true. A failure names the condition.</summary>
-    public static async Task AwaitAsync(string what, Func<Task<bool>> condition, int seconds = 20)
-    {
-        var clock = Stopwatch.StartNew();
-        while (!await condition())
-        {
-            Assert.True(clock.Elapsed.TotalSeconds < seconds, $"not within {seconds} s: {what}");
-            await Task.Delay(20);
-        }
+        return TestCommands.Start("script", ["-qefc", $"{stty}; exec {line}", "/dev/null"]);
     }
 
     /// <summary>Reads until the text has arrived. A failure shows the received text.</summary>
     public static async Task<string> ReadUntilAsync(Process process, string text)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         var seen = "";
         var buffer = new char[1024];
         try
@@ -118,41 +97,24 @@ public sealed class Machine : IAsyncLifetime
         }
         catch (OperationCanceledException)
         {
-            Assert.Fail($"it did not say \"{text}\" within 20 s, but: {seen}");
+            Assert.Fail($"it did not say \"{text}\" in time, but: {seen}");
         }
         return seen;
     }
 
     public static async Task<int> EndAsync(Process process)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await process.WaitForExitAsync(limit.Token);
         return process.ExitCode;
     }
 
-    public static async Task<CommandResult> RunAsync(string program, IEnumerable<string> arguments, string? input = null)
-    {
-        using var process = Start(program, arguments);
-        if (input is not null)
-            await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return new CommandResult(process.ExitCode, await output, await error);
-    }
-
-    public Task<CommandResult> OrcWithInputAsync(string input, params string[] arguments) => RunAsync(Script, ["orc", Directory, .. arguments], input);
+    public Task<CommandResult> OrcWithInputAsync(string input, params string[] arguments) =>
+        TestCommands.RunAsync(Script, ["orc", Directory, .. arguments], input: input);
 
     public static JsonNode Json(string text) => JsonNode.Parse(text)!;
 
-    private static string Script => Path.Combine(Root, "integration/machine.sh");
-
-    private static Process Start(string program, IEnumerable<string> arguments) =>
-        Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true })!;
-
-    private static string FindRoot(string from) =>
-        File.Exists(Path.Combine(from, "Orchestrator.sln")) ? from : FindRoot(Path.GetDirectoryName(from)!);
+    private static string Script => Path.Combine(SourceTree.Root, "integration/machine.sh");
 }
 
 [CollectionDefinition(Name)]

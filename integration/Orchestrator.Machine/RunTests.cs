@@ -4,8 +4,7 @@ using Xunit;
 namespace Orchestrator.Machine;
 
 /// <summary><c>orc run</c> works as Docker's users expect.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class RunTests
+public sealed class RunTests : MachineTest
 {
     private readonly Machine _machine;
 
@@ -47,7 +46,7 @@ public sealed class RunTests
     {
         var id = (await _machine.ShellAsync("echo hello; sleep 1000", "-d", "--name", "found")).Succeeded().Trim();
         Assert.Equal(64, id.Length);
-        await Machine.AwaitAsync("its log", async () => (await _machine.OrcAsync("logs", "found")).Output == "hello\n");
+        await Wait.UntilAsync("its log", async () => (await _machine.OrcAsync("logs", "found")).Output == "hello\n");
         Assert.Equal("hello\n", (await _machine.OrcAsync("logs", id[..8])).Succeeded());
         Assert.Equal("0\n", (await _machine.OrcAsync("exec", "found", "id", "-u")).Succeeded());
         Assert.Equal(5, (await _machine.OrcAsync("exec", id, "sh", "-c", "exit 5")).ExitCode);
@@ -63,7 +62,7 @@ public sealed class RunTests
     {
         using var run = _machine.Start("run", "--rm", "--name", "sig", Machine.Image, "sh", "-c", "trap 'echo caught; exit 7' INT; echo ready; while true; do sleep 0.05; done");
         await Machine.ReadUntilAsync(run, "ready");
-        await Machine.RunAsync("kill", ["-INT", $"{run.Id}"]);
+        await TestCommands.RunAsync("kill", ["-INT", $"{run.Id}"]);
         await Machine.ReadUntilAsync(run, "caught");
         Assert.Equal(7, await Machine.EndAsync(run));
     }

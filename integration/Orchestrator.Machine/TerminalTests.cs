@@ -3,8 +3,7 @@ using Xunit;
 namespace Orchestrator.Machine;
 
 /// <summary>Tests terminals and input, and clients that detach and attach again.</summary>
-[Collection(MachineDefinition.Name)]
-public sealed class TerminalTests
+public sealed class TerminalTests : MachineTest
 {
     private readonly Machine _machine;
 
@@ -30,7 +29,8 @@ public sealed class TerminalTests
         await Machine.ReadUntilAsync(run, "#");
         await TypeAsync(run, "stty size\n");
         await Machine.ReadUntilAsync(run, "40 100");
-        (await Machine.RunAsync("stty", ["-F", (await File.ReadAllTextAsync(terminal)).Trim(), "rows", "50", "cols", "120"])).Succeeded();
+        (await TestCommands.RunAsync(
+            "stty", ["-F", (await File.ReadAllTextAsync(terminal)).Trim(), "rows", "50", "cols", "120"])).Succeeded();
         await TypeAsync(run, "until [ \"$(stty size)\" = '50 120' ]; do sleep 0.05; done; echo res''ized\n");
         await Machine.ReadUntilAsync(run, "resized");
         await TypeAsync(run, "exit 9\n");

@@ -21,7 +21,6 @@ image() { # NAME COMMAND...
 
 # Makes the images of all guides: busybox with the programs that the guides call. Some answer requests, others end.
 make_images() {
-  [ ! -e "$IMAGE" ] || return 0
   mkdir -p tree/etc tree/usr/bin tree/bin tree/www
   echo 'Welcome' >tree/etc/motd
   echo 'ready' >tree/www/index.html
@@ -31,6 +30,7 @@ make_images() {
   cp "$BUSYBOX" "$IMAGE"
   tar -rf "$IMAGE" -C tree --owner=0 --group=0 ./etc/motd ./usr ./bin/check ./manage.py ./www
   rm -r tree
+  ! curl -fs -o /dev/null "http://$REGISTRY/v2/report/tags/list" || return 0
   local name
   for name in nginx:1.27 postgres:17 web:1 web:3 shop:7; do
     image "$name" httpd -f -p 80 -h /www

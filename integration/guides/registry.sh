@@ -1,7 +1,3 @@
-# The commands write certificates for Docker. A mount that only this shell sees keeps them away from the machine's own.
-[ -n "${HAS_OWN_MOUNTS:-}" ] || HAS_OWN_MOUNTS=1 exec unshare --mount bash "$0"
-mkdir -p /etc/docker
-mount -t tmpfs none /etc/docker
 export REGISTRY_AUTH_FILE=$PWD/auth.json
 sudo() { "$@"; }
 # No Docker engine runs here. skopeo reads the same certificates.

@@ -175,7 +175,9 @@ public sealed class ControlServer : IAsyncDisposable
         var revocations = new RevocationCheck(identity);
         var tls = RaftTls.Of(identity, refusals, revocations);
         var store = await ReplicatedStore.OpenAsync(
-            StoreOptions(directory, settings, identity, tls, loggers), cancellation);
+            StoreOptions(
+                directory, settings, identity, tls, loggers) with { ElectionTimeout = options.ElectionTimeout },
+            cancellation);
         revocations.Store = store;
         var server = new ControlServer(options, directory, settings, identity, store, refusals, revocations, loggers);
         await server.BeginOrDisposeAsync(enrolment, cancellation);

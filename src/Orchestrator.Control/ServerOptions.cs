@@ -1,4 +1,5 @@
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Store;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control;
@@ -41,6 +42,7 @@ public sealed record ServerOptions
     public IReadOnlyList<string> InsecureRegistries { get; init; } = [];
     public IReadOnlyList<RegistryMirror> RegistryMirrors { get; init; } = [];
     public HeartbeatRule Heartbeat { get; init; } = HeartbeatRule.Default;
+    public TimeSpan ElectionTimeout { get; init; } = StoreOptions.DefaultElectionTimeout;
 
     /// <summary>
     /// A program that restarts the daemons of this machine after an upgrade, or null if systemd restarts them.

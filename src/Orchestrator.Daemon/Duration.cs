@@ -17,6 +17,16 @@ internal static class Duration
         DefaultValueFactory = _ => otherwise,
     };
 
+    public static Option<TimeSpan> Option(
+        string name, TimeSpan otherwise, string description, (TimeSpan Least, TimeSpan Most) range)
+    {
+        var option = Option(name, otherwise, description);
+        option.CustomParser = result => FlagValue.Read<TimeSpan>(
+            result, $"a time from {range.Least.TotalSeconds}s to {range.Most.TotalSeconds}s",
+            text => TryParse(text) is { } time && time >= range.Least && time <= range.Most ? time : null) ?? otherwise;
+        return option;
+    }
+
     private static TimeSpan? TryParse(string text)
     {
         var digits = text.TrimEnd('m', 's');

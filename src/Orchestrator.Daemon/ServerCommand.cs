@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control;
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Store;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Daemon;
@@ -20,6 +21,12 @@ internal sealed class ServerCommand
     private readonly Option<TimeSpan> _period = Duration.Option("--heartbeat-period", HeartbeatRule.Default.Period, "how often agents show that they live");
     private readonly Option<TimeSpan> _downAfter = Duration.Option("--node-down-after", HeartbeatRule.Default.DownAfter, "silence after which a node is down");
 
+    // Clients look for a leader only for some seconds, so an election must not begin later than this allows.
+    private readonly Option<TimeSpan> _election = Duration.Option(
+        "--election-timeout", StoreOptions.DefaultElectionTimeout,
+        "shortest silence of the leader after which servers elect another",
+        (StoreOptions.DefaultElectionTimeout, TimeSpan.FromSeconds(4)));
+
     private readonly RestoreFlags _restore = new();
 
     public static Command Create()
@@ -29,6 +36,7 @@ internal sealed class ServerCommand
         server._daemon.AddTo(command);
         foreach (var option in new Option[] { server._listen, server._advertise, server._apiPort, server._raftPort, server._metrics, server._period, server._downAfter })
             command.Add(option);
+        command.Add(server._election);
         server._restore.AddTo(command);
         command.SetAction((parsed, _) => server.RunAsync(parsed));
         return command;
@@ -78,6 +86,7 @@ internal sealed class ServerCommand
         InsecureRegistries = parsed.GetRequiredValue(_daemon.InsecureRegistries),
         RegistryMirrors = [.. parsed.GetRequiredValue(_daemon.RegistryMirrors).Select(m => RegistryMirror.Parse(m)!)],
         Heartbeat = new HeartbeatRule(parsed.GetRequiredValue(_period), parsed.GetRequiredValue(_downAfter)),
+        ElectionTimeout = parsed.GetRequiredValue(_election),
         Metrics = parsed.GetValue(_metrics),
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),
     };

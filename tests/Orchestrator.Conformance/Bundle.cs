@@ -126,7 +126,7 @@ public sealed class Bundle : IDisposable
     public JsonElement AwaitExit()
     {
         var path = System.IO.Path.Combine(State, LastId, "exit.json");
-        Await(() => File.Exists(path), "exit.json");
+        Wait.Until(() => File.Exists(path), "exit.json");
         using var json = JsonDocument.Parse(File.ReadAllText(path));
         return json.RootElement.Clone();
     }
@@ -149,16 +149,6 @@ public sealed class Bundle : IDisposable
 
     public string[] LogLines() => File.Exists(Log) ? [.. File.ReadAllLines(Log).Select(l => l.Split(' ', 4)).Select(f => $"{f[1]}:{f[3]}")] : [];
 
-    public static void Await(Func<bool> condition, string what)
-    {
-        var clock = Stopwatch.StartNew();
-        while (!condition())
-        {
-            Assert.True(clock.Elapsed < TimeSpan.FromSeconds(30), $"waited too long for {what}");
-            Thread.Yield();
-        }
-    }
-
     public void Dispose()
     {
         foreach (var id in _ids)
@@ -168,7 +158,7 @@ public sealed class Bundle : IDisposable
         {
             var socket = keeper.SocketPath;
             keeper.Dispose();
-            Await(() => !File.Exists(socket) && LeftGroups().Length == 0, "the keeper's end");
+            Wait.Until(() => !File.Exists(socket) && LeftGroups().Length == 0, "the keeper's end");
         }
         Assert.Empty(Directory.Exists(State) ? Directory.GetFileSystemEntries(State) : []);
         if (_runtime.EndsWith(Runc, StringComparison.Ordinal))
@@ -176,7 +166,8 @@ public sealed class Bundle : IDisposable
         Assert.Empty(LeftGroups());
         Assert.DoesNotContain(Path, File.ReadAllText("/proc/self/mountinfo"));
         // A keeper removes its socket before it ends.
-        Await(() => !Processes().Any(p => p.CommandLine.Contains(Path, StringComparison.Ordinal)), "the end of all processes");
+        Wait.Until(() =>
+            !Processes().Any(p => p.CommandLine.Contains(Path, StringComparison.Ordinal)), "the end of all processes");
         Directory.Delete(Path, recursive: true);
     }
 

@@ -70,7 +70,7 @@ public sealed class CommandLineTests : IDisposable
     {
         var id = Start("i=0; while true; do i=$((i+1)); echo $i >/data/count; done");
         var counter = Path.Combine(_bundle.Path, "rootfs/data/count");
-        Bundle.Await(() => File.Exists(counter), "the first count");
+        Wait.Until(() => File.Exists(counter), "the first count");
         Assert.Equal("", _bundle.Runtime(["pause", id]).Error);
         Assert.Equal("paused", _bundle.Status());
         var before = File.ReadAllText(counter);
@@ -78,11 +78,11 @@ public sealed class CommandLineTests : IDisposable
         Assert.Contains("already", _bundle.Runtime(["pause", id]).Error);
         Assert.Equal(before, File.ReadAllText(counter));
         Assert.Equal("", _bundle.Runtime(["resume", id]).Error);
-        Bundle.Await(() => File.ReadAllText(counter) != before, "the next count");
+        Wait.Until(() => File.ReadAllText(counter) != before, "the next count");
         Assert.Contains("not paused", _bundle.Runtime(["resume", id]).Error);
         Assert.Equal("", _bundle.Runtime(["pause", id]).Error);
         Assert.Equal("", _bundle.Runtime(["kill", id, "KILL"]).Error);
-        Bundle.Await(() => _bundle.Status() == "stopped", "the end of a paused container");
+        Wait.Until(() => _bundle.Status() == "stopped", "the end of a paused container");
         Assert.Contains("container not running", _bundle.Runtime(["kill", id]).Error);
     }
 
@@ -101,10 +101,10 @@ public sealed class CommandLineTests : IDisposable
     public void Signals_go_to_one_process_or_to_all()
     {
         var id = Start("trap 'exit 3' USR1; (trap 'echo child >/data/child; exit' USR1; while true; do sleep 0.1; done) & echo ready >/data/ready; while true; do sleep 0.1; done");
-        Bundle.Await(() => File.Exists(Path.Combine(_bundle.Path, "rootfs/data/ready")), "the traps");
+        Wait.Until(() => File.Exists(Path.Combine(_bundle.Path, "rootfs/data/ready")), "the traps");
         Assert.Equal(2, _bundle.Runtime(["kill", id, "NOPE"]).ExitCode);
         Assert.Equal(0, _bundle.Runtime(["kill", "--all", id, "10"]).ExitCode);
-        Bundle.Await(() => _bundle.Status() == "stopped", "the end");
+        Wait.Until(() => _bundle.Status() == "stopped", "the end");
     }
 
     [Fact]
@@ -153,7 +153,8 @@ public sealed class CommandLineTests : IDisposable
         using var exec = Process.Start("sh", ["-c", $"exec {_bundle.Program} --root {_bundle.State} exec --detach --process {file} --pid-file {_bundle.Path}/pid {id} >/dev/null 2>&1 </dev/null"]);
         exec.WaitForExit();
         Assert.Equal(0, exec.ExitCode);
-        Bundle.Await(() => File.Exists(_bundle.Path + "/rootfs/data/uid") && File.ReadAllText(_bundle.Path + "/rootfs/data/uid") == "7\n8\n", "the command");
+        Wait.Until(() => File.Exists(_bundle.Path + "/rootfs/data/uid")
+            && File.ReadAllText(_bundle.Path + "/rootfs/data/uid") == "7\n8\n", "the command");
         using var pids = JsonDocument.Parse(_bundle.Runtime(["ps", "-f", "json", id]).Output);
         Assert.Contains(int.Parse(File.ReadAllText(_bundle.Path + "/pid")), pids.RootElement.EnumerateArray().Select(p => p.GetInt32()));
     }

@@ -271,7 +271,8 @@ public sealed class EscapeTests
         Assert.Equal(0, bundle.Create(id).ExitCode);
         Assert.Equal(0, bundle.Runtime(["start", id]).ExitCode);
         // The kernel must refuse forks in the container, while the host can still start processes.
-        Bundle.Await(() => long.Parse(bundle.GroupValue(id, "pids", "pids.events").Split(' ')[^1], CultureInfo.InvariantCulture) > 100, "refused forks");
+        Wait.Until(() => long.Parse(bundle.GroupValue(id, "pids", "pids.events").Split(' ')[^1],
+            CultureInfo.InvariantCulture) > 100, "refused forks");
         for (var i = 0; i < 50; i++)
             Assert.InRange(long.Parse(bundle.GroupValue(id, "pids", "pids.current"), CultureInfo.InvariantCulture), 1, limit);
         using (var process = Process.Start("true"))
@@ -290,7 +291,7 @@ public sealed class EscapeTests
         var bomb = bundle.Configure("x=aaaaaaaaaaaaaaaa; while true; do x=$x$x; done", Limit(new ResourcesConfig { Memory = new MemoryResources { Limit = limit, Swap = limit } }));
         Assert.Equal(0, bundle.Create(bomb).ExitCode);
         Assert.Equal(0, bundle.Runtime(["start", bomb]).ExitCode);
-        Bundle.Await(() => bundle.Status() == "stopped", "the bomb's end");
+        Wait.Until(() => bundle.Status() == "stopped", "the bomb's end");
         Assert.InRange(long.Parse(bundle.GroupValue(bomb, "memory", File.Exists("/sys/fs/cgroup/cgroup.controllers") ? "memory.peak" : "memory.max_usage_in_bytes"), CultureInfo.InvariantCulture), limit / 2, limit);
         Assert.Contains("\"running\"", bundle.Runtime(["state", neighbour]).Output);
         Assert.Equal(137, bundle.Run("x=aaaaaaaaaaaaaaaa; while true; do x=$x$x; done", Limit(new ResourcesConfig { Memory = new MemoryResources { Limit = limit, Swap = limit } })).ExitCode);

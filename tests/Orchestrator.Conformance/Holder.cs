@@ -12,7 +12,7 @@ internal sealed class Holder : IDisposable
     public Holder(params string[] options)
     {
         _unshare = Process.Start("unshare", [.. options, "--kill-child", "sleep", "1000"]);
-        Bundle.Await(() => (Pid = Find()) != 0, "a process in new namespaces");
+        Wait.Until(() => (Pid = Find()) != 0, "a process in new namespaces");
     }
 
     public int Pid { get; private set; }

@@ -29,7 +29,7 @@ public sealed class HookTests
         string[] created = ["prestart", "prestart2", "createRuntime", "createRuntime2", "createContainer", "createContainer2"];
         Assert.Equal(created, File.ReadAllLines(log));
         Assert.Equal(0, bundle.Runtime(["start", id]).ExitCode);
-        Bundle.Await(() => bundle.Status() == "stopped", "the end");
+        Wait.Until(() => bundle.Status() == "stopped", "the end");
         string[] started = [.. created, "startContainer", "startContainer2", "process", "poststart", "poststart2"];
         Assert.Equal(started.Order(StringComparer.Ordinal), File.ReadAllLines(log).Order(StringComparer.Ordinal));
         Assert.Equal(["startContainer", "startContainer2"], File.ReadAllLines(log)[6..8]);

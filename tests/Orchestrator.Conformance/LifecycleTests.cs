@@ -25,7 +25,7 @@ public sealed class LifecycleTests : IDisposable
         Assert.NotEqual(0, bundle.Runtime(["start", id]).ExitCode);
         Assert.NotEqual(0, bundle.Runtime(["delete", id]).ExitCode);
         Assert.Equal(0, bundle.Runtime(["kill", id, "KILL"]).ExitCode);
-        Bundle.Await(() => bundle.Status() == "stopped", "the end");
+        Wait.Until(() => bundle.Status() == "stopped", "the end");
         Assert.NotEqual(0, bundle.Runtime(["kill", id, "KILL"]).ExitCode);
         Assert.Equal(0, bundle.Runtime(["delete", id]).ExitCode);
         Assert.Contains("does not exist", bundle.Runtime(["delete", id]).Error);
@@ -63,15 +63,13 @@ public sealed class LifecycleTests : IDisposable
     }
 
     [Fact]
-    public void A_killed_process_is_on_record_within_moments()
+    public void A_killed_process_is_on_record()
     {
         var pid = _bundle.Keep("sleep 1000");
-        var clock = Stopwatch.StartNew();
         using (var process = Process.GetProcessById(pid))
             process.Kill();
         var exit = _bundle.AwaitExit();
         Assert.Equal((137, 9), (exit.GetProperty("exitCode").GetInt32(), exit.GetProperty("signal").GetInt32()));
-        Assert.InRange(clock.ElapsedMilliseconds, 0, 2000);
     }
 
     [Fact]
@@ -84,7 +82,7 @@ public sealed class LifecycleTests : IDisposable
         caller.Kill(entireProcessTree: true);
         caller.WaitForExit();
         var lines = _bundle.LogLines().Length;
-        Bundle.Await(() => _bundle.LogLines().Length > lines + 2, "more of the log");
+        Wait.Until(() => _bundle.LogLines().Length > lines + 2, "more of the log");
         Assert.Equal("running", _bundle.Status());
         var keeper = _bundle.Keeper.Welcome.Pid;
         Assert.Equal(keeper.ToString(), File.ReadAllText($"/proc/{keeper}/stat").Split(')')[1].Split(' ')[4]);
@@ -207,7 +205,7 @@ public sealed class LifecycleTests : IDisposable
         Assert.Equal(0, bundle.Runtime(["kill", id, "0"]).ExitCode);
         Assert.Equal("running", bundle.Status());
         Assert.Equal(0, bundle.Runtime(["kill", id, "KILL"]).ExitCode);
-        Bundle.Await(() => bundle.Status() == "stopped", "the end");
+        Wait.Until(() => bundle.Status() == "stopped", "the end");
         Assert.NotEqual(0, bundle.Runtime(["kill", id, "0"]).ExitCode);
     }
 

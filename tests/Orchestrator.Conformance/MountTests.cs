@@ -134,8 +134,8 @@ public sealed class MountTests
         Assert.Equal("", bundle.Create(id).Error);
         Assert.Equal(0, bundle.Runtime(["start", id]).ExitCode);
         tree.Mount("later");
-        Bundle.Await(() => File.Exists(Path.Combine(bundle.Rootfs, "data/seen")), "the mount to reach the container");
-        Bundle.Await(() => bundle.Status() == "stopped", "the end");
+        Wait.Until(() => File.Exists(Path.Combine(bundle.Rootfs, "data/seen")), "the mount to reach the container");
+        Wait.Until(() => bundle.Status() == "stopped", "the end");
     }
 
     [Theory, OnBoth]
@@ -150,7 +150,7 @@ public sealed class MountTests
             WithProcess(p => p with { Capabilities = new CapabilitiesConfig { Bounding = admin, Effective = admin, Permitted = admin } })));
         Assert.Equal("", bundle.Create(id).Error);
         Assert.Equal(0, bundle.Runtime(["start", id]).ExitCode);
-        Bundle.Await(() => File.Exists(Path.Combine(tree.Path, "inside/made")), "the mount to reach the host");
+        Wait.Until(() => File.Exists(Path.Combine(tree.Path, "inside/made")), "the mount to reach the host");
         tree.Unmount("inside");
     }
 

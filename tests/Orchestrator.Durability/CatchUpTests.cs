@@ -6,6 +6,7 @@ namespace Orchestrator.Durability;
 
 /// <summary>A server comes back after an absence while the others need it.</summary>
 [Collection("processes")]
+[Slow(Part.Store)]
 public sealed class CatchUpTests
 {
     private static readonly Dictionary<string, string> s_fewEntriesASnapshot = new() { ["STORE_HOST_SNAPSHOT_ENTRIES"] = "100" };

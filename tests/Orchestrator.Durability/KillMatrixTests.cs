@@ -14,12 +14,16 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
 {
     internal static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("ORC_ROUNDS") ?? "10", CultureInfo.InvariantCulture);
 
-    [Theory]
+    [Theory, Slow(Part.Store)]
     [InlineData(16)]
     [InlineData(64)]
-    public Task No_acknowledged_change_is_lost(int writers) => RunAsync(output, writers, flushDelayUs: 0);
+    public Task No_acknowledged_change_is_lost(int writers) => RunAsync(output, writers, flushDelayUs: 0, Rounds);
 
-    internal static async Task RunAsync(ITestOutputHelper output, int writers, int flushDelayUs)
+    [Fact]
+    public Task No_acknowledged_change_is_lost_by_one_kill_of_each_kind() =>
+        RunAsync(output, writers: 16, flushDelayUs: 0, rounds: 1);
+
+    internal static async Task RunAsync(ITestOutputHelper output, int writers, int flushDelayUs, int rounds)
     {
         var environment = flushDelayUs == 0 ? [] : SlowFlush.Environment(flushDelayUs);
         if (environment is null)
@@ -31,7 +35,7 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
         var clients = new Writers(group, writers);
         // A rolling round kills three times.
         foreach (var victims in Enum.GetValues<Victims>())
-            await RunAsync(output, group, clients, victims, victims == Victims.Rolling ? (Rounds + 2) / 3 : Rounds);
+            await RunAsync(output, group, clients, victims, victims == Victims.Rolling ? (rounds + 2) / 3 : rounds);
     }
 
     private static async Task RunAsync(

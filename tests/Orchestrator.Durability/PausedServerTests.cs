@@ -36,7 +36,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
         output.WriteLine($"reads queued at the old leader: {fresh} fresh, {refused} refused, 0 stale");
     }
 
-    [Fact]
+    [Fact, Slow(Part.Store)]
     public async Task Writes_go_on_while_any_one_server_hangs()
     {
         await using var group = await HostGroup.StartAsync(3);
@@ -60,7 +60,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
     /// <summary>
     /// Servers may be silent for very long here. If an election waited for the hanging server, the test would show it.
     /// </summary>
-    [Fact]
+    [Fact, Slow(Part.Store)]
     public async Task An_election_does_not_wait_for_the_server_that_hangs()
     {
         await using var group = await HostGroup.StartAsync(3, new Dictionary<string, string> { ["STORE_HOST_REQUEST_TIMEOUT_MS"] = "30000" });

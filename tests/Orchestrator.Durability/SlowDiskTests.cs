@@ -5,6 +5,7 @@ namespace Orchestrator.Durability;
 /// <summary>Repeats the kills on disks with slow flushes. These tests mostly wait, so they run beside the
 /// others.</summary>
 [Collection("slow disks")]
+[Slow(Part.Store)]
 public sealed class SlowDiskTests(ITestOutputHelper output)
 {
     private const int FlushDelayUs = 5000;
@@ -13,5 +14,5 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     [InlineData(16)]
     [InlineData(64)]
     public Task No_acknowledged_change_is_lost(int writers) =>
-        KillMatrixTests.RunAsync(output, writers, FlushDelayUs);
+        KillMatrixTests.RunAsync(output, writers, FlushDelayUs, KillMatrixTests.Rounds);
 }

@@ -37,15 +37,10 @@ internal sealed class Writers(HostGroup group, int count)
     /// <summary>
     /// Waits for this many further acknowledgements. Writers that have used all their keys end by themselves.
     /// </summary>
-    public async Task AcknowledgedMoreAsync(long more)
+    public Task AcknowledgedMoreAsync(long more)
     {
-        var (goal, deadline) = (Acknowledged + more, DateTime.UtcNow.AddSeconds(60));
-        while (Acknowledged < goal && !_running.IsCompleted)
-        {
-            if (DateTime.UtcNow > deadline)
-                throw new TimeoutException($"the cluster acknowledged {more - (goal - Acknowledged)} of {more} changes in 60 s, then nothing");
-            await Task.Delay(5);
-        }
+        var goal = Acknowledged + more;
+        return Wait.UntilAsync(() => Acknowledged >= goal || _running.IsCompleted, $"{more} acknowledged changes");
     }
 
     /// <summary>The acknowledged numbers that are missing in <paramref name="values"/>.</summary>

@@ -24,10 +24,10 @@ public sealed class SeedTests
         28037379810661, 900000124, 930002551, 940000533, 9100012583, 9300013601, 9300015789, 9300036356,
     ];
 
-    [Fact]
+    [Fact, Slow(Part.Search)]
     public void Everything_holds_whatever_happens()
     {
-        var first = FirstSeed.OfCommit;
+        var first = FirstSeed.New();
         TestContext.Current.TestOutputHelper?.WriteLine(Sweep.Repeat(first, Seeds));
         if (Sweep.Of(first, Seeds, () => new Rules(), stopsAtFailure: true).FirstOrDefault(o => o.Failure is not null) is { } failed)
             Assert.Fail($"{Sweep.Explain(failed, () => new Rules(), TailLines)}\n{Sweep.Repeat(first, Seeds)}");
@@ -41,11 +41,13 @@ public sealed class SeedTests
     });
 
     [Theory]
-    [InlineData("0.1.0+0000002a417e5406ef69a2c8d9213ca4ff7e941c", 420_000)]
-    [InlineData("0.1.0+ffffffff417e5406ef69a2c8d9213ca4ff7e941c", 42_949_672_950_000)]
-    [InlineData("0.1.0", 1)]
-    [InlineData("0.1.0+local", 1)]
-    public void The_first_seed_follows_from_the_commit(string version, ulong first) => Assert.Equal(first, FirstSeed.Of(version));
+    [InlineData(1)]
+    [InlineData(420_000)]
+    [InlineData(1_000_000_000)]
+    [InlineData(42_949_672_950_000)]
+    public void Everything_holds_for_fixed_seeds(ulong first) => Assert.All(
+        Sweep.Of(first, 10, () => new Rules(), stopsAtFailure: true),
+        outcome => Assert.True(outcome.Failure is null, $"make sim SEED={outcome.Seed}: {outcome.Failure}"));
 
     [Fact]
     public void A_seed_is_one_story()

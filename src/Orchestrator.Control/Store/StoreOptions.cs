@@ -7,8 +7,10 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Store;
 
-public sealed class StoreOptions
+public sealed record StoreOptions
 {
+    public static readonly TimeSpan DefaultElectionTimeout = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The directory of the log, the snapshots and the member list. It is created if it is missing.</summary>
     public required string Directory { get; init; }
 
@@ -55,8 +57,9 @@ public sealed class StoreOptions
 
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
-    public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(500);
-    public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1000);
+    /// <summary>The shortest silence of the leader after which a follower begins an election.</summary>
+    public TimeSpan ElectionTimeout { get; init; } = DefaultElectionTimeout;
+    public TimeSpan ElectionTimeoutMax => ElectionTimeout * 2;
 
     /// <summary>
     /// The time that an election waits for the vote of a server that does not answer. It ends earlier if a majority has
@@ -67,6 +70,9 @@ public sealed class StoreOptions
 
     /// <summary>After this time without a commit, the result of a proposal is reported as unknown.</summary>
     public TimeSpan ProposeTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The limit for adding or removing a server. It includes the copy of the data to a new one.</summary>
+    public TimeSpan MembershipTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// After this many entries or bytes, a snapshot is written. The log entries that it covers are then deleted.

@@ -3,6 +3,7 @@ using Xunit;
 namespace Orchestrator.Conformance.Tools;
 
 /// <summary>Runs typical Docker commands with a Docker Engine that uses this runtime.</summary>
+[Slow(Part.Peers)]
 public sealed class DockerTests(Dockerd docker) : IClassFixture<Dockerd>
 {
     [Fact]
@@ -52,7 +53,7 @@ public sealed class DockerTests(Dockerd docker) : IClassFixture<Dockerd>
         Assert.Contains("/dev/pts/", terminal.Output);
         Assert.Equal(4, terminal.ExitCode);
         docker.Get("exec", "-d", id, "touch", "/tmp/made");
-        Bundle.Await(() => docker.Run("exec", id, "test", "-e", "/tmp/made").ExitCode == 0, "the detached command");
+        Wait.Until(() => docker.Run("exec", id, "test", "-e", "/tmp/made").ExitCode == 0, "the detached command");
         Assert.Contains("sleep 1000", docker.Get("top", id));
         docker.Get("rm", "-f", id);
     }
@@ -96,15 +97,15 @@ public sealed class DockerTests(Dockerd docker) : IClassFixture<Dockerd>
     {
         Dockerd.Require();
         var polite = docker.Start("busybox", "sh", "-c", "trap 'exit 9' TERM; echo ready; while :; do sleep 0.1; done");
-        Bundle.Await(() => docker.Get("logs", polite).Contains("ready", StringComparison.Ordinal), "the trap");
+        Wait.Until(() => docker.Get("logs", polite).Contains("ready", StringComparison.Ordinal), "the trap");
         docker.Get("stop", polite);
         Assert.Equal("9", docker.Inspect(polite, "{{.State.ExitCode}}"));
         docker.Get("start", polite);
         docker.Get("kill", polite);
-        Bundle.Await(() => docker.Inspect(polite, "{{.State.Running}} {{.State.ExitCode}}") == "false 137", "the end");
+        Wait.Until(() => docker.Inspect(polite, "{{.State.Running}} {{.State.ExitCode}}") == "false 137", "the end");
         docker.Get("rm", polite);
         var other = docker.Start("busybox", "sh", "-c", "trap 'exit 6' USR1; echo ready; while :; do sleep 0.1; done");
-        Bundle.Await(() => docker.Get("logs", other).Contains("ready", StringComparison.Ordinal), "the trap");
+        Wait.Until(() => docker.Get("logs", other).Contains("ready", StringComparison.Ordinal), "the trap");
         docker.Get("kill", "-s", "USR1", other);
         Assert.Equal("6", docker.Get("wait", other));
         docker.Get("rm", other);
@@ -129,12 +130,12 @@ public sealed class DockerTests(Dockerd docker) : IClassFixture<Dockerd>
     {
         Dockerd.Require();
         var id = docker.Start("--restart", "on-failure:2", "busybox", "sh", "-c", "echo start; sleep 0.2; exit 1");
-        Bundle.Await(() => docker.Inspect(id, "{{.RestartCount}} {{.State.Running}}") == "2 false", "the restarts");
+        Wait.Until(() => docker.Inspect(id, "{{.RestartCount}} {{.State.Running}}") == "2 false", "the restarts");
         Assert.Equal("start\nstart\nstart", docker.Get("logs", id));
         docker.Get("rm", id);
         var again = docker.Start("busybox", "sh", "-c", "echo $$; sleep 1000");
         docker.Get("restart", "-t", "0", again);
-        Bundle.Await(() => docker.Get("logs", again) == "1\n1", "the second start");
+        Wait.Until(() => docker.Get("logs", again) == "1\n1", "the second start");
         docker.Get("rm", "-f", again);
     }
 
@@ -224,6 +225,7 @@ public sealed class DockerTests(Dockerd docker) : IClassFixture<Dockerd>
 }
 
 /// <summary>Tests Docker Engine with user namespaces, in which a container's root has no rights on the host.</summary>
+[Slow(Part.Peers)]
 public sealed class RemappedDockerTests(RemappingDockerd docker) : IClassFixture<RemappingDockerd>
 {
     [Fact]

@@ -30,7 +30,7 @@ public class Dockerd : IDisposable
         // The root of a user namespace must be able to pass this directory.
         File.SetUnixFileMode(_directory, (UnixFileMode)0x1C9);
         _daemon = Process.Start("unshare", ["--net", "--mount", "--propagation", "private", "sh", "-c", Script()]);
-        Bundle.Await(() => _daemon.HasExited || Run("info").ExitCode == 0, "dockerd");
+        Wait.Until(() => _daemon.HasExited || Run("info").ExitCode == 0, "dockerd");
         if (_daemon.HasExited)
         {
             var why = File.Exists(Log) ? File.ReadAllText(Log) : "dockerd did not start";
@@ -74,9 +74,9 @@ public class Dockerd : IDisposable
             foreach (var container in Run("ps", "-aq").Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
                 Run("rm", "-f", "-v", container);
             Programs.Run("kill", ["-TERM", File.ReadAllText(_directory + "/pid")]);
-            Bundle.Await(() => _daemon.HasExited, "the end of dockerd");
+            Wait.Until(() => _daemon.HasExited, "the end of dockerd");
         }
-        Bundle.Await(() => !Programs.With(_directory).Any(), "the end of dockerd's children");
+        Wait.Until(() => !Programs.With(_directory).Any(), "the end of dockerd's children");
         Assert.DoesNotContain(_directory, File.ReadAllText("/proc/self/mountinfo"));
         Assert.DoesNotContain(Directory.GetDirectories("/sys/fs/cgroup").Append("/sys/fs/cgroup"), h => Directory.Exists(h + _group));
         Directory.Delete(_directory, recursive: true);

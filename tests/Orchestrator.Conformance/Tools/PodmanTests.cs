@@ -38,7 +38,7 @@ public sealed class Podman : IDisposable
         if (_directory.Length == 0)
             return;
         Run("rm", "-af", "-t", "0");
-        Bundle.Await(() => !Programs.With(_directory).Any(), "the end of podman's children");
+        Wait.Until(() => !Programs.With(_directory).Any(), "the end of podman's children");
         // Podman does not remove the parent cgroup and conmon's cgroup.
         foreach (var group in Directory.GetDirectories("/sys/fs/cgroup").Append("/sys/fs/cgroup").Select(h => h + _group).Where(Directory.Exists))
         {
@@ -59,6 +59,7 @@ public sealed class Podman : IDisposable
 }
 
 /// <summary>Runs typical Podman commands with this runtime.</summary>
+[Slow(Part.Peers)]
 public sealed class PodmanTests(Podman podman) : IClassFixture<Podman>
 {
     [Fact]
@@ -113,7 +114,7 @@ public sealed class PodmanTests(Podman podman) : IClassFixture<Podman>
     {
         Podman.Require();
         var id = podman.Get([.. podman.New("run", "-d"), "busybox", "sh", "-c", "trap 'exit 9' TERM; echo ready; while :; do sleep 0.1; done"]);
-        Bundle.Await(() => podman.Get("logs", id).Contains("ready", StringComparison.Ordinal), "the trap");
+        Wait.Until(() => podman.Get("logs", id).Contains("ready", StringComparison.Ordinal), "the trap");
         podman.Get("pause", id);
         Assert.Equal("paused", podman.Get("inspect", "--format", "{{.State.Status}}", id));
         podman.Get("unpause", id);

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Orchestrator.Model;
-using Orchestrator.Tests;
+using Orchestrator.Testing;
 
 namespace Orchestrator.StoreHost.Driving;
 

@@ -306,11 +306,12 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     {
         public ElectionTimeout ElectionTimeout { get; } = new()
         {
-            LowerValue = (int)options.ElectionTimeoutMin.TotalMilliseconds,
+            LowerValue = (int)options.ElectionTimeout.TotalMilliseconds,
             UpperValue = (int)options.ElectionTimeoutMax.TotalMilliseconds,
         };
 
-        public double HeartbeatThreshold => 0.3;
+        // Followers learn of commits by heartbeats, so a longer election timeout must not make these rarer.
+        public double HeartbeatThreshold => 0.3 * (StoreOptions.DefaultElectionTimeout / options.ElectionTimeout);
 
         public bool Standby => false;
 

@@ -1,0 +1,32 @@
+using Xunit;
+
+namespace Orchestrator.Integration;
+
+/// <summary>A test on the shared cluster. It finds the cluster healthy and empty, whatever earlier tests did.</summary>
+[Collection(LabDefinition.Name)]
+public abstract class LabTest : IAsyncLifetime
+{
+    private SharedLab? _shared;
+
+    /// <summary>A name for a stack that no other test uses.</summary>
+    protected string Name { get; } = $"t{Guid.NewGuid():N}"[..8];
+
+    /// <summary>A port that no other test publishes.</summary>
+    protected int Port { get; } = TestPorts.Next();
+
+    public async ValueTask InitializeAsync()
+    {
+        Lab.NeedsRoot();
+        _shared = new SharedLab((await TestContext.Current.GetFixture<Lab>())!);
+        var method = GetType().GetMethod(TestContext.Current.TestMethod!.MethodName)!;
+        var detectsFailures = method.IsDefined(typeof(DetectsFailuresAttribute), inherit: false);
+        await _shared.BeginTestAsync(detectsFailures ? Lab.ShippedTimers : Lab.LongTimers);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        if (_shared is not null)
+            await _shared.EndTestAsync();
+    }
+}

@@ -1,0 +1,22 @@
+using Xunit;
+
+namespace Orchestrator.Integration;
+
+/// <summary>Starts this version on the checked-in data directories of earlier releases.</summary>
+public sealed class StoredDataTests : IAsyncDisposable
+{
+    private readonly Lab _lab = new();
+
+    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+
+    [Theory]
+    [InlineData("0.1.0")]
+    [InlineData("0.2.0")]
+    public async Task A_service_of_a_release_returns_with_its_image_volume_secret_and_history(string release)
+    {
+        Lab.NeedsRoot();
+        var script = Path.Combine(SourceTree.Root, "integration/stored-data.sh");
+        var result = await TestCommands.RunAsync(script, ["check", release, _lab.Directory]);
+        Assert.EndsWith("the data is whole\n", result.Succeeded(), StringComparison.Ordinal);
+    }
+}

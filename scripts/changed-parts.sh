@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# Prints the slow parts that the changes since a commit concern. Changes that are not committed count, too.
+#   changed-parts.sh COMMIT
+set -euo pipefail
+git rev-parse --verify --quiet "$1^{commit}" >/dev/null || { echo "SINCE=$1: there is no such commit" >&2; exit 2; }
+
+marks_in() { grep -rhosE --include='*.cs' 'Slow\(Part\.\w+' "$1" | cut -d. -f2 | tr A-Z a-z || true; } # PATH
+
+# A file that no rule names concerns all parts, so a new project is never left out.
+parts_of() { # FILE
+  case ${1/Orchestrator./} in
+    README.md | docs/* | manifests/*) echo cluster ;;
+    *.md | bench/* | scripts/bench-* | tests/Lint/*) ;;
+    src/*.csproj) echo shipped release ;;
+    src/Protos/* | src/Daemon/*) echo shipped cluster release ;;
+    src/Cli/Upgrading/* | src/Control/Upgrading/* | src/Upgrading/* | deploy/* | tests/cgroup-v2/*) echo release ;;
+    src/Cli/* | src/Compose/* | src/Display/*) echo shipped cluster ;;
+    src/Control/Store/* | src/Backups/*) echo store cluster release ;;
+    src/Control/Backups/* | src/Http/*) echo cluster peers ;;
+    src/Model/Applying/*) echo search cluster release ;;
+    src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
+    src/Agent/*) echo shipped search cluster ;;
+    src/Oci/* | src/Dockerfiles/* | src/Engine/* | src/Registry/*) echo shipped peers cluster ;;
+    src/Runtime/* | src/Keeping/* | src/Linux/*) echo shipped peers release ;;
+    tests/StoreHost/*) echo store ;;
+    *Tests.cs) marks_in "$1" ;;
+    tests/Testing/*) echo shipped cluster store search peers release ;;
+    tests/*/* | integration/*/*.cs) marks_in "$(cut -d/ -f1,2 <<<"$1")" ;;
+    *) echo shipped cluster store search peers release ;;
+  esac
+}
+
+{ git diff --name-only --no-renames "$1" --; git ls-files --others --exclude-standard; } |
+  while read -r file; do parts_of "$file"; done | tr ' ' '\n' | sort -u | xargs

@@ -1,0 +1,66 @@
+# Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
+parts=(shipped cluster store search peers release)
+declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [peers]=480 [release]=1080)
+
+# Runs the tests that are marked for a part, in whichever project they are.
+marked() { # PART
+  local project
+  for project in $(grep -rlF --include='*.cs' "Slow(Part.${1^})" tests integration | cut -d/ -f1,2 | sort -u); do
+    suite "$project" -trait "Part=$1"
+  done
+}
+
+part_shipped() { short integration/Orchestrator.Integration; marked shipped; }
+part_cluster() { marked cluster; }
+part_store() { marked store; }
+part_peers() { ORC_LAUNCHES=${ORC_LAUNCHES:-300} marked peers; }
+part_release() { marked release; emulated_machines; }
+
+part_search() {
+  local project classes
+  marked search
+  for project in tests/*.Tests; do
+    mapfile -t classes < <(grep -rlF --include='*Tests.cs' --exclude=SeedsTests.cs '.Seeded()' "$project" |
+      sed -E 's|.*/(.*)\.cs|-class\n*.\1|')
+    [ ${#classes[@]} -eq 0 ] || ORC_SEARCH=1 suite "$project" "${classes[@]}"
+  done
+}
+
+emulated_machines() {
+  local log=$results/emulated-machines.log
+  scripts/test-v2.sh 2>&1 | tee $log
+  grep '^not ok' $log >>"$work/failures"
+  if [[ $(grep '^version 2:' $log) =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed ]]; then
+    count "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
+  else
+    fail "the emulated machines have ended without a summary"
+  fi
+}
+
+fetch_for_parts() {
+  local part
+  fetch_tools || return
+  for part in "${chosen[@]}"; do
+    case $part in
+      shipped) scripts/setup.sh peers ;;
+      cluster) scripts/setup.sh peers && scripts/images.sh debian postgres ;;
+      peers) scripts/setup.sh peers && scripts/seaweedfs.sh ;;
+      release) scripts/setup.sh v2 && scripts/images.sh guest && scripts/release.sh 90d4c25 >/dev/null ;;
+    esac || return
+  done
+}
+publish_as_shipped() { compile && scripts/publish.sh && scripts/publish.sh --quick store-host; }
+
+run_parts() { # [PART...]
+  local part names=$* suite_seconds=3000
+  [ -n "$names" ] || names=$(scripts/changed-parts.sh "${SINCE:-HEAD}") || exit 2
+  [ -n "$names" ] || { echo "test: no change since ${SINCE:-HEAD} concerns a slow part; see SINCE and PART"; exit; }
+  read -ra chosen <<<"$names"
+  for part in "${chosen[@]}"; do
+    [ -n "${budgets[$part]:-}" ] || { echo "test: unknown part $part; expected: ${parts[*]}" >&2; exit 2; }
+  done
+  echo "== slow parts: $names"
+  export ORC_BIN=$PWD/out/bin
+  step "programs as they ship" 720 beside fetch_for_parts publish_as_shipped || return
+  for part in "${chosen[@]}"; do step "part $part" "${budgets[$part]}" "part_$part"; done
+}

@@ -1,0 +1,37 @@
+using Orchestrator.Control.Backups;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Backups;
+
+public sealed class S3UploadTests
+{
+    [Fact, Slow(Part.Peers)]
+    public async Task A_large_file_is_uploaded_in_parts_and_a_failed_one_leaves_nothing()
+    {
+        await using var s3 = await S3TestServer.StartAsync();
+        var server = new S3Server(s3.Url, "", S3TestServer.AccessKey, S3TestServer.SecretKey);
+        using var place = new S3Place("s3://backups/a b", server);
+        var pieces = Enumerable.Range(0, 5).Select(i => VolumeBackupFileTests.Noise((9 << 20) + i)).ToArray();
+        const string Name = "volume-shop_data@worker-1.backup";
+
+        await Assert.ThrowsAsync<TimeoutException>(
+            () => place.PutAsync(Name, VolumeBackupFileTests.FailAfter(pieces), ServerGroup.Deadline));
+        using var bucket = new S3Bucket("backups", server);
+        var open = await bucket.AskAsync(
+            HttpMethod.Get, bucket.UrlOf(null) + "?uploads=", default, ServerGroup.Deadline);
+        Assert.Empty(S3Bucket.Values(open, "UploadId"));
+        Assert.Empty(await place.ListAsync("", ServerGroup.Deadline));
+
+        var content = pieces.Select(p => (ReadOnlyMemory<byte>)p).ToAsyncEnumerable();
+        Assert.Equal(pieces.Sum(p => p.Length), await place.PutAsync(Name, content, ServerGroup.Deadline));
+        Assert.Equal([Name], await place.ListAsync("volume-shop_data@", ServerGroup.Deadline));
+        await using var read = await place.ReadAsync(Name, ServerGroup.Deadline);
+        foreach (var piece in pieces)
+        {
+            var found = new byte[piece.Length];
+            read.ReadExactly(found);
+            Assert.True(found.AsSpan().SequenceEqual(piece));
+        }
+        Assert.Equal(-1, read.ReadByte());
+    }
+}

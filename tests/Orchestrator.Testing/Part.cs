@@ -1,0 +1,12 @@
+namespace Orchestrator.Testing;
+
+/// <summary>The slow parts, which <c>make test-slow PART=...</c> runs. CONTRIBUTING.md describes them.</summary>
+public enum Part
+{
+    Shipped,
+    Cluster,
+    Store,
+    Search,
+    Peers,
+    Release,
+}

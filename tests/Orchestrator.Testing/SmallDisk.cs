@@ -1,0 +1,58 @@
+using System.Diagnostics;
+using Xunit;
+
+namespace Orchestrator.Testing;
+
+/// <summary>A file system of 40 MB in memory, for tests that fill it.</summary>
+public sealed class SmallDisk : IDisposable
+{
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-disk-");
+
+    private SmallDisk()
+    {
+    }
+
+    public string Path => _directory.FullName;
+
+    /// <summary>Skips the test where nothing can be mounted.</summary>
+    public static SmallDisk Mount()
+    {
+        var disk = new SmallDisk();
+        if (Run("mount", "-t", "tmpfs", "-o", "size=40m", "tmpfs", disk.Path))
+            return disk;
+        disk._directory.Delete();
+        Assert.Skip("needs root, to mount a small file system");
+        return disk;
+    }
+
+    /// <summary>Writes a file until there is no room any more.</summary>
+    public void Fill(string name)
+    {
+        using var file = File.Create(System.IO.Path.Combine(Path, name), bufferSize: 0);
+        for (var part = new byte[1 << 20]; part.Length >= 512;)
+        {
+            try
+            {
+                file.Write(part);
+            }
+            catch (IOException)
+            {
+                part = part[..(part.Length / 2)];
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        Run("umount", "-l", Path);
+        _directory.Delete();
+    }
+
+    private static bool Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
+        process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == 0;
+    }
+}
