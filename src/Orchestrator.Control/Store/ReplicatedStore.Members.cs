@@ -51,19 +51,30 @@ public sealed partial class ReplicatedStore
     /// <exception cref="MembershipException">The server cannot be reached or does not catch up, or there are already
     /// <see cref="MembersMax"/> voters.</exception>
     public Task AddMemberAsync(string raftAddress, CancellationToken cancellation) =>
-        ChangeMembersAsync(node => AddAsync(node, RaftAddress.Parse(raftAddress), cancellation), cancellation);
+        ChangeMembersAsync((node, limit) => AddAsync(node, RaftAddress.Parse(raftAddress), limit), cancellation);
 
     /// <summary>Removes a voter. That server gets no message and need not run. The call may be repeated.</summary>
     /// <inheritdoc cref="AddMemberAsync"/>
     public Task RemoveMemberAsync(string raftAddress, CancellationToken cancellation) =>
-        ChangeMembersAsync(node => RemoveAsync(node, RaftAddress.Parse(raftAddress), cancellation), cancellation);
+        ChangeMembersAsync((node, limit) => RemoveAsync(node, RaftAddress.Parse(raftAddress), limit), cancellation);
 
-    private async Task ChangeMembersAsync(Func<RaftNode, Task> change, CancellationToken cancellation)
+    private async Task ChangeMembersAsync(
+        Func<RaftNode, CancellationToken, Task> change, CancellationToken cancellation)
     {
         await _changingMembers.WaitAsync(cancellation).ConfigureAwait(false);
+        // DotNext waits for its entries without a limit, and a change that hangs would block all later ones.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(_options.MembershipTimeout);
         try
         {
-            await change(IsLeader && _node is { } node ? node : throw NotLeader()).ConfigureAwait(false);
+            await change(IsLeader && _node is { } node ? node : throw NotLeader(), limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (
+            limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            throw new MembershipException(
+                $"the change of servers did not end within {_options.MembershipTimeout.TotalSeconds} s; check the "
+                + "servers with `orc cluster info`, and try again", e);
         }
         catch (Exception e) when (IsLossOfLeadership(e) && !cancellation.IsCancellationRequested)
         {

@@ -60,11 +60,9 @@ internal sealed class Conversation(Socket socket, FrameStream frames) : IDisposa
         frame.Kind == FrameKind.Answer ? Answer.Parse(frame.Body)
             : throw new InvalidDataException($"a server sent {frame.Kind} instead of an answer");
 
-    public void Dispose()
-    {
-        socket.Dispose();
-        _limit.Dispose();
-    }
+    // The limit is not disposed, because DotNext may still cancel a running request. An exception from that callback
+    // would end its loop of heartbeats. A timer that is still set ends by itself.
+    public void Dispose() => socket.Dispose();
 
     private void Progressed() => _limit.CancelAfter(_silence);
 }
