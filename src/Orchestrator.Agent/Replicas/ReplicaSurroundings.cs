@@ -23,7 +23,6 @@ internal sealed class ReplicaSurroundings(
     ObservedReports reports, ILogger logger)
     : IReplicaMachine, IDisposable
 {
-    private static readonly TimeSpan s_progressPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_moment = TimeSpan.FromMilliseconds(250);
 
     // Limits how many replicas do work on the machine at the same time, such as creating their containers. Pulls of
@@ -152,7 +151,8 @@ internal sealed class ReplicaSurroundings(
                     + "node, or choose another policy");
             return await images.CompleteAsync(image, cancellationToken);
         }
-        return await images.PullAsync(ImageReference.Parse(spec.Image), digest, new PullReport(report), cancellationToken);
+        var progress = new PullReport(report, TimeProvider.System);
+        return await images.PullAsync(ImageReference.Parse(spec.Image), digest, progress, cancellationToken);
     }
 
     public async Task<Attachment?> CreateAsync(
@@ -279,28 +279,5 @@ internal sealed class ReplicaSurroundings(
     private sealed class Turn(SemaphoreSlim turns) : IDisposable
     {
         public void Dispose() => turns.Release();
-    }
-
-    /// <summary>Reports the progress of all layers of a pull in one message per second.</summary>
-    private sealed class PullReport(Action<string> report) : IProgress<PullProgress>
-    {
-        private readonly Lock _lock = new();
-        private readonly Dictionary<Digest, PullProgress> _layers = [];
-        private long _lastTicks = Environment.TickCount64;
-
-        public void Report(PullProgress value)
-        {
-            string message;
-            lock (_lock)
-            {
-                _layers[value.Layer] = value;
-                if (Environment.TickCount64 - _lastTicks < s_progressPause.TotalMilliseconds)
-                    return;
-                _lastTicks = Environment.TickCount64;
-                message = string.Create(CultureInfo.InvariantCulture,
-                    $"pulling: {_layers.Values.Count(l => l.Stage == PullStage.Done)} of {_layers.Count} layers, {_layers.Values.Sum(l => l.Bytes) >> 20} of {_layers.Values.Sum(l => l.Total) >> 20} MiB");
-            }
-            report(message);
-        }
     }
 }

@@ -1,16 +1,11 @@
 namespace Orchestrator.Cli.Waiting;
 
-/// <summary>A line that <see cref="ProgressView"/> shows.</summary>
-/// <param name="Name">The name of the service, job or volume.</param>
-/// <param name="Outcome">Its state.</param>
-/// <param name="Text">A description of the state.</param>
-internal readonly record struct ProgressLine(string Name, Outcome Outcome, string Text);
-
-/// <summary>Shows one line for each service. On a terminal, lines are redrawn in place. Otherwise each change prints a
-/// new line. With JSON output it shows nothing.</summary>
+/// <summary>Shows one line for each service. On a terminal, lines are redrawn in place. Otherwise the lines go to a
+/// <see cref="ProgressLog"/>. With JSON output it shows nothing.</summary>
 internal sealed class ProgressView(Session session)
 {
     private readonly Dictionary<string, string> _shown = [];
+    private readonly ProgressLog _log = new(session.Out, session.Time);
     private int _lines;
 
     public void Show(IReadOnlyList<ProgressLine> services)
@@ -21,7 +16,7 @@ internal sealed class ProgressView(Session session)
         if (session.Streams.Terminal)
             Redraw([.. services.Select(s => $"  {Sign(s.Outcome)} {s.Name.PadRight(width)}  {s.Text}")]);
         else
-            Append(services);
+            _log.Append(services);
     }
 
     /// <summary>Prints a permanent line to the error stream. On a terminal it appears above the services.</summary>
@@ -30,8 +25,7 @@ internal sealed class ProgressView(Session session)
         if (session.Streams.Terminal && !session.Json && _lines > 0)
             session.Out.Write($"\u001b[{_lines}F\u001b[0J");
         _lines = 0;
-        if (session.Streams.Terminal)
-            _shown.Clear();
+        _shown.Clear();
         session.Error.WriteLine(line);
     }
 
@@ -46,18 +40,6 @@ internal sealed class ProgressView(Session session)
         var width = session.Streams.Width() is > 20 and var columns ? columns : 80;
         session.Out.Write($"\u001b[?25l{up}\u001b[0J{string.Concat(lines.Select(l => (l.Length >= width ? l[..(width - 2)] + "…" : l) + "\n"))}\u001b[?25h");
         _lines = lines.Count;
-    }
-
-    private void Append(IReadOnlyList<ProgressLine> services)
-    {
-        foreach (var service in services)
-        {
-            var line = $"{service.Name}: {service.Text}";
-            if (_shown.GetValueOrDefault(service.Name) == line)
-                continue;
-            _shown[service.Name] = line;
-            session.Out.WriteLine(line);
-        }
     }
 
     private static string Sign(Outcome outcome) => outcome switch

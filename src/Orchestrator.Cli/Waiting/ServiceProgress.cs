@@ -47,6 +47,10 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
         return AfterJobs(found, all);
     }
 
+    public ProgressLine ToLine() => new(
+        Name, Outcome, Describe(withDetail: true),
+        Outcome is Outcome.Waiting or Outcome.Working ? new(Culprit?.State(), Culprit?.FailuresInRow) : null);
+
     public string Describe(bool withDetail) =>
         $"{Good}/{Asked} {(IsJob ? "done" : Outcome == Outcome.Up ? "up" : "running")}{(withDetail && Detail.Length > 0 ? $"; {Detail}" : "")}";
 

@@ -59,7 +59,7 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
             if (latest is not null)
                 failures.Show(latest);
             var services = latest is null ? [] : ServiceProgress.Of(latest, new WaitSoFar(Waited, failures.Counts), change);
-            _view.Show([.. services.Select(s => new ProgressLine(s.Name, s.Outcome, s.Describe(withDetail: true)))]);
+            _view.Show([.. services.Select(s => s.ToLine())]);
             if (latest is not null && IsUp(services))
                 return ExitCode.Done;
             if (await EndAsync(services, cancellation) is { } exitCode)

@@ -1,0 +1,34 @@
+using Orchestrator.Cli.Waiting;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Cli;
+
+public sealed class ProgressLogTests
+{
+    [Fact]
+    public void New_states_are_printed_at_once_and_progress_every_five_seconds()
+    {
+        var (output, time) = (new StringWriter(), new ManualTime());
+        var log = new ProgressLog(output, time);
+        for (var second = 0; second < 8; second++, time.Advance(TimeSpan.FromSeconds(1)))
+            log.Append([Waiting(ReplicaState.Preparing, $"{second} MiB")]);
+        log.Append([Waiting(ReplicaState.Starting, "web.1 starting")]);
+        log.Append([Waiting(ReplicaState.Preparing, "web.2 preparing")]);
+        log.Append([Waiting(ReplicaState.Failed, "web.2 failed")]);
+        log.Append([new ServiceProgress("web", 2, 2, Outcome.Up, "", null).ToLine()]);
+
+        Assert.Equal("""
+            web: 0/2 running; 0 MiB
+            web: 0/2 running; 5 MiB
+            web: 0/2 running; web.1 starting
+            web: 0/2 running; web.2 failed
+            web: 2/2 up
+
+            """, output.ToString());
+    }
+
+    private static ProgressLine Waiting(ReplicaState state, string detail) =>
+        new ServiceProgress("web", 0, 2, Outcome.Waiting, detail, new() { Observed = new() { State = state } })
+            .ToLine();
+}
