@@ -43,7 +43,7 @@ gate() {
     step "programs" 150 publish_quickly &&
     step "model, images, HTTP and commands" 120 units Model Images Http Cli &&
     step "simulator with fixed seeds" 60 short tests/Orchestrator.Simulation &&
-    step "servers" 90 short tests/Orchestrator.Control.Tests -maxThreads 6 &&
+    step "servers" 90 short tests/Orchestrator.Control.Tests -maxThreads 8 &&
     step "nodes" 120 units Node &&
     step "container runtime" 40 short tests/Orchestrator.Conformance &&
     ORC_ROUNDS=1 step "killed and paused servers" 40 short tests/Orchestrator.Durability &&

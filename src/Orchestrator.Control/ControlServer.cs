@@ -176,7 +176,8 @@ public sealed class ControlServer : IAsyncDisposable
         var tls = RaftTls.Of(identity, refusals, revocations);
         var store = await ReplicatedStore.OpenAsync(
             StoreOptions(
-                directory, settings, identity, tls, loggers) with { ElectionTimeout = options.ElectionTimeout },
+                directory, settings, identity, tls, loggers) with
+            { ElectionTimeout = options.ElectionTimeout },
             cancellation);
         revocations.Store = store;
         var server = new ControlServer(options, directory, settings, identity, store, refusals, revocations, loggers);

@@ -23,7 +23,8 @@ public sealed class MembershipTests
         var cancellation = TestContext.Current.CancellationToken;
         await using var cluster = await StoreCluster.StartAsync(1, o => o with
         {
-            ElectionTimeout = TimeSpan.FromSeconds(20), MembershipTimeout = TimeSpan.FromSeconds(5),
+            ElectionTimeout = TimeSpan.FromSeconds(20),
+            MembershipTimeout = TimeSpan.FromSeconds(5),
         });
         using var answers = new ManualResetEventSlim();
         var joiner = await cluster.AddServerAsync(
@@ -183,10 +184,10 @@ public sealed class MembershipTests
 
     internal static StoreOptions With(StoreOptions options, int snapshotEntries = 8192, TimeSpan? digests = null,
         RejoinSteps? rejoin = null, ILoggerFactory? loggers = null) => options with
-    {
-        SnapshotEntries = snapshotEntries,
-        DigestInterval = digests ?? options.DigestInterval,
-        Rejoin = rejoin,
-        Loggers = loggers ?? options.Loggers,
-    };
+        {
+            SnapshotEntries = snapshotEntries,
+            DigestInterval = digests ?? options.DigestInterval,
+            Rejoin = rejoin,
+            Loggers = loggers ?? options.Loggers,
+        };
 }
