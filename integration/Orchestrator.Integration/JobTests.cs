@@ -36,6 +36,7 @@ public sealed class JobTests(Lab lab) : LabTest
         await Wait.UntilAsync("the single run", async () => (await lab.RunningAsync("run")).Count == 1);
         var leader = await lab.LeaderAsync();
         (await lab.ScriptAsync("kill", leader)).Succeeded();
+        await Wait.UntilAsync("a new leader", async () => (await lab.OrcAsync("stack", "ls")).ExitCode == 0);
         var before = (await RunsAsync()).Count;
         await Wait.UntilAsync("three more runs", async () => (await RunsAsync()).Count >= before + 3);
 

@@ -119,7 +119,7 @@ public sealed class PostgresTests(Lab lab) : LabTest
         var acknowledged = writer.AcknowledgedRows();
         Assert.NotEmpty(acknowledged);
         Assert.Empty(acknowledged.Except(rows));
-        Assert.NotEqual(0, (await lab.OrcAsync("exec", $"pg/{writer.Service}.1", "test", "-e", "/pg/overlap")).ExitCode);
+        (await lab.OrcAsync("exec", $"{Name}/{writer.Service}.1", "test", "!", "-e", "/pg/overlap")).Succeeded();
     }
 
     /// <summary>Counts the stack's database servers on the second agent by their processes, without asking the control

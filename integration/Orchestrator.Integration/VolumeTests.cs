@@ -36,7 +36,7 @@ public sealed class VolumeTests(Lab lab) : LabTest
         Assert.Equal(target, await HomeAsync(Name));
         Assert.Equal("precious\n7:8 640\nbegun\nbegun\n", (await lab.OrcAsync("exec", $"{Name}/notes.1", "sh", "-c",
             "cat /data/note; stat -c '%u:%g %a' /data/note; cat /data/log")).Succeeded());
-        Assert.False(Directory.Exists(Path.Combine(lab.Directory, home, "data/volumes/keep_data")));
+        Assert.False(Directory.Exists(Path.Combine(lab.Directory, home, $"data/volumes/{Name}_data")));
         (await lab.OrcAsync("node", "activate", home)).Succeeded();
         await lab.RemoveStackAsync(Name);
         (await lab.OrcAsync("volume", "rm", $"{Name}_data")).Succeeded();
@@ -112,9 +112,7 @@ public sealed class VolumeTests(Lab lab) : LabTest
     public async Task A_lost_machine_is_given_up_and_its_service_goes_on_from_a_backup()
     {
         // The successor would wait for an hour, unless a user says that the machine is lost.
-        var stable =
-            Notes(Name)
-            .Replace(
+        var stable = Notes(Name).Replace(
             "    volumes: [\"data:/data\"]",
             "    volumes: [\"data:/data\"]\n    deploy: {x-orc-identity: stable, x-orc-fence-after: 1h}",
             StringComparison.Ordinal);
@@ -141,7 +139,8 @@ public sealed class VolumeTests(Lab lab) : LabTest
         await Wait.UntilAsync("the machine to be back", async () =>
             (await lab.OrcListAsync("node", "ls")).Any(n => Lab.Text(n!, "hostname") == home && Lab.Text(n!, "status") == "NODE_READY"));
         Assert.Equal(target, await HomeAsync(Name));
-        Assert.Equal("precious\n", await File.ReadAllTextAsync(Path.Combine(lab.Directory, home, "data/volumes/lost_data.1/_data/note"), TestContext.Current.CancellationToken));
+        Assert.Equal("precious\n", await File.ReadAllTextAsync(Path.Combine(
+            lab.Directory, home, $"data/volumes/{Name}_data.1/_data/note"), TestContext.Current.CancellationToken));
         await lab.RemoveStackAsync(Name);
         (await lab.OrcAsync("volume", "prune", "--cluster", "--force")).Succeeded();
     }

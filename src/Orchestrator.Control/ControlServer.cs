@@ -174,11 +174,9 @@ public sealed class ControlServer : IAsyncDisposable
         var refusals = new RefusalLog(loggers.CreateLogger("refused"), TimeProvider.System);
         var revocations = new RevocationCheck(identity);
         var tls = RaftTls.Of(identity, refusals, revocations);
+        var storeOptions = StoreOptions(directory, settings, identity, tls, loggers);
         var store = await ReplicatedStore.OpenAsync(
-            StoreOptions(
-                directory, settings, identity, tls, loggers) with
-            { ElectionTimeout = options.ElectionTimeout },
-            cancellation);
+            storeOptions with { ElectionTimeout = options.ElectionTimeout }, cancellation);
         revocations.Store = store;
         var server = new ControlServer(options, directory, settings, identity, store, refusals, revocations, loggers);
         await server.BeginOrDisposeAsync(enrolment, cancellation);
