@@ -25,12 +25,12 @@ step() { # NAME BUDGET-SECONDS CMD...
 
 program_of() { echo "$1/bin/Release/net10.0/$(basename "$1")"; } # DIRECTORY
 
-# The seed fixes the order of the tests. A suite that hangs names its running tests, and fails at the limit.
+# The seed fixes the order of the tests. A suite that hangs fails at the limit.
 suite() { # DIRECTORY [OPTION...]
   local log
   log=$(mktemp "$results/$(basename "$1")-XXX.log")
   timeout --foreground --kill-after=30 "${suite_seconds:-900}" "$(program_of "$1")" :1 -noColor -noLogo \
-    -longRunning 300 -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
+    -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
   tally "$log" && check_skips "$log"
 }
 

@@ -39,8 +39,8 @@ units() { local subject; for subject; do short "tests/Orchestrator.$subject.Test
 
 gate() {
   step "lint" 60 lint &&
-    step "build with analyzers" 360 beside fetch_tools compile &&
-    step "programs" 150 publish_quickly &&
+    step "build with analyzers" 240 beside fetch_tools compile &&
+    step "programs" 180 publish_quickly &&
     step "model, images, HTTP and commands" 120 units Model Images Http Cli &&
     step "simulator with fixed seeds" 60 short tests/Orchestrator.Simulation &&
     step "servers" 90 short tests/Orchestrator.Control.Tests -maxThreads 8 &&
