@@ -6,11 +6,11 @@
   <Application>
     <Assembly Name="Grpc.Net.Client">
       <Type Dynamic="Required All" Name="Grpc.Net.Client.Internal.GrpcCall`2[
-        [Orchestrator.Model.BuildInput, Orchestrator.Model], [Orchestrator.Model.BuildOutput, Orchestrator.Model]]" />
+        [Orchestrator.Model.BuildInput, Orchestrator.Protos], [Orchestrator.Model.BuildOutput, Orchestrator.Protos]]" />
       <Type Dynamic="Required All" Name="Grpc.Net.Client.Internal.Retry.RetryCall`2[
-        [Orchestrator.Model.BuildInput, Orchestrator.Model], [Orchestrator.Model.BuildOutput, Orchestrator.Model]]" />
+        [Orchestrator.Model.BuildInput, Orchestrator.Protos], [Orchestrator.Model.BuildOutput, Orchestrator.Protos]]" />
       <Type Dynamic="Required All" Name="Grpc.Net.Client.Internal.Retry.HedgingCall`2[
-        [Orchestrator.Model.BuildInput, Orchestrator.Model], [Orchestrator.Model.BuildOutput, Orchestrator.Model]]" />
+        [Orchestrator.Model.BuildInput, Orchestrator.Protos], [Orchestrator.Model.BuildOutput, Orchestrator.Protos]]" />
     </Assembly>
   </Application>
 </Directives>
