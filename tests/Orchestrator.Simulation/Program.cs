@@ -16,7 +16,8 @@ internal static class Program
     public static int Main(string[] args) => args switch
     {
         ["sim", "--seed", var seed] => Replay(ulong.Parse(seed, CultureInfo.InvariantCulture), new Rules()),
-        ["sim", "--seed", var seed, "--bug", var bug] => Replay(ulong.Parse(seed, CultureInfo.InvariantCulture), PlantedBugs.All[bug]()),
+        ["sim", "--seed", var seed, "--bug", var bug] =>
+            Replay(ulong.Parse(seed, CultureInfo.InvariantCulture), PlantedBugs.Named(bug).Rules()),
         ["sim", "--seeds", var count] => Run(FirstSeed.New(), int.Parse(count, CultureInfo.InvariantCulture)),
         ["sim", "--seeds", var count, "--first", var first] => Run(ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
         ["sim", "--seeds", var count, "--first", var first, "--with", var model] =>

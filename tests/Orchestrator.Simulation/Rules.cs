@@ -15,6 +15,10 @@ internal class Rules
     /// <summary>The format level at which the cluster starts. 0: the level of the first release.</summary>
     public virtual int FirstLevel => FormatLevel.Newest;
 
+    /// <summary>If this is set, no other invariant is checked, because a general one would find most planted bugs
+    /// first.</summary>
+    public Type? OnlyInvariant { get; init; }
+
     /// <param name="server">The name of the server that applies the change. The result must not depend on it.</param>
     public virtual (ClusterState State, ChangeResult Result) Apply(ClusterState state, Change change, ulong revision, ulong term, string server) =>
         state.Apply(change, revision, term);

@@ -1,47 +1,55 @@
+using Orchestrator.Simulation.Invariants;
+using Orchestrator.Simulation.Machines;
+
 namespace Orchestrator.Simulation.Bugs;
 
 /// <summary>Lists the bugs that the simulator must find. To add a bug, write a class that overrides one of the
 /// <see cref="Rules"/>, and add a line here.</summary>
 internal static class PlantedBugs
 {
-    public static IReadOnlyDictionary<string, Func<Rules>> All { get; } = new Dictionary<string, Func<Rules>>(StringComparer.Ordinal)
-    {
-        ["the scheduler ignores memory"] = () => new SchedulerIgnoresMemory(),
-        ["the scheduler ignores drain"] = () => new SchedulerIgnoresDrain(),
-        ["budgets are ignored"] = () => new BudgetsIgnored(),
-        ["hardly lower priorities are preempted"] = () => new NearPrioritiesPreempted(),
-        ["replicas of lost nodes are not replaced"] = () => new LostReplicasStay(),
-        ["a slot is filled twice"] = () => new SlotFilledTwice(),
-        ["back-off is never reset"] = () => new BackOffNeverReset(),
-        ["a placed replica is placed again"] = () => new ReplicaPlacedAgain(),
-        ["late reports are accepted"] = () => new LateReportsAccepted(),
-        ["an acknowledged change is dropped"] = () => new AcknowledgedChangeDropped(),
-        ["a repeated request is applied twice"] = () => new RequestAppliedTwice(),
-        ["changes of an old term are accepted"] = () => new OldTermAccepted(),
-        ["servers apply differently"] = () => new ServersDiffer(),
-        ["an assignment difference forgets removals"] = () => new RemovalForgotten(),
-        ["an assignment difference forgets shutdowns"] = () => new ShutdownForgotten(),
-        ["endpoints include the unhealthy"] = () => new EndpointsIncludeUnhealthy(),
-        ["endpoints include those that are not ready"] = () => new EndpointsIncludeUnready(),
-        ["replicas stop while requests still come"] = () => new StoppedWhileAsked(),
-        ["a new leader expects nobody"] = () => new NewLeaderExpectsNobody(),
-        ["what a wiped machine lost is not noticed"] = () => new LostByMachineUnnoticed(),
-        ["a registering agent tells nothing"] = () => new RegistrationTellsNothing(),
-        ["what has ended is started again"] = () => new EndedStartedAgain(),
-        ["a late report takes the health back"] = () => new HealthTakenBack(),
-        ["what is to be shut is wanted again"] = () => new ShutdownTakenBack(),
-        ["where volumes are is forgotten"] = () => new VolumesForgotten(),
-        ["a new version gets the traffic too soon"] = () => new TrafficTooSoon(),
-        ["a silent node's stable replicas are given up too early"] = () => new GivenUpEarly(),
-        ["an update does not wait for the image"] = () => new ImageNotAwaited(),
-        ["a run begins beside the one that it replaces"] = () => new ReplacedRunGoesOn(),
-        ["a replica uses a volume together with the one before it"] = () => new SuccessorDoesNotWait(),
-        ["the end of a container wakes nobody"] = () => new EndWakesNobody(),
-        ["a replica is stopped before it is drained"] = () => new StoppedBeforeDrained(),
-        ["a cut-off node does not stop its stable replicas"] = () => new NeverFenced(),
-        ["what has ended is told as running"] = () => new EndedToldAsRunning(),
-        ["a node that shall fetch an image counts as having it"] = () => new AskedCountsAsCopied(),
-        ["a drained node deletes images that no other node has yet"] = () => new DrainedImagesDropped(),
-        ["an old report overwrites a newer one"] = () => new OldReportSent(),
-    };
+    public static IReadOnlyList<PlantedBug> All { get; } =
+    [
+        Plant<SchedulerIgnoresMemory, Placements>("the scheduler ignores memory", 102),
+        Plant<SchedulerIgnoresDrain, Placements>("the scheduler ignores drain", 1),
+        Plant<BudgetsIgnored, Disruptions>("budgets are ignored", 2),
+        Plant<NearPrioritiesPreempted, Disruptions>("hardly lower priorities are preempted", 170),
+        Plant<LostReplicasStay, Services>("replicas of lost nodes are not replaced", 217),
+        Plant<SlotFilledTwice, Slots>("a slot is filled twice", 101),
+        Plant<BackOffNeverReset, BackOff>("back-off is never reset", 102),
+        Plant<ReplicaPlacedAgain, ReplicasAdvance>("a placed replica is placed again", 1),
+        Plant<LateReportsAccepted, ReplicasAdvance>("late reports are accepted", 102),
+        Plant<AcknowledgedChangeDropped, Specs>("an acknowledged change is dropped", 102),
+        Plant<RequestAppliedTwice, Specs>("a repeated request is applied twice", 1),
+        Plant<OldTermAccepted, Terms>("changes of an old term are accepted", 10),
+        Plant<ServersDiffer, Determinism>("servers apply differently", 1),
+        Plant<RemovalForgotten, LeftBehind>("an assignment difference forgets removals", 1),
+        Plant<ShutdownForgotten, Services>("an assignment difference forgets shutdowns", 1),
+        Plant<EndpointsIncludeUnhealthy, Endpoints>("endpoints include the unhealthy", 101),
+        Plant<EndpointsIncludeUnready, Endpoints>("endpoints include those that are not ready", 33),
+        Plant<StoppedWhileAsked, Endpoints>("replicas stop while requests still come", 102),
+        Plant<NewLeaderExpectsNobody, NodeStatuses>("a new leader expects nobody", 110),
+        Plant<LostByMachineUnnoticed, Services>("what a wiped machine lost is not noticed", 118),
+        Plant<RegistrationTellsNothing, Endpoints>("a registering agent tells nothing", 102),
+        Plant<EndedStartedAgain, StableSlots>("what has ended is started again", 23),
+        Plant<HealthTakenBack, ReplicasAdvance>("a late report takes the health back", 102),
+        Plant<ShutdownTakenBack, ReplicasAdvance>("what is to be shut is wanted again", 1),
+        Plant<VolumesForgotten, Volumes>("where volumes are is forgotten", 102),
+        Plant<TrafficTooSoon, Traffic>("a new version gets the traffic too soon", 102),
+        Plant<GivenUpEarly, StableSlots>("a silent node's stable replicas are given up too early", 73),
+        Plant<ImageNotAwaited, ImagesFirst>("an update does not wait for the image", 107),
+        Plant<ReplacedRunGoesOn, JobRuns>("a run begins beside the one that it replaces", 108),
+        Plant<SuccessorDoesNotWait, SoleUses>("a replica uses a volume together with the one before it", 123),
+        Plant<EndWakesNobody, Endpoints>("the end of a container wakes nobody", 118),
+        Plant<StoppedBeforeDrained, SimulatedMachine>("a replica is stopped before it is drained", 1),
+        Plant<NeverFenced, SimulatedMachine>("a cut-off node does not stop its stable replicas", 23),
+        Plant<EndedToldAsRunning, Services>("what has ended is told as running", 1),
+        Plant<AskedCountsAsCopied, RegistryImages>("a node that shall fetch an image counts as having it", 1),
+        Plant<DrainedImagesDropped, RegistryImages>("a drained node deletes images that no other node has yet", 1),
+        Plant<OldReportSent, Services>("an old report overwrites a newer one", 1),
+    ];
+
+    public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);
+
+    private static PlantedBug Plant<TRules, TFinder>(string name, ulong seed) where TRules : Rules, new() =>
+        new(name, () => new TRules { OnlyInvariant = typeof(TFinder) }, typeof(TFinder).Name, seed);
 }

@@ -5,13 +5,8 @@ namespace Orchestrator.Simulation.Bugs;
 
 internal sealed class SchedulerIgnoresMemory : Rules
 {
-    public override ReconcileResult Reconcile(ClusterState state, long nowMs, ulong seed) => base.Reconcile(state.With(Endless), nowMs, seed);
-
-    private static Node Endless(Node node)
-    {
-        node.Description.MemoryBytes = long.MaxValue / 4;
-        return node;
-    }
+    public override ReconcileResult Reconcile(ClusterState state, long nowMs, ulong seed) =>
+        base.Reconcile(state.WithNodes(node => node.Description.MemoryBytes = long.MaxValue / 4), nowMs, seed);
 }
 
 internal sealed class VolumesForgotten : Rules
@@ -27,13 +22,8 @@ internal sealed class VolumesForgotten : Rules
 
 internal sealed class SchedulerIgnoresDrain : Rules
 {
-    public override ReconcileResult Reconcile(ClusterState state, long nowMs, ulong seed) => base.Reconcile(state.With(Active), nowMs, seed);
-
-    private static Node Active(Node node)
-    {
-        node.Availability = Availability.Active;
-        return node;
-    }
+    public override ReconcileResult Reconcile(ClusterState state, long nowMs, ulong seed) =>
+        base.Reconcile(state.WithNodes(node => node.Availability = Availability.Active), nowMs, seed);
 }
 
 internal sealed class BudgetsIgnored : Rules

@@ -12,6 +12,9 @@ namespace Orchestrator.Simulation.Invariants;
 internal sealed class Checks(SimulatedCluster cluster)
 {
     private readonly IReadOnlyList<Invariant> _all =
+        [.. CreateAll(cluster).Where(i => cluster.Rules.OnlyInvariant is not { } only || i.GetType() == only)];
+
+    private static Invariant[] CreateAll(SimulatedCluster cluster) =>
     [
         new Determinism(cluster),
         new StateLaws(cluster),

@@ -213,8 +213,7 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
             return;
         container.IsToStop = true;
         if (graceMs > 0 && container.HasRequests)
-            Agent?.Thread.Check(() => throw new InvariantViolationException(
-                $"{name} stops {container.Id}, which still answers requests"));
+            Agent?.Thread.Check(() => throw Violation($"stops {container.Id}, which still answers requests"));
         var takesMs = cluster.Dice.Chance(5) ? graceMs : cluster.Dice.Between(10, SlowestStopMs);
         if (takesMs < graceMs)
             After(takesMs, () => End(container, 143));
@@ -231,12 +230,14 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
             Watch(container);
     });
 
+    private InvariantViolationException Violation(string what) => new($"{nameof(SimulatedMachine)}: {name} {what}");
+
     private void EndLapsed()
     {
         foreach (var container in Running.Where(c => c.Lease is { } lease && lease.FromMs + lease.LengthMs <= BootMs).ToList())
         {
             if (!container.IsToStop && WasAgentWell(container.Lease!))
-                throw new InvariantViolationException($"{name} did not stop {container.Id} before its lease ended");
+                throw Violation($"did not stop {container.Id} before its lease ended");
             End(container, 137);
         }
     }
