@@ -80,20 +80,8 @@ public sealed class ChaosTests(Lab lab) : LabTest
     /// Waits until each service has exactly the replicas of its newest spec, the hosts run only these, and every node
     /// answers for every service.
     /// </summary>
-    private async Task<TimeSpan> ConvergeAsync(IReadOnlyList<JsonNode> services)
-    {
-        var wrong = "";
-        try
-        {
-            return await Wait.UntilAsync("everything as asked", async () =>
-                (wrong = await WrongAsync(services)).Length == 0, s_patience);
-        }
-        catch (Xunit.Sdk.XunitException)
-        {
-            Assert.Fail($"not as asked after {s_patience.TotalSeconds} s: {wrong}\n{(await lab.OrcAsync("ps", "-a")).Output}");
-            throw;
-        }
-    }
+    private Task<TimeSpan> ConvergeAsync(IReadOnlyList<JsonNode> services) =>
+        Wait.UntilNoErrorAsync("everything as asked", () => WrongAsync(services), s_patience);
 
     private async Task<string> WrongAsync(IReadOnlyList<JsonNode> services)
     {

@@ -33,7 +33,7 @@ public sealed class CatchUpTests
         await followers[1].KillAsync();
         await WriteAsync(group, 400, 3).WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
         await followers[1].StartAsync();
-        Assert.Null(await group.DisagreementAsync(TimeSpan.FromSeconds(60)));
+        await group.AgreeAsync();
     }
 
     private static async Task WriteAsync(HostGroup group, int from, int count)

@@ -82,8 +82,7 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
 
     internal static async Task CheckAsync(HostGroup group, Writers clients)
     {
-        if (await group.DisagreementAsync(TimeSpan.FromSeconds(60)) is { } disagreement)
-            Assert.Fail($"the servers' states differ:\n{disagreement}");
+        await group.AgreeAsync();
         foreach (var host in group.Hosts)
         {
             var values = await host.Client.ListValuesAsync(new(), cancellationToken: TestContext.Current.CancellationToken);

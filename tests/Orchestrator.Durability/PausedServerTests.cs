@@ -32,7 +32,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
                 (fresh, refused) = reply?.Answered == true ? (fresh + 1, refused) : (fresh, refused + 1);
             }
         }
-        Assert.Null(await group.DisagreementAsync(TimeSpan.FromSeconds(60)));
+        await group.AgreeAsync();
         output.WriteLine($"reads queued at the old leader: {fresh} fresh, {refused} refused, 0 stale");
     }
 
@@ -68,7 +68,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
         {
             // All servers know all members by then.
             await WriteAsync(group, (2 * round) + 1);
-            Assert.Null(await group.DisagreementAsync(TimeSpan.FromSeconds(60)));
+            await group.AgreeAsync();
             var hung = await group.LeaderAsync(cancellation: TestContext.Current.CancellationToken);
             await hung.PauseAsync();
             var watch = Stopwatch.StartNew();
@@ -76,7 +76,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
             output.WriteLine($"a new leader after {watch.ElapsedMilliseconds} ms");
             await WriteAsync(group, (2 * round) + 2);
             await hung.ResumeAsync();
-            Assert.Null(await group.DisagreementAsync(TimeSpan.FromSeconds(60)));
+            await group.AgreeAsync();
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace Orchestrator.Testing;
@@ -22,6 +23,9 @@ public static class TestPorts
                 return port;
         }
     }
+
+    public static bool IsListening(int port) =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port);
 
     private static bool IsFree(int port)
     {

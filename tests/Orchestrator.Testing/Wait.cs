@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Xunit;
 
 namespace Orchestrator.Testing;
 
@@ -26,6 +25,40 @@ public static class Wait
         Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
         UntilAsync(what, () => Task.FromResult(condition()));
 
+    /// <summary>Repeats a check until it returns an empty text. A timeout reports the last text.</summary>
+    public static async Task<TimeSpan> UntilNoErrorAsync(string what, Func<Task<string>> check, TimeSpan? limit = null)
+    {
+        var error = "";
+        try
+        {
+            return await UntilAsync(what, async () => (error = await check()).Length == 0, limit);
+        }
+        catch (TimeoutException timeout)
+        {
+            throw new TimeoutException($"{timeout.Message}\n{error}", timeout);
+        }
+    }
+
+    /// <summary>Repeats a call while it throws an expected exception, and returns its result.</summary>
+    public static async Task<T> UntilSucceedsAsync<T>(
+        Func<Task<T>> call, Func<Exception, bool> isExpected, [CallerArgumentExpression(nameof(call))] string what = "")
+    {
+        T result = default!;
+        await UntilNoErrorAsync(what, async () =>
+        {
+            try
+            {
+                result = await call();
+                return "";
+            }
+            catch (Exception error) when (isExpected(error))
+            {
+                return error.ToString();
+            }
+        });
+        return result;
+    }
+
     /// <summary>Waits on the calling thread, which may hold a lock or be in a namespace.</summary>
     public static void Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
     {
@@ -37,7 +70,8 @@ public static class Wait
     // The pause grows, because many conditions start programs, which slow down the product.
     private static TimeSpan NextPause(string what, TimeSpan waited, TimeSpan limit)
     {
-        Assert.True(waited < limit, $"not within {limit.TotalSeconds} s: {what}");
+        if (waited >= limit)
+            throw new TimeoutException($"not within {limit.TotalSeconds} s: {what}");
         return TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 10, 2, 250));
     }
 }

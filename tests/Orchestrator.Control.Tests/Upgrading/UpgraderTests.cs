@@ -171,13 +171,13 @@ public sealed class UpgraderTests : IDisposable
     /// </summary>
     private async Task<ProgramTrial> AnswerAsync(UpgradeCall call, TrialPhase phase)
     {
-        while (true)
+        ProgramTrial? trial = null;
+        await Wait.UntilAsync($"the phase {phase}", async () =>
         {
-            var answer = await _machine.AnswerAsync(call, TestContext.Current.CancellationToken);
-            if (answer.Programs?.Trial is { } trial && trial.Phase == phase)
-                return trial;
-            await Task.Delay(10, TestContext.Current.CancellationToken);
-        }
+            trial = (await _machine.AnswerAsync(call, TestContext.Current.CancellationToken)).Programs?.Trial;
+            return trial?.Phase == phase;
+        });
+        return trial!;
     }
 
     private static void WriteProgram(string path, string text)

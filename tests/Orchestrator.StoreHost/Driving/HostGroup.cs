@@ -63,29 +63,18 @@ public sealed class HostGroup : IAsyncDisposable
     }
 
     /// <summary>Repeats a call at the present leader until it returns no error.</summary>
-    public async Task RequireAsync(Func<HostProcess, Task<string>> call, int seconds = 30)
-    {
-        var deadline = DateTime.UtcNow.AddSeconds(seconds);
-        while (await call(await LeaderAsync()) is { Length: > 0 } error)
-        {
-            if (DateTime.UtcNow > deadline)
-                throw new InvalidOperationException(error);
-            await Task.Delay(100);
-        }
-    }
+    public Task RequireAsync(Func<HostProcess, Task<string>> call) =>
+        Wait.UntilNoErrorAsync("a call at the leader", async () => await call(await LeaderAsync()));
 
     public async Task<HostProcess> LeaderAsync(HostProcess? other = null, CancellationToken cancellation = default)
     {
-        var deadline = DateTime.UtcNow.AddSeconds(60);
-        while (true)
+        HostProcess? found = null;
+        await Wait.UntilAsync("a leader", async () =>
         {
-            if (DateTime.UtcNow > deadline)
-                throw new TimeoutException("no server leads for 60 s");
-            foreach (var host in _hosts.Where(h => h != other && h.IsRunning))
-                if (await LeadsAsync(host))
-                    return _leader = host;
-            await Task.Delay(20, cancellation);
-        }
+            cancellation.ThrowIfCancellationRequested();
+            return (found = await FindLeaderAsync(other)) is not null;
+        });
+        return _leader = found!;
     }
 
     /// <summary>Retries with the same request id until a leader acknowledges.</summary>
@@ -113,30 +102,20 @@ public sealed class HostGroup : IAsyncDisposable
     /// <summary>Waits until the server has everything that the leader has now.</summary>
     public async Task CaughtUpAsync(HostProcess host)
     {
-        var deadline = DateTime.UtcNow.AddSeconds(60);
         var goal = (await StatusAsync(await LeaderAsync(), 5000))?.Revision ?? 0;
-        while ((await StatusAsync(host, 500))?.Revision is not { } revision || revision < goal)
-        {
-            if (DateTime.UtcNow > deadline)
-                throw new TimeoutException($"{host.RaftAddress} has not caught up to revision {goal} in 60 s");
-            await Task.Delay(20);
-        }
+        await Wait.UntilAsync($"{host.RaftAddress} to have revision {goal}", async () =>
+            (await StatusAsync(host, 500))?.Revision >= goal);
     }
 
-    /// <summary>Waits until all servers have the same state. Otherwise it returns the state of each.</summary>
-    public async Task<string?> DisagreementAsync(TimeSpan timeout)
+    /// <summary>Waits until all servers have the same state. A timeout reports the state of each.</summary>
+    public Task AgreeAsync() => Wait.UntilNoErrorAsync("the same state on all servers", async () =>
     {
-        var deadline = DateTime.UtcNow + timeout;
-        while (true)
-        {
-            var statuses = await Task.WhenAll(_hosts.Select(h => StatusAsync(h, 5000, digest: true)));
-            if (statuses.All(s => s is not null) && statuses.DistinctBy(s => (s!.Revision, s.Digest)).Count() == 1)
-                return null;
-            if (DateTime.UtcNow > deadline)
-                return string.Join('\n', _hosts.Zip(statuses, (h, s) => $"{h.RaftAddress}, running {h.IsRunning}: {s?.ToString() ?? "no answer"}"));
-            await Task.Delay(100);
-        }
-    }
+        var statuses = await Task.WhenAll(_hosts.Select(h => StatusAsync(h, 5000, digest: true)));
+        if (statuses.All(s => s is not null) && statuses.DistinctBy(s => (s!.Revision, s.Digest)).Count() == 1)
+            return "";
+        return string.Join('\n', _hosts.Zip(
+            statuses, (h, s) => $"{h.RaftAddress}, running {h.IsRunning}: {s?.ToString() ?? "no answer"}"));
+    });
 
     public async ValueTask DisposeAsync()
     {
@@ -180,7 +159,13 @@ public sealed class HostGroup : IAsyncDisposable
         }
     }
 
-    private static async Task<bool> LeadsAsync(HostProcess host) => (await StatusAsync(host, 500))?.Leader == true;
+    private async Task<HostProcess?> FindLeaderAsync(HostProcess? other)
+    {
+        foreach (var host in _hosts.Where(h => h != other && h.IsRunning))
+            if ((await StatusAsync(host, 500))?.Leader == true)
+                return host;
+        return null;
+    }
 
     private static async Task<StatusReply?> StatusAsync(HostProcess host, int milliseconds, bool digest = false)
     {

@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
 using Grpc.Net.Client;
+using Orchestrator.Testing;
 
 namespace Orchestrator.StoreHost.Driving;
 
 /// <summary>One server as a real process with its own data. It can be killed, paused and started again.</summary>
 public sealed class HostProcess(string directory, int raftPort, int apiPort, HostGroup group) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(30);
     private Process? _process;
     private GrpcChannel? _channel;
 
@@ -59,9 +59,7 @@ public sealed class HostProcess(string directory, int raftPort, int apiPort, Hos
     public async Task PauseAsync()
     {
         await SignalAsync("STOP");
-        using var limit = new CancellationTokenSource(s_stopTimeout);
-        while (!Directory.EnumerateDirectories($"/proc/{ProcessId}/task").All(IsStopped))
-            await Task.Delay(1, limit.Token);
+        await Wait.UntilAsync(() => Directory.EnumerateDirectories($"/proc/{ProcessId}/task").All(IsStopped));
     }
 
     public Task ResumeAsync() => SignalAsync("CONT");

@@ -89,17 +89,9 @@ public sealed class GitCloneTests : IDisposable
 
     private async Task<GitClone> CloneAsync(string fragment)
     {
-        for (var left = 50; ; left--)
-            try
-            {
-                return await GitClone.MakeAsync(
-                    $"git://127.0.0.1:{_port}/app{fragment}", false, "", TestContext.Current.CancellationToken);
-            }
-            catch (RefusedException starting) when (
-                left > 0 && starting.Message.Contains("unable to connect", StringComparison.Ordinal))
-            {
-                await Task.Delay(20, TestContext.Current.CancellationToken);
-            }
+        await Wait.UntilAsync(() => TestPorts.IsListening(_port));
+        return await GitClone.MakeAsync(
+            $"git://127.0.0.1:{_port}/app{fragment}", false, "", TestContext.Current.CancellationToken);
     }
 
     private void Run(string command)

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Xunit;
@@ -95,21 +94,9 @@ internal sealed class Pebble : IAsyncDisposable
         _programs.Add(process);
     }
 
-    private async Task ListenedAsync(int port)
+    private Task ListenedAsync(int port) => Wait.UntilAsync(() =>
     {
-        while (true)
-        {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(IPAddress.Loopback, port, ServerGroup.Deadline);
-                return;
-            }
-            catch (SocketException)
-            {
-                Assert.DoesNotContain(_programs, p => p.HasExited);
-                await Task.Delay(10, ServerGroup.Deadline);
-            }
-        }
-    }
+        Assert.DoesNotContain(_programs, p => p.HasExited);
+        return TestPorts.IsListening(port);
+    });
 }

@@ -9,7 +9,7 @@ public sealed class DivergenceTests
     /// <summary>
     /// The test replaces the follower's snapshot by one with another history, as a bug or a damaged disk could do.
     /// </summary>
-    [Fact(Timeout = 90_000)]
+    [Fact]
     public async Task A_server_whose_state_differs_sets_its_data_aside_and_joins_again()
     {
         StoreCluster? cluster = null;
@@ -29,12 +29,13 @@ public sealed class DivergenceTests
         Falsify(follower.Directory);
         await follower.StartAsync();
 
-        var aside = () => Directory.GetDirectories(follower.Directory, "diverged-*");
-        for (var i = 0; aside().Length == 0 || File.Exists(Path.Combine(follower.Directory, "rejoining")); i++)
+        var proposed = 0;
+        await Wait.UntilAsync("the follower to join again", async () =>
         {
-            await cluster.ProposeAsync(StoreCluster.PutStack($"more{i}"));
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
+            await cluster.ProposeAsync(StoreCluster.PutStack($"more{proposed++}"));
+            return Directory.GetDirectories(follower.Directory, "diverged-*").Length > 0
+                && !File.Exists(Path.Combine(follower.Directory, "rejoining"));
+        });
         await cluster.AgreeAsync(members: 3);
         Assert.DoesNotContain("never-committed", follower.Store.State.Stacks.Keys);
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Control.Store;
+using Orchestrator.Model;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
@@ -57,42 +58,26 @@ public sealed class FullDiskTests
     /// Proposes changes until the server refuses one. It may notice the full disk a moment late, and may have to open
     /// its log again first.
     /// </summary>
-    private static async Task RefusedAsync(StoreCluster cluster, CancellationToken cancellation)
+    private static Task RefusedAsync(StoreCluster cluster, CancellationToken stop) => Wait.UntilAsync(async () =>
     {
-        while (true)
+        try
         {
-            try
-            {
-                await (await cluster.LeaderAsync()).Store.ProposeAsync(StoreCluster.PutStack("late"), StoreCluster.Deadline);
-            }
-            catch (NoRoomException e)
-            {
-                Assert.Contains("disk is full", e.Message, StringComparison.Ordinal);
-                return;
-            }
-            catch (Exception e) when (e is NotLeaderException or OutcomeUnknownException)
-            {
-                // The log is being opened again.
-            }
-            await Task.Delay(10, cancellation);
+            await (await cluster.LeaderAsync()).Store.ProposeAsync(StoreCluster.PutStack("late"), stop);
         }
-    }
+        catch (NoRoomException e)
+        {
+            Assert.Contains("disk is full", e.Message, StringComparison.Ordinal);
+            return true;
+        }
+        catch (Exception e) when (e is NotLeaderException or OutcomeUnknownException)
+        {
+            // The log is being opened again.
+        }
+        return false;
+    }, "a refusal");
 
-    private static async Task AcceptedAsync(StoreCluster cluster, string stack)
-    {
-        while (true)
-        {
-            try
-            {
-                await cluster.ProposeAsync(StoreCluster.PutStack(stack, stack));
-                return;
-            }
-            catch (NoRoomException)
-            {
-                await Task.Delay(10, StoreCluster.Deadline);
-            }
-        }
-    }
+    private static Task<ChangeResult> AcceptedAsync(StoreCluster cluster, string stack) => Wait.UntilSucceedsAsync(
+        () => cluster.ProposeAsync(StoreCluster.PutStack(stack, stack)), e => e is NoRoomException);
 
     private static async Task<IEnumerable<string>> ReadAsync(StoreCluster cluster)
     {

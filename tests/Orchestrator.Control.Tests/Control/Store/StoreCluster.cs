@@ -66,20 +66,8 @@ internal sealed class StoreCluster : IAsyncDisposable
         AtLeaderAsync(store => store.ProposeAsync(change, Deadline));
 
     /// <summary>Repeats the action if the leadership is lost, which can happen on a busy machine.</summary>
-    private async Task<T> AtLeaderAsync<T>(Func<ReplicatedStore, Task<T>> action)
-    {
-        while (true)
-        {
-            try
-            {
-                return await action((await LeaderAsync()).Store);
-            }
-            catch (Exception e) when (e is NotLeaderException or OutcomeUnknownException)
-            {
-                await Task.Delay(10, Deadline);
-            }
-        }
-    }
+    private Task<T> AtLeaderAsync<T>(Func<ReplicatedStore, Task<T>> action) => Wait.UntilSucceedsAsync(
+        async () => await action((await LeaderAsync()).Store), e => e is NotLeaderException or OutcomeUnknownException);
 
     /// <summary>Waits until all running servers have the same state and the same members.</summary>
     public Task AgreeAsync(int members) => Wait.UntilAsync(() =>

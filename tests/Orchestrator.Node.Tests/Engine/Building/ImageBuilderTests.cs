@@ -166,8 +166,8 @@ public sealed class ImageBuilderTests
         Func<BuildRequest, BuildRequest> with = r => r with { SourceDateEpoch = epoch, IgnoresCache = true };
         var first = await lab.BuildAsync(steps, new TestCaller().With("x", "1"), with);
         // Images and files store their times in seconds.
-        for (var began = DateTimeOffset.UtcNow.ToUnixTimeSeconds(); DateTimeOffset.UtcNow.ToUnixTimeSeconds() == began;)
-            await Task.Delay(20, TestContext.Current.CancellationToken);
+        var began = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        await Wait.UntilAsync(() => DateTimeOffset.UtcNow.ToUnixTimeSeconds() != began);
         Assert.Equal(first.Digest, (await lab.BuildAsync(steps, new TestCaller().With("x", "1"), with)).Digest);
         Assert.Equal(epoch, first.Config.Created);
     }

@@ -123,20 +123,12 @@ internal sealed class EngineLab : IAsyncDisposable
     }
 
     // The kernel does not delete the cgroup before the keeper's process in it has ended.
-    private static async Task RemoveGroupAsync(string group)
+    private static Task<bool> RemoveGroupAsync(string group) => Wait.UntilSucceedsAsync(() =>
     {
-        while (Directory.Exists(group))
-        {
-            try
-            {
-                Directory.Delete(group);
-            }
-            catch (IOException)
-            {
-                await Task.Delay(5, TestContext.Current.CancellationToken);
-            }
-        }
-    }
+        if (Directory.Exists(group))
+            Directory.Delete(group);
+        return Task.FromResult(true);
+    }, e => e is IOException, $"the removal of {group}");
 
     private StoredImage MakeImage()
     {
