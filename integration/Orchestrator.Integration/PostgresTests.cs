@@ -124,11 +124,12 @@ public sealed class PostgresTests(Lab lab) : LabTest
 
     /// <summary>Counts the stack's database servers on the second agent by their processes, without asking the control
     /// plane.</summary>
-    private static async Task<int> ServersAsync()
+    private async Task<int> ServersAsync()
     {
+        var prefix = (await File.ReadAllTextAsync(Path.Combine(lab.Directory, "prefix"))).Trim();
         var found = await TestCommands.RunAsync("sh", [
-            "-c", $"find /sys/fs/cgroup -path '*-{Second}/*' -name cgroup.procs -exec cat {{}} + 2>/dev/null "
-                + "| sort -u | xargs -r ps -o args= -p | grep -c 'postgres -D data'",
+            "-c", $"find /sys/fs/cgroup -path '*/{prefix}-{Second}/*' -name cgroup.procs -exec cat {{}} + "
+                + "2>/dev/null | sort -u | xargs -r ps -o args= -p | grep -c 'postgres -D data'",
         ]);
         return int.Parse(found.Output);
     }
