@@ -10,30 +10,30 @@ namespace Orchestrator.Integration;
 public sealed class RolloutTests(Lab lab) : LabTest
 {
     private const string Serve = "mkdir -p /tmp/w && hostname > /tmp/w/index.html && exec httpd -f -p 8000 -h /tmp/w";
+    private const string Crash = "[sh, -c, 'echo no database; exit 3']";
+    private const string Check = "healthcheck: {test: [CMD, wget, -qO-, 'http://127.0.0.1:8000/'], interval: 1s}";
 
     [Theory]
     [InlineData("[\"/no/such/program\"]", "", "web.1 failed")]
-    [InlineData("[\"sh\", \"-c\", \"echo no database; exit 3\"]", "", "exit code 3")]
+    [InlineData(Crash, Check, "exit code 3")]
     [InlineData("[\"sh\", \"-c\", \"exec sleep 1000\"]",
         "healthcheck: {test: [CMD, \"false\"], interval: 200ms, retries: 2}", "web.1 failed")]
     public async Task A_bad_version_is_rolled_back_by_itself_while_the_service_serves(
         string command, string more, string why)
     {
-        (await lab.ApplyAsync(Web(Name, Port, $"[\"sh\", \"-c\", \"{Serve}\"]", ""))).Succeeded();
-        // An update can be rolled back only to a version whose rollout is complete.
-        await AwaitCompleteAsync($"{Name}/web", 1);
-        var before = Ids(await lab.RunningAsync(Name));
+        var before = await StartGoodVersionAsync();
         var requests = await RequestLoop.StartAsync(lab, Lab.Url("agent1", Port));
-        var applied = await lab.ApplyAsync(Web(Name, Port, command, more));
-        Assert.Equal(1, applied.ExitCode);
-        Assert.Contains("version 2 was rolled back to 1", applied.Error, StringComparison.Ordinal);
-        Assert.Contains(why, applied.Error, StringComparison.Ordinal);
-        var back = await AwaitCompleteAsync($"{Name}/web", 1);
-        lab.Report($"complete again {back.TotalSeconds:F2} s after apply gave up");
+        await AssertRolledBackAsync(Web(Name, Port, command, more), why, before);
         await requests.AssertNoneFailedAsync();
-        // The new replicas were started first, so the two old ones were never stopped.
-        Assert.Equal(before, Ids(await lab.RunningAsync(Name)));
-        await lab.RemoveStackAsync(Name);
+    }
+
+    /// <summary>Without a check, the new replica gets traffic until it has crashed, so requests may fail.</summary>
+    [Fact]
+    public async Task A_version_that_crashes_is_rolled_back_without_a_health_check()
+    {
+        var before = await StartGoodVersionAsync();
+        await AssertRolledBackAsync(Web(Name, Port, Crash, ""), "exit code 3", before);
+        await Wait.UntilAsync(async () => await lab.GetAsync("agent1", Port) is not null);
     }
 
     [Fact]
@@ -51,6 +51,26 @@ public sealed class RolloutTests(Lab lab) : LabTest
         Assert.Equal(
             (1, $"orc: service {Name}/web: version 7 is not kept; there are 2\n"), (refused.ExitCode, refused.Error));
         await lab.RemoveStackAsync(Name);
+    }
+
+    /// <summary>Returns the ids of the replicas.</summary>
+    private async Task<string> StartGoodVersionAsync()
+    {
+        (await lab.ApplyAsync(Web(Name, Port, $"[\"sh\", \"-c\", \"{Serve}\"]", ""))).Succeeded();
+        // An update can be rolled back only to a version whose rollout is complete.
+        await AwaitCompleteAsync($"{Name}/web", 1);
+        return Ids(await lab.RunningAsync(Name));
+    }
+
+    private async Task AssertRolledBackAsync(string compose, string why, string replicasBefore)
+    {
+        var applied = await lab.ApplyAsync(compose);
+        Assert.Equal(1, applied.ExitCode);
+        Assert.Contains("version 2 was rolled back to 1", applied.Error, StringComparison.Ordinal);
+        Assert.Contains(why, applied.Error, StringComparison.Ordinal);
+        await AwaitCompleteAsync($"{Name}/web", 1);
+        // The new replicas were started first, so the two old ones were never stopped.
+        Assert.Equal(replicasBefore, Ids(await lab.RunningAsync(Name)));
     }
 
     private Task<TimeSpan> AwaitCompleteAsync(string service, int version) =>
