@@ -86,6 +86,7 @@ await() { # WHAT CMD...
 }
 
 make_network() { # SERVERS AGENTS
+  [ -z "${ORC_TEST_LABS:-}" ] || printf '%s\t%s\n' "$root/integration/lab.sh" "$dir" >>"$ORC_TEST_LABS"
   echo "ol$(od -An -N4 -tx4 /dev/urandom | tr -d ' ')" >"$dir/prefix"
   ip netns add "$(prefix)-client"
   within client ip link add sw type bridge

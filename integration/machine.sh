@@ -50,6 +50,7 @@ spawn() { # NAME CMD...
 }
 
 make_network() {
+  [ -z "${ORC_TEST_LABS:-}" ] || printf '%s\t%s\n' "$root/integration/machine.sh" "$dir" >>"$ORC_TEST_LABS"
   echo "om$(od -An -N4 -tx4 /dev/urandom | tr -d ' ')" >"$dir/name"
   ip netns add "$(name)-inside"
   ip netns add "$(name)-outside"

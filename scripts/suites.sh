@@ -2,11 +2,20 @@
 # The counts are in files, because suites run in pipes and in the background.
 results=out/test-results
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-touch "$work"/{times,failures,counts}
+trap 'remove_labs; rm -rf "$work"' EXIT
+touch "$work"/{times,failures,counts,labs}
+export ORC_TEST_LABS=$work/labs
 mkdir -p $results
 # Compilers and tests end too soon to gain from the profiling of the JIT compiler.
 export DOTNET_TieredPGO=0
+
+# A suite that is interrupted or killed cannot remove its hosts, so lab.sh and machine.sh list them here.
+remove_labs() {
+  local script directory
+  while IFS=$'\t' read -r script directory; do
+    [ ! -d "$directory" ] || "$script" down "$directory" </dev/null
+  done <"$work/labs"
+}
 
 count() { echo "$1 $2 ${3:-0}" >>"$work/counts"; } # PASSED FAILED [SKIPPED]
 fail() { echo "    $*" | tee -a "$work/failures"; count 0 1; return 1; }
@@ -31,6 +40,7 @@ suite() { # DIRECTORY [OPTION...]
   log=$(mktemp "$results/$(basename "$1")-XXX.log")
   timeout --foreground --kill-after=30 "${suite_seconds:-900}" "$(program_of "$1")" :1 -noColor -noLogo \
     -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
+  remove_labs
   tally "$log" && check_skips "$log"
 }
 

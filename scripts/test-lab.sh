@@ -7,6 +7,7 @@ cd "$(dirname "$0")/.."
 [ $# -gt 0 ] || { echo "test-lab: choose tests, such as ARGS=\"-class *.JobTests\"" >&2; exit 2; }
 . scripts/sdk.sh
 . scripts/suites.sh
+unset ORC_TEST_LABS
 export ORC_LAB=${ORC_LAB:-/tmp/orc-test-lab} ORC_BIN=$PWD/out/quick
 tests=integration/Orchestrator.Integration
 
