@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Cli;
 
-/// <summary>Only the native compiler reads <c>Instantiations.rd.xml</c>, and the gate does not run it for orc.</summary>
+/// <summary>Only the native compiler reads <c>Instantiations.rd.xml</c>, and the gate does not run it.</summary>
 public sealed class InstantiationsTests
 {
     [Fact]
