@@ -34,17 +34,19 @@ step() { # NAME BUDGET-SECONDS CMD...
 
 program_of() { echo "$1/bin/Release/net10.0/$(basename "$1")"; } # DIRECTORY
 
-# The seed fixes the order of the tests. A suite that hangs fails at the limit.
+# The seed fixes the order of the tests. A suite that hangs fails at the limit, and its log names the test.
 suite() { # DIRECTORY [OPTION...]
   local log
   log=$(mktemp "$results/$(basename "$1")-XXX.log")
   timeout --foreground --kill-after=30 "${suite_seconds:-900}" "$(program_of "$1")" :1 -noColor -noLogo \
-    -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
+    -diagnostics -longRunning 30 -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
   remove_labs
   tally "$log" && check_skips "$log"
 }
 
-without_routine() { sed -uE '/\[SKIP\]$/,+1d; /^ +(Discover(ing|ed)|Starting|Finished): |^=== TEST/d'; }
+without_routine() {
+  sed -uE '/\[SKIP\]$/,+1d; /^ +(Discover(ing|ed)|Starting|Finished): |^=== TEST|\[Long Running Test\]/d'
+}
 
 # Prints the failed tests in a suite's log, with their reasons.
 reasons() { awk '/^    [^ ].*\[FAIL\]$/ { left = 8 } /^ ? ? ? ?[^ ]/ && !/\[FAIL\]$/ { left = 0 } left-- > 0' "$1"; }
@@ -54,7 +56,7 @@ tally() { # LOG
   reasons "$1" >>"$work/failures"
   read -r total errors failed skipped explicit _ \
     <<<"$(sed -nE 's/^ +Orchestrator[.A-Za-z]* +Total: //p' "$1" | tail -1 | tr -cd '0-9 ')"
-  [ -n "$total" ] || fail "a suite has ended without a summary: see $1" || return
+  [ -n "$total" ] || fail "a suite has ended without a summary; $1 ends with:"$'\n'"$(tail -5 "$1")" || return
   [ "$total" -gt 0 ] || fail "a suite has found no test: see $1" || return
   count $((total - failed - skipped - explicit)) $((errors + failed)) "$skipped"
   [ $((errors + failed)) -eq 0 ]

@@ -37,7 +37,8 @@ internal sealed partial class DebianRegistry : IDisposable
             """);
         File.WriteAllText(Path.Combine(directory.FullName, "users"), users ?? "");
         var process = Process.Start(new ProcessStartInfo(program, ["serve", config]) { RedirectStandardError = true, RedirectStandardOutput = true })!;
-        var address = new TaskCompletionSource<string>();
+        // The test must not continue on the thread that reads the output, because Dispose waits for that thread.
+        var address = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         process.ErrorDataReceived += (_, line) =>
         {
             if (line.Data is null)
