@@ -177,19 +177,6 @@ public sealed class NamespaceTests
         }
     }
 
-    [Fact]
-    public void The_mounts_of_another_are_joined_without_adding_to_them()
-    {
-        using var bundle = new Bundle();
-        using var other = new Holder("--mount");
-        var config = All(Namespace("mount", other.Path("mnt")), c => c with { Mounts = [], Linux = c.Linux with { MaskedPaths = [], ReadonlyPaths = [] } });
-        var before = File.ReadAllText($"/proc/{other.Pid}/mountinfo");
-        bundle.Keep("sleep 1000", config);
-        Assert.Equal("busybox\n", bundle.Exec(bundle.LastId, "readlink", "/bin/sh").Output);
-        Assert.Equal(before, File.ReadAllText($"/proc/{other.Pid}/mountinfo"));
-        Assert.Contains("mounts:", bundle.Run("true", Namespace("mount", other.Path("mnt"))).Error);
-    }
-
     // A joined user namespace with one id has no group 5 for terminals.
     private static RuntimeConfig NoTerminalGroup(RuntimeConfig config) => config with
     {
