@@ -27,6 +27,8 @@ find_projects() { # ARGS...
 projects=$(find_projects "$@")
 [ -n "$projects" ] || { echo "unit: no unit test matches: $*" >&2; exit 2; }
 for project in $projects; do
+  [ -d "$project" ] ||
+    { echo "unit: unknown SUBJECT \"$SUBJECT\"; expected Model, Images, Control, Http, Node or Cli" >&2; exit 2; }
   dotnet build "$project" -c Release -v quiet -nologo >"$work/build" 2>&1 || { cat "$work/build"; exit 1; }
   suite "$project" "$@"
 done
