@@ -18,7 +18,8 @@ internal sealed class DirectoryPlace : IBackupPlace
     }
 
     public async Task<long> PutAsync(
-        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
+        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<long> expectedBytes,
+        CancellationToken cancellation)
     {
         var (path, unfinished) = (Path.Combine(_path, name), Path.Combine(_path, name + ".part"));
         try

@@ -4,7 +4,13 @@ namespace Orchestrator.Control.Backups;
 internal interface IBackupPlace : IDisposable
 {
     /// <summary>Stores a file, and returns its size. If this fails, no incomplete file with its name is left.</summary>
-    Task<long> PutAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation);
+    /// <param name="name">The name of the file.</param>
+    /// <param name="content">The pieces of the file.</param>
+    /// <param name="expectedBytes">Returns an estimate of the size. It is called after the first piece.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    Task<long> PutAsync(
+        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<long> expectedBytes,
+        CancellationToken cancellation);
 
     /// <summary>Returns the names of the files that begin with <paramref name="start"/>, in any order.</summary>
     Task<IReadOnlyList<string>> ListAsync(string start, CancellationToken cancellation);

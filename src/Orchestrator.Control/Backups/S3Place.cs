@@ -12,8 +12,9 @@ internal sealed class S3Place : IBackupPlace
 
     /// <param name="url">The bucket, and a prefix for the names of files: "s3://BUCKET/PREFIX".</param>
     /// <param name="server">The server, and the key that it accepts.</param>
+    /// <param name="timing">The times for repeated requests, or null for the usual ones.</param>
     /// <exception cref="InvalidDataException">The URL has no bucket, or a setting of the server is wrong.</exception>
-    public S3Place(string url, S3Server server)
+    public S3Place(string url, S3Server server, S3Timing? timing = null)
     {
         (var bucket, _prefix) = Split(url);
         if (server.AccessKey.Length == 0 || server.SecretKey.Length == 0)
@@ -23,13 +24,14 @@ internal sealed class S3Place : IBackupPlace
                 $"'{server.Url}' is no URL of an S3 server; it must begin with https:// or http://");
         if (address.UserInfo.Length > 0)
             throw new InvalidDataException("the URL of the S3 server must not contain a key; use --access-key instead");
-        _bucket = new(bucket, server);
+        _bucket = new(bucket, server, timing ?? S3Timing.Usual);
     }
 
     // No temporary name is needed, because an S3 server shows a file only after it has received the whole file.
     public Task<long> PutAsync(
-        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation) =>
-        new S3Upload(_bucket, UrlOf(name)).RunAsync(content, cancellation);
+        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<long> expectedBytes,
+        CancellationToken cancellation) =>
+        new S3Upload(_bucket, UrlOf(name), expectedBytes).RunAsync(content, cancellation);
 
     public async Task<IReadOnlyList<string>> ListAsync(string start, CancellationToken cancellation)
     {
@@ -39,21 +41,18 @@ internal sealed class S3Place : IBackupPlace
             var page = next.Length == 0 ? "" : $"continuation-token={Uri.EscapeDataString(next)}&";
             var url = $"{_bucket.UrlOf(null)}?{page}list-type=2&prefix={Uri.EscapeDataString(wanted)}";
             var list = await _bucket.AskAsync(HttpMethod.Get, url, default, cancellation);
-            names.AddRange(S3Bucket.Values(list, "Key").Where(key => key.StartsWith(wanted, StringComparison.Ordinal))
-                .Select(key => key[_prefix.Length..]));
+            names.AddRange(S3Connection.Values(list, "Key")
+                .Where(key => key.StartsWith(wanted, StringComparison.Ordinal)).Select(key => key[_prefix.Length..]));
             if (names.Count > NamesMost)
                 throw new InvalidDataException($"more than {NamesMost} files have names that begin with {wanted}");
-            next = S3Bucket.Values(list, "NextContinuationToken").FirstOrDefault("");
+            next = S3Connection.Values(list, "NextContinuationToken").FirstOrDefault("");
         }
         while (next.Length > 0);
         return names;
     }
 
-    public async Task<Stream> ReadAsync(string name, CancellationToken cancellation)
-    {
-        var answer = await _bucket.SendAsync(HttpMethod.Get, UrlOf(name), default, cancellation);
-        return await answer.Content.ReadAsStreamAsync(cancellation);
-    }
+    public async Task<Stream> ReadAsync(string name, CancellationToken cancellation) =>
+        await S3Download.OpenAsync(_bucket, UrlOf(name), cancellation);
 
     public async Task DeleteAsync(string name, CancellationToken cancellation)
     {

@@ -7,7 +7,7 @@ namespace Orchestrator.Control.Backups;
 /// <summary>Signs requests to S3 with AWS Signature Version 4, which all compatible servers support.</summary>
 internal static class S3Signature
 {
-    private const string Algorithm = "AWS4-HMAC-SHA256", Signed = "host;x-amz-content-sha256;x-amz-date";
+    private const string Algorithm = "AWS4-HMAC-SHA256";
 
     /// <param name="request">The request. Its URL must be escaped already.</param>
     /// <param name="contentSha256">The SHA-256 of the content in lower-case hex digits.</param>
@@ -18,17 +18,21 @@ internal static class S3Signature
     {
         var time = now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         var scope = $"{time[..8]}/{server.Region}/s3/aws4_request";
+        List<(string Name, string Value)> headers =
+            [("host", request.RequestUri!.Authority), ("x-amz-content-sha256", contentSha256), ("x-amz-date", time)];
+        if (request.Content?.Headers.ContentMD5 is { } checksum)
+            headers.Insert(0, ("content-md5", Convert.ToBase64String(checksum)));
+        var signed = string.Join(';', headers.Select(h => h.Name));
         var canonical = string.Join(
-            '\n', request.Method.Method, request.RequestUri!.AbsolutePath, QueryOf(request.RequestUri),
-            $"host:{request.RequestUri.Authority}", $"x-amz-content-sha256:{contentSha256}", $"x-amz-date:{time}", "",
-            Signed, contentSha256);
+            '\n', request.Method.Method, request.RequestUri.AbsolutePath, QueryOf(request.RequestUri),
+            string.Concat(headers.Select(h => $"{h.Name}:{h.Value}\n")), signed, contentSha256);
         var text = string.Join('\n', Algorithm, time, scope, Hex(SHA256.HashData(Encoding.UTF8.GetBytes(canonical))));
         var signature = Hex(Mac(KeyOf(server, time[..8]), text));
         request.Headers.Add("x-amz-date", time);
         request.Headers.Add("x-amz-content-sha256", contentSha256);
         request.Headers.TryAddWithoutValidation(
             "Authorization",
-            $"{Algorithm} Credential={server.AccessKey}/{scope}, SignedHeaders={Signed}, Signature={signature}");
+            $"{Algorithm} Credential={server.AccessKey}/{scope}, SignedHeaders={signed}, Signature={signature}");
     }
 
     public static string Hex(byte[] hash) => Convert.ToHexStringLower(hash);

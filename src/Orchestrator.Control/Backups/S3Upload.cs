@@ -8,16 +8,26 @@ namespace Orchestrator.Control.Backups;
 /// Uploads a file of unknown size to S3. A small file takes one request. A larger one is sent in parts, so that only
 /// one part is in memory.
 /// </summary>
-internal sealed class S3Upload(S3Bucket bucket, string url)
+internal sealed class S3Upload(S3Bucket bucket, string url, Func<long> expectedBytes)
 {
-    // S3 limits the number of parts. So later parts are larger, and small files still need little memory.
-    private const int PartsMost = 10_000, FirstPartBytes = 16 << 20, PartsOfOneSize = 1000;
+    private const int PartsMost = 10_000, PartBytesLeast = 16 << 20, PartBytesMost = 160 << 20;
+
+    // A volume can grow after it was measured.
+    private const int Growth = 4;
 
     private static readonly TimeSpan s_abortPatience = TimeSpan.FromSeconds(30);
 
     private readonly ArrayBufferWriter<byte> _part = new();
     private readonly List<string> _tags = [];
     private string? _upload;
+    private int? _partBytes;
+
+    /// <summary>
+    /// Returns one size for all parts, because Cloudflare R2 refuses parts of different sizes. Large files need large
+    /// parts, because S3 limits their number.
+    /// </summary>
+    public static int PartBytesFor(long expectedBytes) =>
+        (int)Math.Clamp(expectedBytes / PartsMost * Growth, PartBytesLeast, PartBytesMost);
 
     /// <returns>The size of the file.</returns>
     public async Task<long> RunAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
@@ -27,9 +37,7 @@ internal sealed class S3Upload(S3Bucket bucket, string url)
             var size = 0L;
             await foreach (var piece in content.WithCancellation(cancellation))
             {
-                if (!piece.IsEmpty && _part.WrittenCount >= FirstPartBytes * (1 + _tags.Count / PartsOfOneSize))
-                    await SendPartAsync(cancellation);
-                _part.Write(piece.Span);
+                await AddAsync(piece, cancellation);
                 size += piece.Length;
             }
             await CompleteAsync(cancellation);
@@ -39,6 +47,19 @@ internal sealed class S3Upload(S3Bucket bucket, string url)
         {
             await TryAbortAsync();
             throw;
+        }
+    }
+
+    private async Task AddAsync(ReadOnlyMemory<byte> piece, CancellationToken cancellation)
+    {
+        while (!piece.IsEmpty)
+        {
+            var partBytes = _partBytes ??= PartBytesFor(expectedBytes());
+            if (_part.WrittenCount == partBytes)
+                await SendPartAsync(cancellation);
+            var count = Math.Min(piece.Length, partBytes - _part.WrittenCount);
+            _part.Write(piece.Span[..count]);
+            piece = piece[count..];
         }
     }
 
@@ -57,7 +78,7 @@ internal sealed class S3Upload(S3Bucket bucket, string url)
     private async Task<string> BeginAsync(CancellationToken cancellation)
     {
         var begun = await bucket.AskAsync(HttpMethod.Post, $"{url}?uploads=", default, cancellation);
-        return S3Bucket.Values(begun, "UploadId").FirstOrDefault() is { Length: > 0 } id
+        return S3Connection.Values(begun, "UploadId").FirstOrDefault() is { Length: > 0 } id
             ? $"uploadId={Uri.EscapeDataString(id)}"
             : throw new InvalidDataException("the S3 server has sent no id for the upload");
     }

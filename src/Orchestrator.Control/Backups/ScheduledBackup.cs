@@ -50,7 +50,8 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
         var (id, known) = (BackupNames.IdOf(state.Cluster!), secrets());
         using var place = BackupPlaces.Open(plan, known);
         ReadOnlyMemory<byte>[] content = [Write(state, key, known.Password, now)];
-        var bytes = await place.PutAsync(BackupNames.OfCluster.Of(id, now), content.ToAsyncEnumerable(), cancellation);
+        var bytes = await place.PutAsync(
+            BackupNames.OfCluster.Of(id, now), content.ToAsyncEnumerable(), () => content[0].Length, cancellation);
         await place.PruneAsync(BackupNames.OfCluster, id, plan.Keep, now, cancellation);
         return bytes;
     }

@@ -17,6 +17,7 @@ internal sealed class VolumeBackup(
     private readonly BackupNames _names = BackupNames.OfVolume(schedule, cluster);
     private readonly BackupPlan _plan = schedule.Record.Plan;
     private volatile bool _hasBegun;
+    private long _volumeBytes;
 
     public string Name => _names.Of(BackupNames.IdOf(cluster), now);
 
@@ -74,7 +75,7 @@ internal sealed class VolumeBackup(
             ClusterId = cluster.Id, CreatedMs = now.ToUnixTimeMilliseconds(), Volume = schedule.Volume,
         };
         var content = VolumeBackupFile.WriteAsync(head, secrets.Password, TarAsync(cancellation), cancellation);
-        return await place.PutAsync(Name, content, cancellation);
+        return await place.PutAsync(Name, content, () => _volumeBytes, cancellation);
     }
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> TarAsync(
@@ -87,6 +88,7 @@ internal sealed class VolumeBackup(
         {
             hash.AppendData(data.Tar.Span);
             sum = data.Sum ?? sum;
+            _volumeBytes = Math.Max(_volumeBytes, data.SizeBytes);
             yield return data.Tar.Memory;
         }
         if (sum?.Sha256 != Convert.ToHexStringLower(hash.GetHashAndReset()))

@@ -2,7 +2,7 @@ namespace Orchestrator.Oci.Archives;
 
 /// <summary>The base of streams that can only be read forward. They implement <see cref="Stream.Read(Span{byte})"/>
 /// alone.</summary>
-internal abstract class ReadOnlyStream : Stream
+public abstract class ReadOnlyStream : Stream
 {
     public override bool CanRead => true;
 

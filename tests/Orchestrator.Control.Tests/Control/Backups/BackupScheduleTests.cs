@@ -70,7 +70,7 @@ public sealed class BackupScheduleTests : IDisposable
         using var place = new S3Place(request.Plan.Place, server);
         var old = s_cluster.Of(group.Servers[0].Store.State.Cluster!.Id, DateTimeOffset.UnixEpoch);
         ReadOnlyMemory<byte>[] content = [new byte[20 << 20]];
-        await place.PutAsync(old, content.ToAsyncEnumerable(), ServerGroup.Deadline);
+        await place.PutAsync(old, content.ToAsyncEnumerable(), () => 0, ServerGroup.Deadline);
         request.Plan.Keep = 1;
         var record = await api.ScheduleBackupsAsync(request, cancellationToken: ServerGroup.Deadline);
         Assert.Equal([record.Done.Name], await place.ListAsync("", ServerGroup.Deadline));

@@ -15,19 +15,20 @@ public sealed class S3UploadTests
         const string Name = "volume-shop_data@worker-1.backup";
 
         await Assert.ThrowsAsync<TimeoutException>(
-            () => place.PutAsync(Name, VolumeBackupFileTests.FailAfter(pieces), ServerGroup.Deadline));
-        using var bucket = new S3Bucket("backups", server);
+            () => place.PutAsync(Name, VolumeBackupFileTests.FailAfter(pieces), () => 0, ServerGroup.Deadline));
+        using var bucket = new S3Bucket("backups", server, S3Timing.Usual);
         var open = await bucket.AskAsync(
             HttpMethod.Get, bucket.UrlOf(null) + "?uploads=", default, ServerGroup.Deadline);
-        Assert.Empty(S3Bucket.Values(open, "UploadId"));
+        Assert.Empty(S3Connection.Values(open, "UploadId"));
         Assert.Empty(await place.ListAsync("", ServerGroup.Deadline));
 
         var content = pieces.Select(p => (ReadOnlyMemory<byte>)p).ToAsyncEnumerable();
-        Assert.Equal(pieces.Sum(p => p.Length), await place.PutAsync(Name, content, ServerGroup.Deadline));
+        Assert.Equal(pieces.Sum(p => p.Length), await place.PutAsync(Name, content, () => 0, ServerGroup.Deadline));
         Assert.Equal([Name], await place.ListAsync("volume-shop_data@", ServerGroup.Deadline));
-        await using var read = await place.ReadAsync(Name, ServerGroup.Deadline);
+        await using var read = (S3Download)await place.ReadAsync(Name, ServerGroup.Deadline);
         foreach (var piece in pieces)
         {
+            read.Disconnect();
             var found = new byte[piece.Length];
             read.ReadExactly(found);
             Assert.True(found.AsSpan().SequenceEqual(piece));

@@ -1,0 +1,88 @@
+using System.Buffers;
+using System.Net.Http.Headers;
+using Orchestrator.Oci.Archives;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Reads a file from S3. After a broken or silent connection, it continues at the same byte.</summary>
+internal sealed class S3Download : ReadOnlyStream
+{
+    private readonly S3Bucket _bucket;
+    private readonly string _url;
+    private readonly CancellationToken _cancellation;
+    private Stream? _body;
+    private string? _tag;
+    private long _received;
+
+    private S3Download(S3Bucket bucket, string url, CancellationToken cancellation) =>
+        (_bucket, _url, _cancellation) = (bucket, url, cancellation);
+
+    /// <param name="bucket">The bucket of the file.</param>
+    /// <param name="url">The URL of the file.</param>
+    /// <param name="cancellation">Also ends all later reads.</param>
+    public static async Task<S3Download> OpenAsync(S3Bucket bucket, string url, CancellationToken cancellation)
+    {
+        var download = new S3Download(bucket, url, cancellation);
+        download._body = await bucket.RepeatAsync(download.RequestRestAsync, isUpload: false, cancellation);
+        return download;
+    }
+
+    public override int Read(Span<byte> buffer)
+    {
+        var copy = ArrayPool<byte>.Shared.Rent(buffer.Length);
+        var read = ReadAsync(copy.AsMemory(0, buffer.Length)).AsTask().GetAwaiter().GetResult();
+        copy.AsSpan(0, read).CopyTo(buffer);
+        ArrayPool<byte>.Shared.Return(copy);
+        return read;
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var read = await _bucket.RepeatAsync(() => ReadOnceAsync(buffer), isUpload: false, _cancellation);
+        _received += read;
+        return read;
+    }
+
+    /// <summary>Closes the connection. The next read opens another one.</summary>
+    public void Disconnect()
+    {
+        _body?.Dispose();
+        _body = null;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        Disconnect();
+        base.Dispose(disposing);
+    }
+
+    private async Task<int> ReadOnceAsync(Memory<byte> buffer)
+    {
+        try
+        {
+            return await _bucket.Connection.ReadAsync(_body ??= await RequestRestAsync(), buffer, _cancellation);
+        }
+        catch (S3TransientException)
+        {
+            Disconnect();
+            throw;
+        }
+    }
+
+    private async Task<Stream> RequestRestAsync()
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, _url);
+        request.Headers.Range = _received > 0 ? new RangeHeaderValue(_received, null) : null;
+        if (_tag is not null)
+            request.Headers.TryAddWithoutValidation("If-Match", _tag);
+        var answer = await _bucket.Connection.SendAsync(request, default, _cancellation);
+        if ((answer.Content.Headers.ContentRange?.From ?? 0) != _received)
+        {
+            answer.Dispose();
+            throw new IOException($"the connection broke, and the S3 server cannot continue at byte {_received}");
+        }
+        _tag ??= answer.Headers.NonValidated.TryGetValues("ETag", out var tag) ? tag.ToString() : null;
+        return await answer.Content.ReadAsStreamAsync(_cancellation);
+    }
+}
