@@ -9,12 +9,19 @@ namespace Orchestrator.Agent.Session;
 internal sealed class ExecRelay(ExecSession session, Func<ExecOutput, Task> write, CancellationToken stopping) : IDisposable
 {
     private readonly SemaphoreSlim _writing = new(1, 1);
+    private readonly TaskCompletionSource _abandoned = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _ended;
 
     /// <returns>Completes when the command has ended and its whole output has been sent.</returns>
     public async Task RunAsync()
     {
-        await Task.WhenAll(PassAsync(session.Output, b => new ExecOutput { Stdout = b }), PassAsync(session.Error, b => new ExecOutput { Stderr = b }));
+        var passing = Task.WhenAll(
+            PassAsync(session.Output, b => new ExecOutput { Stdout = b }),
+            PassAsync(session.Error, b => new ExecOutput { Stderr = b }));
+        // The children of a killed command would keep its output open.
+        if (await Task.WhenAny(passing, _abandoned.Task) != passing)
+            await session.KillRemainingAsync();
+        await passing;
         var code = await session.WaitAsync(stopping);
         _ended = true;
         await WriteAsync(new ExecOutput { ExitCode = code });
@@ -39,11 +46,12 @@ internal sealed class ExecRelay(ExecSession session, Func<ExecOutput, Task> writ
         return Task.CompletedTask;
     }
 
-    /// <summary>Ends the command, because its user has disconnected.</summary>
+    /// <summary>Ends the command with all its processes, because its user has disconnected.</summary>
     public void Abandon()
     {
         if (!_ended)
             session.Signal(Linux.Signals.Kill);
+        _abandoned.TrySetResult();
     }
 
     public void Dispose() => _writing.Dispose();

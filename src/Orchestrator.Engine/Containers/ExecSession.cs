@@ -78,8 +78,15 @@ public sealed class ExecSession : IAsyncDisposable
     {
         if (_process.HasExited)
             return;
-        using var pidFd = Processes.OpenPidFd(_process.Id);
-        Processes.Signal(pidFd, signal);
+        try
+        {
+            using var pidFd = Processes.OpenPidFd(_process.Id);
+            Processes.Signal(pidFd, signal);
+        }
+        catch (LinuxException e) when (e.Errno == Errno.ESRCH)
+        {
+            // The command has just ended.
+        }
     }
 
     /// <summary>Waits until the command has ended, and returns its exit code. The code is 126 or 127 if the command
@@ -89,6 +96,9 @@ public sealed class ExecSession : IAsyncDisposable
         await _process.WaitForExitAsync(cancellationToken);
         return _process.ExitCode;
     }
+
+    /// <summary>Kills the processes that the command has started. Its streams can still be read to their end.</summary>
+    public Task KillRemainingAsync() => _group.EndAsync();
 
     /// <summary>Ends the command if it still runs, with all processes that it started.</summary>
     public async ValueTask DisposeAsync()
