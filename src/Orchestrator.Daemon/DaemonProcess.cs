@@ -37,6 +37,12 @@ internal static class DaemonProcess
             await Console.Error.WriteLineAsync($"orcd: {e.Message}");
             return ExitCode.Failed;
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            loggers.CreateLogger("orcd").LogDebug(e, "the command has failed");
+            await Console.Error.WriteLineAsync($"orcd: {e.Message}");
+            return ExitCode.Failed;
+        }
     }
 
     private static ILoggerFactory Loggers(LogLevel level) => LoggerFactory.Create(logging => logging

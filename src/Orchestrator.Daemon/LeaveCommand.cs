@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent;
 using Orchestrator.Agent.Leaving;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Daemon;
 
@@ -43,7 +44,8 @@ internal static class LeaveCommand
             };
             var departure = new MachineDeparture(options, parsed.GetValue(force), Console.WriteLine);
             return DaemonProcess.RunAsync(
-                LogLevel.Warning, (_, stop) => departure.RunAsync(stop), e => e is LeaveException or IOException);
+                LogLevel.Warning, (_, stop) => departure.RunAsync(stop),
+                e => e is LeaveException or JoinException or IOException);
         });
         return command;
     }

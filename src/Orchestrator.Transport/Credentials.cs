@@ -35,10 +35,26 @@ public sealed class Credentials
 
     public static bool Exist(string directory) => File.Exists(Path.Combine(directory, IdentityFile));
 
+    /// <exception cref="InvalidDataException">A file is damaged or cannot be read. The message names it.</exception>
     public static Credentials Load(string directory)
     {
-        var identity = File.ReadAllText(Path.Combine(directory, IdentityFile));
-        return FromPem(File.ReadAllText(Path.Combine(directory, AuthorityFile)), identity, identity);
+        var trusted = Read(Path.Combine(directory, AuthorityFile), TrustedAuthorities.Parse);
+        return Read(
+            Path.Combine(directory, IdentityFile),
+            pem => new Credentials(trusted, X509Certificate2.CreateFromPem(pem, pem)));
+    }
+
+    private static T Read<T>(string path, Func<string, T> parse)
+    {
+        try
+        {
+            return parse(File.ReadAllText(path));
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException or InvalidDataException
+            or IOException or UnauthorizedAccessException)
+        {
+            throw new InvalidDataException($"{path} is damaged ({e.Message.TrimEnd('.')})", e);
+        }
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ namespace Orchestrator.Agent.Examining;
 public sealed class MachineExamination(string dataDirectory, bool isInUse)
 {
     private const string ResolvConf = "/etc/resolv.conf";
-    private static readonly string[] s_controllers = ["cpu", "memory", "pids"], s_sysctlDirectories = ["/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
+    private static readonly string[] s_controllers = ["cpu", "memory", "pids"];
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
     // This DNS query asks for the name servers of the root zone. Every working name server answers it, at least by a
@@ -43,7 +43,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         OpenFilesMax = FileDescriptors.ReadLimit(),
         InUse = isInUse,
         Forwards = Sysctl.Read("net/ipv4/ip_forward") == "1",
-        ForwardingOffIn = ForwardingOffIn(),
+        ForwardingOffIn = BootSettings.ForwardingOffIn("/"),
         Interfaces = { Interfaces() },
         Drops = { Environment.IsPrivilegedProcess ? Drops() : [] },
     };
@@ -118,17 +118,6 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
 
     private static string Existing(string path) => Directory.Exists(path) ? path : Existing(Path.GetDirectoryName(path)!);
 
-    // Returns the file that turns IP forwarding off at the next boot. Like sysctl(8), this reads all files in the order
-    // of their names, whatever their directory, and uses the last setting.
-    private static string ForwardingOffIn()
-    {
-        var files = s_sysctlDirectories.Where(Directory.Exists).SelectMany(d => Directory.GetFiles(d, "*.conf")).OrderBy(f => Path.GetFileName(f), StringComparer.Ordinal)
-            .Append("/etc/sysctl.conf").Where(File.Exists);
-        var last = files.SelectMany(f => File.ReadLines(f).Select(line => (File: f, Setting: line.Replace(" ", "", StringComparison.Ordinal).Replace('/', '.').Split('='))))
-            .LastOrDefault(s => s.Setting is ["net.ipv4.ip_forward" or "-net.ipv4.ip_forward", _]);
-        return last.Setting is [_, "0"] ? last.File : "";
-    }
-
     private static IEnumerable<InterfaceFacts> Interfaces()
     {
         using var route = new RouteSocket();
@@ -155,7 +144,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
 
     private static IEnumerable<FirewallDrop> LegacyDrops()
     {
-        if (!File.Exists("/proc/net/ip_tables_names") || !File.ReadLines("/proc/net/ip_tables_names").Contains("filter"))
+        if (!SettingsFiles.Lines("/proc/net/ip_tables_names").Contains("filter"))
             return [];
         try
         {
@@ -169,7 +158,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         }
     }
 
-    private static IReadOnlyList<IPAddress> NameServers() => File.Exists(ResolvConf) ? [.. Upstreams.Parse(File.ReadLines(ResolvConf))] : [];
+    private static IReadOnlyList<IPAddress> NameServers() => [.. Upstreams.Parse(SettingsFiles.Lines(ResolvConf))];
 
     private static async Task<NameServerFacts> AskAsync(IPAddress server, CancellationToken cancellationToken)
     {

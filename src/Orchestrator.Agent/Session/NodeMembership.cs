@@ -17,7 +17,7 @@ public sealed class NodeMembership
     {
         Directory = Path.GetFullPath(directory);
         _serversPath = Path.Combine(directory, "servers");
-        Identity = Identity.Load(directory);
+        Identity = LoadIdentity(directory);
         Servers = File.Exists(_serversPath) ? File.ReadAllLines(_serversPath) : [];
     }
 
@@ -58,6 +58,22 @@ public sealed class NodeMembership
         {
             // The disk may be full. The agent must stay connected nevertheless. The next session tries again.
             _isSaved = false;
+        }
+    }
+
+    // The agent does not join again by itself, because it would become another node than the one with its volumes.
+    private static Identity LoadIdentity(string directory)
+    {
+        try
+        {
+            return Identity.Load(directory);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new JoinException(
+                $"{e.Message}. Put the file back from a backup. Without one, move {directory} away and start the agent "
+                + "with --join and a token: the machine then joins as a new node",
+                isFinal: true);
         }
     }
 

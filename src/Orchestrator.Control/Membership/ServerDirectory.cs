@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
@@ -61,9 +60,9 @@ internal sealed class ServerDirectory : IDisposable
         {
             return Identity.Load(Root);
         }
-        catch (Exception e) when (e is CryptographicException or InvalidDataException or FileNotFoundException)
+        catch (InvalidDataException e)
         {
-            throw new ServerStartException($"{Root}/identity.pem or ca.pem is damaged ({e.Message}): {HowToRestore}");
+            throw new ServerStartException($"{e.Message}: {HowToRestore}");
         }
     }
 

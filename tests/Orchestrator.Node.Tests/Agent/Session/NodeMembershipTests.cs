@@ -35,4 +35,39 @@ public sealed class NodeMembershipTests : IDisposable
         membership.Remember(["one:7700"]);
         Assert.Equal("one:7700\n", File.ReadAllText(Path.Combine(path, "servers")));
     }
+
+    [Theory]
+    [InlineData("identity.pem", "empty")]
+    [InlineData("identity.pem", "half")]
+    [InlineData("identity.pem", "zeros")]
+    [InlineData("identity.pem", "other key")]
+    [InlineData("ca.pem", "empty")]
+    [InlineData("ca.pem", "missing")]
+    public async Task A_damaged_certificate_file_is_named_with_the_next_step(string name, string damage)
+    {
+        var (path, authority) = (Path.Combine(_directory.FullName, "agent"), CertificateAuthority.Create("c"));
+        var own = authority.Issue(Role.Agent, "node1", DateTimeOffset.UtcNow);
+        own.Save(path);
+        var file = Path.Combine(path, name);
+        var text = File.ReadAllText(file);
+        File.WriteAllText(file, damage switch
+        {
+            "half" => text[..(text.Length / 2)],
+            "zeros" => new string('\0', text.Length),
+            "other key" => $"{own.CertificatePem}\n{authority.Issue(Role.Agent, "n2", DateTimeOffset.UtcNow).KeyPem}",
+            _ => "",
+        });
+        if (damage == "missing")
+            File.Delete(file);
+        var options = new AgentOptions
+        {
+            DataDirectory = _directory.FullName, RunDirectory = _directory.FullName, RuntimePath = "", Hostname = "w",
+        };
+
+        var refusal = await Assert.ThrowsAsync<JoinException>(
+            () => NodeMembership.OpenAsync(options, NullLogger.Instance, TestContext.Current.CancellationToken));
+
+        Assert.StartsWith($"{file} is damaged", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"move {path} away", refusal.Message, StringComparison.Ordinal);
+    }
 }
