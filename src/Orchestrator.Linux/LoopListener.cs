@@ -12,12 +12,13 @@ namespace Orchestrator.Linux;
 public sealed class LoopListener : LoopSource, IDisposable
 {
     private const int NonBlocking = 0x800, CloseOnExec = 0x80000, AtOnce = 16;
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10), s_look = TimeSpan.FromMilliseconds(250);
 
     private readonly Socket _socket;
     private readonly int _descriptor;
     private readonly Action<LoopSocket, IPAddress?> _accepted;
     private readonly Lock _lock = new();
+    private readonly Timer _looking;
     private int _accepting;
     private bool _isWatched, _isClosed;
 
@@ -32,6 +33,9 @@ public sealed class LoopListener : LoopSource, IDisposable
         // connection.
         socket.Blocking = false;
         Watch(isWatched: true);
+        // The kernel wakes only one waiter for a connection. That may be another process with the same socket, which
+        // ends without accepting it.
+        _looking = new(_ => Notice(isReadable: true, isWritable: false, hasEnded: false), null, s_look, s_look);
     }
 
     /// <summary>True while a thread accepts a connection and passes it to the callback.</summary>
@@ -41,6 +45,7 @@ public sealed class LoopListener : LoopSource, IDisposable
     {
         lock (_lock)
             _isClosed = true;
+        _looking.Dispose();
         Watch(isWatched: false);
         _socket.Dispose();
     }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Xunit;
 
@@ -23,6 +25,31 @@ public sealed class LoopListenerTests : IDisposable
         Assert.Equal(LoopSocket.Loops, loops.Count);
         // The numbers need not be equal, because the threads also serve the connections of parallel tests.
         Assert.All(loops, l => Assert.InRange(l.Value, each / 2, each * 2));
+    }
+
+    /// <summary>The old process for HTTP routes is such a waiter while a new one takes over its ports.</summary>
+    [Fact]
+    public async Task A_connection_is_accepted_although_another_waiter_was_woken_for_it()
+    {
+        const uint readableForOne = 1 | (1 << 28);
+        var (listener, address) = Listen();
+        using var other = new SafeFileHandle(epoll_create1(0), ownsHandle: true);
+        Assert.Equal(0, epoll_ctl(other, 1, listener.SafeHandle, [readableForOne, 0, 0]));
+        var thread = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var woken = Task.Factory.StartNew(() =>
+        {
+            thread.SetResult($"/proc/{new FileInfo("/proc/thread-self").LinkTarget}/syscall");
+            return epoll_wait(other, new uint[3], 1, 60_000);
+        }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var call = await thread.Task;
+        await Wait.UntilAsync(() => File.ReadAllText(call).Split(' ')[0] is "232" or "281");
+        Keep(new LoopListener(listener, (socket, _) => _accepted.Add(socket)));
+
+        Connect(address);
+
+        Assert.NotNull(Accepted());
+        Connect(address);
+        await woken;
     }
 
     [Fact]
@@ -92,4 +119,13 @@ public sealed class LoopListenerTests : IDisposable
         _open.Add(one);
         return one;
     }
+
+    [DllImport("libc")]
+    private static extern int epoll_create1(int flags);
+
+    [DllImport("libc")]
+    private static extern int epoll_ctl(SafeHandle epoll, int operation, SafeHandle socket, uint[] wanted);
+
+    [DllImport("libc")]
+    private static extern int epoll_wait(SafeHandle epoll, uint[] events, int count, int timeoutMs);
 }
