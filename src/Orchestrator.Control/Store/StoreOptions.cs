@@ -64,9 +64,10 @@ public sealed record StoreOptions
     /// <summary>
     /// The time that an election waits for the vote of a server that does not answer. It ends earlier if a majority has
     /// voted for the candidate. Sending entries and snapshots has no such limit. The receiver must only show progress
-    /// at least every <see cref="ElectionTimeoutMax"/>.
+    /// at least every <see cref="ElectionTimeoutMax"/>. It is also the wait for a new connection, and a leader resigns
+    /// if its majority misses that. So it grows with the election timeout, which busy servers raise.
     /// </summary>
-    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMilliseconds(350);
+    public TimeSpan RequestTimeout { get => field == default ? ElectionTimeout * 0.7 : field; init; }
 
     /// <summary>After this time without a commit, the result of a proposal is reported as unknown.</summary>
     public TimeSpan ProposeTimeout { get; init; } = TimeSpan.FromSeconds(10);

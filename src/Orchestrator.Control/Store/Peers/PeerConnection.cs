@@ -10,12 +10,11 @@ namespace Orchestrator.Control.Store.Peers;
 /// </summary>
 internal sealed class PeerConnection(EndPoint address, Hello hello, SslClientAuthenticationOptions? tls, TimeSpan patience) : IDisposable
 {
-    private static readonly TimeSpan s_openTimeout = TimeSpan.FromSeconds(2);
-
     // After a failure, a server is not contacted again for this time. Otherwise the leader might try a thousand times a
     // second.
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
+    private readonly TimeSpan _openTimeout = TimeSpan.FromSeconds(Math.Max(2, patience.TotalSeconds));
     private readonly SemaphoreSlim _turn = new(1);
     private readonly CancellationTokenSource _closing = new();
     private Task<Conversation>? _opening;
@@ -95,7 +94,7 @@ internal sealed class PeerConnection(EndPoint address, Hello hello, SslClientAut
         ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        limit.CancelAfter(s_openTimeout);
+        limit.CancelAfter(_openTimeout);
         try
         {
             await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);
@@ -106,7 +105,7 @@ internal sealed class PeerConnection(EndPoint address, Hello hello, SslClientAut
         catch (OperationCanceledException)
         {
             socket.Dispose();
-            throw new TimeoutException($"no connection to {address} within {s_openTimeout.TotalSeconds} s");
+            throw new TimeoutException($"no connection to {address} within {_openTimeout.TotalSeconds} s");
         }
         catch
         {

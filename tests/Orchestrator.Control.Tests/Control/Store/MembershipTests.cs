@@ -1,3 +1,4 @@
+using System.Net.Security;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
 using Xunit;
@@ -37,6 +38,38 @@ public sealed class MembershipTests
         Assert.Contains("did not end within 5 s", Assert.IsType<MembershipException>(failure).Message);
         await leader.AddMemberAsync(joiner.Address, cancellation);
         await cluster.AgreeAsync(members: 2);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task A_longer_election_timeout_gives_a_busy_server_more_time_for_its_handshake()
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        await using var cluster = await StoreCluster.StartAsync(
+            1, o => o with { ElectionTimeout = TimeSpan.FromSeconds(6) });
+        var joiner = await cluster.AddServerAsync(bootstrap: false, WithSlowHandshake);
+        var leader = (await cluster.LeaderAsync()).Store;
+        var term = leader.Term;
+
+        await leader.AddMemberAsync(joiner.Address, cancellation);
+        await cluster.AgreeAsync(members: 2);
+
+        Assert.Equal(term, leader.Term);
+    }
+
+    private static StoreOptions WithSlowHandshake(StoreOptions options)
+    {
+        var server = options.Tls!.Server;
+        var slow = new SslServerAuthenticationOptions
+        {
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = server.RemoteCertificateValidationCallback,
+            ServerCertificateSelectionCallback = (_, _) =>
+            {
+                Thread.Sleep(StoreOptions.DefaultElectionTimeout);
+                return server.ServerCertificate!;
+            },
+        };
+        return options with { ElectionTimeout = TimeSpan.FromSeconds(6), Tls = options.Tls with { Server = slow } };
     }
 
     /// <summary>A leader whose heartbeats have ended resigns, which would begin a new term.</summary>
@@ -161,12 +194,12 @@ public sealed class MembershipTests
     }
 
     [Fact(Timeout = 60_000)]
-    public async Task A_fourth_server_is_refused()
+    public async Task A_sixth_server_is_refused()
     {
-        await using var cluster = await StoreCluster.StartAsync(3);
+        await using var cluster = await StoreCluster.StartAsync(5);
         var leader = await cluster.LeaderAsync();
         var refused = await Assert.ThrowsAsync<MembershipException>(() => leader.Store.AddMemberAsync("127.0.0.1:9", TestContext.Current.CancellationToken));
-        Assert.Contains("3 servers", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("5 servers", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = 60_000)]
