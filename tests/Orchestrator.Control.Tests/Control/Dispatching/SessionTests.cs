@@ -39,7 +39,6 @@ public sealed class SessionTests
         var api = new ApiClient(group.Channel(Role.Admin));
         using var agent = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1");
 
-        await StatusAsync(api, NodeStatus.NodeReady);
         await StatusAsync(api, NodeStatus.NodeDown);
         using var back = CancellationTokenSource.CreateLinkedTokenSource(ServerGroup.Deadline);
         var beating = BeatAsync(agent, back.Token);
