@@ -28,7 +28,8 @@ public static class ComposeLoader
         else
             report = report with { File = files[0] };
         var name = "";
-        string? Lookup(string variable) => variables.Find(variable) ?? (variable == StackName.Variable ? name : null);
+        string? Lookup(string variable) => variable != StackName.Variable ? variables.Find(variable)
+            : name.Length > 0 ? name : request.StackName ?? variables.Find(variable) ?? "";
         var tree = new ComposeTree(request.Open, report);
         var roots = tree.ReadFiles(files, request.Directory, Lookup);
         if (report.HasErrors)

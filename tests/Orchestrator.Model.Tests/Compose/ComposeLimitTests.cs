@@ -96,6 +96,14 @@ public sealed class ComposeLimitTests
     }
 
     [Fact]
+    public void The_variable_for_the_stack_name_follows_the_call_instead_of_the_environment()
+    {
+        const string file = "name: live\nservices: { a: { image: '${COMPOSE_PROJECT_NAME}' } }";
+        var environment = new Dictionary<string, string> { ["COMPOSE_PROJECT_NAME"] = "live" };
+        Assert.Equal("trial", Load(file, environment, "trial").Spec!.Services[0].Container.Image);
+    }
+
+    [Fact]
     public void Any_text_is_answered_with_a_spec_or_with_errors_and_never_throws()
     {
         string[] pieces =
