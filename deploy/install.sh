@@ -31,7 +31,8 @@ remove() {
   if is_live; then systemctl disable --now orcd-agent orcd-server 2>/dev/null || true; fi
   for program in $all; do rm -f "$root$prefix/bin/$program"; done
   rm -f "$root$units/orcd-agent.service" "$root$units/orcd-server.service" "$root$presets/80-orchestrator.preset" \
-    "$root$lib/sysctl.d/60-orchestrator.conf"
+    "$root$lib/sysctl.d/60-orchestrator.conf" "$root$lib/systemd/networkd.conf.d/60-orchestrator.conf" \
+    "$root/etc/needrestart/conf.d/orchestrator.conf"
   rm -rf "$root$examples"
   rmdir "$root${examples%/*}" 2>/dev/null || true
   if is_live; then systemctl daemon-reload; fi
@@ -55,6 +56,8 @@ add() {
   done
   put 644 "$here/systemd/orchestrator.preset" "$presets/80-orchestrator.preset"
   put 644 "$here/config/sysctl.conf" "$lib/sysctl.d/60-orchestrator.conf"
+  put 644 "$here/config/networkd.conf" "$lib/systemd/networkd.conf.d/60-orchestrator.conf"
+  put 644 "$here/config/needrestart.conf" /etc/needrestart/conf.d/orchestrator.conf
   for file in server.env agent.env; do
     [ -e "$root/etc/orchestrator/$file" ] || put 644 "$here/config/$file" "/etc/orchestrator/$file"
   done
