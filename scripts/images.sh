@@ -83,6 +83,7 @@ make_guest() {
   debian "$1" "$machine,curl,docker-registry" \
     --customize-hook='rm "$1"/etc/systemd/system/*.wants/docker-registry.service'
 }
+make_storage() { debian "$1" "$machine,nfs-kernel-server,samba,apparmor"; }
 make_trixie() { release=trixie debian "$1" "$machine"; }
 make_redis() { debian "$1" redis-server; }
 

@@ -2,7 +2,8 @@
 # Builds the programs of an earlier release from the repository's history, and prints their directory. The tests of
 # upgrades use these programs. They are built only once. orc and orcd need the .NET runtime, because compiling them
 # ahead of time would take minutes.
-#   scripts/release.sh COMMIT
+#   scripts/release.sh COMMIT [--single-files]
+# With --single-files, each program is one file, so that `orc upgrade` can replace it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse --verify --quiet "${1:?usage: release.sh COMMIT}^{commit}") || {
@@ -10,7 +11,7 @@ commit=$(git rev-parse --verify --quiet "${1:?usage: release.sh COMMIT}^{commit}
   exit 1
 }
 . scripts/sdk.sh
-made=$PWD/out/releases/${commit:0:8}
+made=$PWD/out/releases/${commit:0:8}${2:+-single}
 if [ -x "$made/bin/orc-runtime" ]; then echo "$made/bin"; exit; fi
 
 rm -rf "$made"
@@ -22,7 +23,7 @@ export RunAnalyzers=false EnforceCodeStyleInBuild=false
   dotnet publish src/Orchestrator.Runtime -c Release -o "$made/runtime" -v quiet -nologo
   for project in Daemon Cli; do
     dotnet publish "src/Orchestrator.$project" -c Release -p:PublishAot=false --self-contained false \
-      -o "$made/bin" -v quiet -nologo
+      ${2:+-p:PublishSingleFile=true -p:TreatWarningsAsErrors=false} -o "$made/bin" -v quiet -nologo
   done
 } >&2
 # orc-runtime is copied last. If it exists, the next call knows that all programs are complete.

@@ -7,6 +7,7 @@
 #     cluster               a cluster on three hosts (tests/cgroup-v2/cluster)
 #     paused                an agent whose machine is paused and resumed (tests/cgroup-v2/paused.sh)
 #     power                 a server whose machine loses its power (tests/cgroup-v2/power)
+#     storage               NFS, SMB, AppArmor and the memory of all containers (tests/cgroup-v2/storage)
 # KERNEL=PACKAGE chooses another kernel of Debian's; VERBOSE=1 shows the guest's console.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -93,15 +94,16 @@ runtime() {
 }
 
 # Prepares a guest with Debian and the programs, which runs a file of tests/cgroup-v2.
-prepare_guest() { # CASES
-  scripts/images.sh busybox guest
+prepare_guest() { # CASES [IMAGE]
+  scripts/images.sh busybox "${2:-guest}"
   begin
   mkdir -p "$work/root/project/out/bin" "$work/disk"
   cp "$bin"/{orcd,orc,orc-runtime} "$work/root/project/out/bin/"
   cp "tests/cgroup-v2/$1" "$work/root/project/cases"
   install -m 755 tests/cgroup-v2/init-disk "$work/root/init"
   modules virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk
-  make_disk .cache/images/guest.tar
+  make_archive .cache/images/busybox.tar busybox:1 "$work/disk/busybox-image.tar"
+  make_disk ".cache/images/${2:-guest}.tar"
 }
 
 cluster() {
@@ -181,6 +183,11 @@ power() {
   boot "power after the cut" 300 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
 }
 
+storage() {
+  prepare_guest storage storage
+  boot storage 900 2000 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
+}
+
 # The server and a second agent run here, so the guest can be paused.
 paused() {
   scripts/setup.sh v2 demo
@@ -192,7 +199,7 @@ paused() {
 }
 
 # The parts run in turn, because each emulated machine keeps two processors busy.
-[ $# -gt 0 ] || set -- bookworm runtime cluster paused power
+[ $# -gt 0 ] || set -- bookworm runtime cluster paused power storage
 for part in "$@"; do
   began=$SECONDS
   $part

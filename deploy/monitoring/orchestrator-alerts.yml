@@ -15,7 +15,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The server {{ $labels.instance }} does not answer
-          description: The cluster accepts changes only while two of three servers work.
+          description: The cluster accepts changes only while a majority of its servers works.
       - alert: OrchestratorServerBehind
         expr: scalar(max(orchestrator_revision)) - orchestrator_revision > 1000
         for: 5m

@@ -166,6 +166,15 @@ public sealed class Lab : IAsyncLifetime
         (await OrcListAsync("node", "ls")).Where(n => Text(n!, "id") == nodeId).Select(n => Text(n!, "hostname")).Single();
 
     /// <summary>The hostname of the present leader.</summary>
+    /// <summary>Takes a host whose agent is stopped out of the cluster. Its volumes stay.</summary>
+    public async Task LeaveByForceAsync(string host)
+    {
+        var (prefix, own) = ((await File.ReadAllTextAsync($"{Directory}/prefix")).Trim(), $"{Directory}/{host}");
+        (await ScriptAsync(
+            "run", host, Program("orcd"), "leave", "--force", "--data-dir", $"{own}/data", "--run-dir", $"{own}/run",
+            "--cgroup-parent", $"{prefix}-{host}")).Succeeded();
+    }
+
     public async Task<string> LeaderAsync()
     {
         var info = JsonNode.Parse((await OrcAsync("cluster", "info", "-o", "json")).Succeeded())!;

@@ -9,10 +9,10 @@ public sealed class PostgresTests(Lab lab) : LabTest
 {
     private const int MinutesMax = 5;
     private const string First = "agent1", Second = "agent2";
-    private readonly int _stablePort = TestPorts.Next();
+    private readonly int _stablePort = TestPorts.Next(), _boundPort = TestPorts.Next();
 
     /// <summary>
-    /// Both services need a node with a label, so that each step affects both. A server locks the volume before it
+    /// All services need a node with a label, so that each step affects them. A server locks the volume before it
     /// starts. A second server on the same volume leaves a file there.
     /// </summary>
     private string Compose(int version) => $$"""
@@ -45,6 +45,11 @@ public sealed class PostgresTests(Lab lab) : LabTest
             x-orc-identity: stable
             x-orc-fence-after: 10s
             deploy: {placement: {constraints: [node.labels.pg==yes]} }
+          bound:
+            <<: *server
+            volumes: ["./{{Name}}:/pg"]
+            ports: ["{{_boundPort}}:5432"]
+            deploy: {placement: {constraints: [node.labels.pg==yes]} }
         volumes: {plain: , stable: }
         """;
 
@@ -54,7 +59,8 @@ public sealed class PostgresTests(Lab lab) : LabTest
         (await lab.ScriptAsync("push", "postgres:1", Lab.ImageFile("postgres"), "--cmd", "sh")).Succeeded();
         (await lab.OrcAsync("node", "label", First, "pg=yes")).Succeeded();
         (await lab.ApplyAsync(Compose(1), "--timeout", "60s")).Succeeded();
-        DatabaseWriter[] writers = [new(lab, "plain", Port), new(lab, "stable", _stablePort)];
+        DatabaseWriter[] writers =
+            [new(lab, "plain", Port), new(lab, "stable", _stablePort), new(lab, "bound", _boundPort)];
         await Task.WhenAll(writers.Select(w => w.StartAsync()));
         try
         {
@@ -82,7 +88,7 @@ public sealed class PostgresTests(Lab lab) : LabTest
         await StepAsync("a cable cut until the lease is over", writers, async () =>
         {
             (await lab.ScriptAsync("cut", Second)).Succeeded();
-            await Wait.UntilAsync("the stable server to stop", async () => await ServersAsync() == 1);
+            await Wait.UntilAsync("the stable server to stop", async () => await ServersAsync() == 2);
             (await lab.ScriptAsync("heal", Second)).Succeeded();
         });
         await StepAsync("a machine without power", writers, async () =>
@@ -98,17 +104,19 @@ public sealed class PostgresTests(Lab lab) : LabTest
     {
         (await lab.OrcAsync("node", "label", Second, "pg=yes")).Succeeded();
         (await lab.OrcAsync("node", "drain", First)).Succeeded();
-        foreach (var volume in (string[])[$"{Name}_plain", $"{Name}_stable.1"])
+        var names = (await lab.OrcListAsync("volume", "ls")).Select(volume => Lab.Text(volume!, "name"));
+        var directory = names.Single(name => name.EndsWith($"/{Name}", StringComparison.Ordinal));
+        foreach (var volume in (string[])[$"{Name}_plain", $"{Name}_stable.1", directory])
             (await lab.OrcAsync("volume", "move", volume, Second, "--stop")).Succeeded();
     }
 
-    /// <summary>Runs a step, and waits until both databases accept rows again.</summary>
+    /// <summary>Runs a step, and waits until all databases accept rows again.</summary>
     private async Task StepAsync(string what, DatabaseWriter[] writers, Func<Task> happens)
     {
         var before = writers.Sum(w => w.Acknowledged);
         await happens();
         var marks = writers.Select(w => w.Acknowledged).ToArray();
-        await Wait.UntilAsync($"both databases to take rows after {what}", () =>
+        await Wait.UntilAsync($"all databases to take rows after {what}", () =>
             Task.FromResult(writers.Zip(marks).All(w => w.First.Acknowledged > w.Second + 5)));
         lab.Report($"{what}: {writers.Sum(w => w.Acknowledged) - before} rows");
     }

@@ -13,13 +13,14 @@ namespace Orchestrator.Integration;
 public sealed class UpgradeCommandTests : IAsyncLifetime
 {
     private const int Port = 8141;
+    private const string LastRelease = "cd175a1b";
 
     // An upgrade must keep nodes up although their agents restart, which only the timers that ship can show.
     private readonly Lab _lab = new() { WorkerCount = 4, OwnPrograms = true, Timers = Lab.ShippedTimers };
 
     private static readonly string[] s_hosts = [.. Lab.Servers, .. Lab.Agents, "agent4"];
 
-    public ValueTask InitializeAsync() => _lab.InitializeAsync();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
@@ -27,6 +28,7 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     public async Task An_upgrade_loses_no_request_and_a_broken_release_is_rolled_back()
     {
         Lab.NeedsRoot();
+        await _lab.InitializeAsync();
         (await _lab.ApplyAsync(Web)).Succeeded();
         var before = await StartedAsync();
         var requests = await Task.WhenAll(
@@ -52,6 +54,32 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
 
         await Task.WhenAll(requests.Select(r => r.AssertNoneFailedAsync()));
         Assert.Equal(before, await StartedAsync());
+    }
+
+    [Fact]
+    public async Task The_last_release_is_upgraded_without_a_restart_and_its_directories_become_volumes()
+    {
+        Lab.NeedsRoot();
+        _lab.Programs = (await TestCommands.RunAsync(Lab.Tool("release.sh"), [LastRelease, "--single-files"]))
+            .Succeeded().Trim();
+        await _lab.InitializeAsync();
+        (await _lab.ApplyAsync($$"""
+            name: upgraded
+            services:
+              db: {image: "{{Lab.Registry}}/busybox:1", command: [sleep, "9999"], volumes: ["/srv/db:/data"]}
+            """)).Succeeded();
+        (await _lab.OrcAsync("exec", "upgraded/db", "sh", "-c", "echo row >/data/table")).Succeeded();
+        var before = await StartedAsync();
+
+        (await UpgradeAsync(await PackAsync("next", File.ReadAllBytes), "3m")).Succeeded();
+
+        Assert.Equal(before, await StartedAsync());
+        await Wait.UntilAsync("the record of the directory", async () =>
+            (await _lab.OrcAsync("volume", "ls")).Output.Contains("/srv/db", StringComparison.Ordinal));
+        var from = await _lab.HostnameAsync(Lab.Text((await _lab.RunningAsync("upgraded")).Single(), "nodeId"));
+        (await _lab.OrcAsync("volume", "move", "/srv/db", Lab.Agents.First(a => a != from), "--stop")).Succeeded();
+        await Wait.UntilAsync("the moved data", async () =>
+            (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Output == "row\n");
     }
 
     private static string Web => $$"""

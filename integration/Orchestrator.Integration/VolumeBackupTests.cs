@@ -45,6 +45,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         Assert.Equal(2, Backups().Length);
         Assert.False(File.Exists(first));
 
+        Assert.Contains("can be restored", (await _lab.OrcAsync("volume", "backup", "verify", Volume)).Succeeded());
         (await QueryAsync("drop table notes")).Succeeded();
         Assert.Contains("--stop", (await _lab.OrcAsync("volume", "backup", "restore", Volume)).Error);
         (await _lab.OrcAsync("volume", "backup", "restore", Volume, "--stop")).Succeeded();
@@ -115,6 +116,8 @@ public sealed class VolumeBackupTests : IAsyncLifetime
             file.SetLength(file.Length - 100_000);
         var damaged = await _lab.OrcAsync("volume", "backup", "restore", Volume, Path.GetFileName(oldest), "--stop");
         Assert.Contains("the backup is damaged", damaged.Error);
+        var verified = await _lab.OrcAsync("volume", "backup", "verify", Volume, Path.GetFileName(oldest));
+        Assert.Contains("the backup is damaged", verified.Error);
         await AwaitRowsAsync();
     }
 

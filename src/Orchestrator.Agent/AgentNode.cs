@@ -30,6 +30,11 @@ namespace Orchestrator.Agent;
 /// </summary>
 public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 {
+    private const int RaisedOomScore = 500;
+    private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(1);
+
+    private SurroundingsLook _surroundings = null!;
+
     /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
     /// another agent uses the data directory.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -39,8 +44,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var membership = await NodeMembership.OpenAsync(options, logger, cancellationToken);
         options = options with { Address = options.Address ?? NodeAddress.Choose(membership.Servers) };
         using var host = new NetnsThread();
-        using var engine = await ContainerEngine.OpenAsync(
-            new EngineOptions(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent));
+        using var engine = await ContainerEngine.OpenAsync(OptionsForEngine());
+        await (_surroundings = new(() => membership.Servers)).LookAsync(cancellationToken);
         using var servers = new ServerChannel(membership.Servers, membership.Identity);
         var dispatcher = new Dispatcher.DispatcherClient(servers);
         var logins = new ClusterLogins(dispatcher, options.Time, logger);
@@ -58,10 +63,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await using var dns = new DnsServer(networks, host, loggers.CreateLogger<DnsServer>());
         var certificates = new CertificateFiles(Path.Combine(options.RunDirectory, "certificates"), dispatcher);
         using var challenges = new Challenges(dispatcher);
-        var launcher = new IngressLauncher(Path.Combine(options.DataDirectory, "http"), options.CgroupParent, options.HttpSettings)
-        {
-            OpensPorts = QuicListener.IsSupported,
-        };
+        var launcher = LauncherForHttp();
         await using var http = new Ingress(Path.Combine(options.RunDirectory, "http"), launcher, certificates.GetAsync, challenges.AnswerAsync, new OpenPorts(), logger)
         {
             CertificatesNamed = certificates.RemoveOthers,
@@ -71,7 +73,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var table = new EndpointTable(networks, host) { IsOwn = l => http.IsOpen(l.IsUdp, l.Port) || l.Port == ipv6.RelayPort };
         using var dataPlane = new DataPlane(Path.Combine(options.DataDirectory, "dataplane"), options.DataAddress ?? options.Address!, networks, table, dns, http, ipv6)
         {
-            GuestsChanged = reports.Nudge, DataPort = options.DataPort,
+            GuestsChanged = reports.Nudge, DataPort = options.DataPort, Servers = () => _surroundings.Servers,
+            Mtu = NodeAddress.MtuOf(options.DataAddress ?? options.Address!, membership.Servers),
         };
         var lease = new NodeLease(options.Time.NowMs, engine.Renew);
         var secrets = new SecretFiles(
@@ -94,13 +97,29 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             (container, stop) => around.PullAsync(container, _ => { }, stop), reports, options.Time, logger,
             cancellationToken);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
-        await await Task.WhenAny(
+        var ended = await Task.WhenAny(
             ImageCleaning.RunAsync(Cleaner(images, engine, local, builder), logger, cancellationToken),
             ImageRepair.RunAsync(images, options.Time, logger, cancellationToken),
             ServeAsync(
                 membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
-                reports, lease, kept, logger, cancellationToken));
+                reports, lease, around.Paths, kept, logger, cancellationToken));
+        await EndAsync(ended, dispatcher, cancellationToken);
     }
+
+    // If this process cannot lower its own score, the containers get a higher one. The kernel then also kills them
+    // first.
+    private EngineOptions OptionsForEngine() =>
+        new(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent)
+        {
+            MemoryBytes = Machine.Ceiling(options, Machine.MemoryBytes()),
+            OomScore = OomScore.TryProtect() ? 0 : RaisedOomScore,
+        };
+
+    private IngressLauncher LauncherForHttp() =>
+        new(Path.Combine(options.DataDirectory, "http"), options.CgroupParent, options.HttpSettings)
+        {
+            OpensPorts = QuicListener.IsSupported,
+        };
 
     private RegistryOptions OptionsForPulls(ClusterLogins logins, NodeMembership membership) => new()
     {
@@ -114,8 +133,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private async Task ServeAsync(
         NodeMembership membership, ServerChannel servers, UsageMeter meter, ContainerEngine engine, ReplicaTable replicas, ImagePulls pulls, DataPlane dataPlane,
-        ImageReports images, ObservedReports reports, NodeLease lease, RegistryNode registry, ILogger logger,
-        CancellationToken cancellationToken)
+        ImageReports images, ObservedReports reports, NodeLease lease, BindPaths paths, RegistryNode registry,
+        ILogger logger, CancellationToken cancellationToken)
     {
         var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas, logger);
         var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks);
@@ -128,7 +147,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var node = new SessionNode(options, membership, servers, dataPlane, streams, meter, disks, images, logger)
         {
             Registry = registry,
-            Volumes = engine.Volumes,
+            Engine = engine,
+            Paths = paths,
+            Surroundings = _surroundings,
             Authority = new(
                 membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
         };
@@ -142,8 +163,25 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
             Mending.RunAsync(dataPlane, logger, cancellationToken),
             disks.RunAsync(cancellationToken),
+            _surroundings.RunAsync(cancellationToken),
             registry.RunAsync(cancellationToken),
             renewal.RunAsync(e => logger.LogInformation("certificate renewal: {Outcome}", e?.Message ?? "done"), cancellationToken));
+    }
+
+    // Without an announcement, the servers would replace the replicas of a node whose agent restarts slowly.
+    private async Task EndAsync(Task ended, Dispatcher.DispatcherClient servers, CancellationToken stop)
+    {
+        try
+        {
+            if (stop.IsCancellationRequested && !await options.IsShuttingDown())
+                await servers.AnnounceRestartAsync(
+                    new(), deadline: DateTime.UtcNow + s_farewell, cancellationToken: CancellationToken.None);
+        }
+        catch (Grpc.Core.RpcException)
+        {
+            // The node is then treated like one that has failed, and keeps the replicas that were not replaced.
+        }
+        await ended;
     }
 
     private MachineUpgrade UpgradeOf(ContainerEngine engine, ServerChannel servers) => new(

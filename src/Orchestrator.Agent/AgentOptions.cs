@@ -69,6 +69,9 @@ public sealed record AgentOptions
     public long? ReservedNanoCpus { get; init; }
     public long? ReservedMemoryBytes { get; init; }
 
+    /// <summary>Returns whether the whole machine shuts down, so that the containers end with the agent.</summary>
+    public Func<Task<bool>> IsShuttingDown { get; init; } = () => Task.FromResult(false);
+
     /// <summary>The clock that the agent's loops use. The simulator replaces it by a virtual one.</summary>
     public TimeProvider Time { get; init; } = BootTime.Provider;
 

@@ -10,7 +10,10 @@ internal static class Machine
 {
     private const long LeastReserved = 128L << 20, MostReserved = 1L << 30;
 
-    public static NodeDescription Describe(AgentOptions options)
+    // The keeper and the process for HTTP routes share the limit, so it must leave room for them.
+    private const long LeastCeiling = 128L << 20;
+
+    public static NodeDescription Describe(AgentOptions options, IEnumerable<string>? servers = null)
     {
         var nanoCpus = options.NanoCpus > 0 ? options.NanoCpus : Environment.ProcessorCount * 1_000_000_000L;
         var memory = options.MemoryBytes > 0 ? options.MemoryBytes : MemoryBytes();
@@ -22,7 +25,7 @@ internal static class Machine
             Address = address.ToString(),
             DataAddress = options.DataAddress is { } data && !data.Equals(address) ? data.ToString() : "",
             DataPort = options.DataPort == Engine.Networks.OverlayDevices.VxlanPort ? 0 : options.DataPort,
-            DataMtu = NodeAddress.MtuOf(options.DataAddress ?? address),
+            DataMtu = NodeAddress.MtuOf(options.DataAddress ?? address, servers ?? options.Servers),
             Ipv6 = Engine.Networks.Ipv6.IsHere,
             TakesChanges = true,
             PullsAhead = true,
@@ -41,6 +44,17 @@ internal static class Machine
 
     /// <summary>Returns the memory that is reserved for the machine itself by default.</summary>
     public static long Reserve(long memoryBytes) => Math.Clamp(memoryBytes / 20, LeastReserved, MostReserved);
+
+    /// <summary>Returns the memory that all containers may use together, or 0 for no limit. The option --memory alone
+    /// concerns only the scheduler.</summary>
+    public static long Ceiling(AgentOptions options, long machineBytes) => options.ReservedMemoryBytes switch
+    {
+        null => Math.Max(machineBytes / 2, machineBytes - Reserve(machineBytes)),
+        0 => 0,
+        { } reserved => Math.Max(
+            LeastCeiling,
+            Math.Min(machineBytes, options.MemoryBytes > 0 ? options.MemoryBytes : machineBytes) - reserved),
+    };
 
     public static long MemoryBytes()
     {

@@ -42,6 +42,11 @@ public static class NodeAddress
     public static int MtuOf(IPAddress address) => IPAddress.IsLoopback(address) ? 0
         : NetworkInterface.GetAllNetworkInterfaces().FirstOrDefault(i => AddressesOf(i).Contains(address))?.GetIPProperties().GetIPv4Properties().Mtu ?? 0;
 
+    /// <summary>Returns the MTU of the interface through which packets from the address leave. Behind NAT, no interface
+    /// has that address, so the one that leads to the servers counts.</summary>
+    public static int MtuOf(IPAddress address, IEnumerable<string> servers) =>
+        MtuOf(address) is var mtu && (mtu > 0 || IPAddress.IsLoopback(address)) ? mtu : MtuOf(Choose(servers));
+
     // Connecting a UDP socket sends no packet. The kernel only chooses the route, and with it this machine's address.
     private static IPAddress? Towards(EndPoint server)
     {

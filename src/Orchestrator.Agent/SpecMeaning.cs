@@ -46,6 +46,7 @@ internal static class SpecMeaning
             HostCgroup = spec.CgroupMode == "host",
             HostUts = spec.UtsMode == "host",
             SeccompUnconfined = spec.SecurityOptions.Any(o => o is "seccomp=unconfined" or "seccomp:unconfined"),
+            AppArmorUnconfined = spec.SecurityOptions.Any(o => o is "apparmor=unconfined" or "apparmor:unconfined"),
             SeccompProfile = spec.SecurityOptions.FirstOrDefault(o => o.StartsWith("seccomp={", StringComparison.Ordinal))?["seccomp=".Length..] ?? "",
             Hosts = [.. ExtraHosts(spec, network, attachment), .. OwnNames(hostname, attachment)],
             Dns = Dns(spec, attachment),

@@ -11,5 +11,7 @@ return await new Shell(Streams.OfProcess(), path =>
     var context = AdminContext.Load(AdminContext.Find(path));
     var credentials = context.ToCredentials();
     SystemCertificates.LeaveOut(credentials.Trusted.All[0]);
-    return new ServerChannel(context.Servers, credentials);
+    // The context in a server's data directory must also work after the machine has got another address.
+    var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(AdminContext.Find(path))!, "server/settings.json"));
+    return new ServerChannel(isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers, credentials);
 }).RunAsync(args);

@@ -19,6 +19,7 @@ internal static class OwnKeyPlaces
             ("services.NAME.deploy.placement", PlacementReader.Keys),
             ("services.NAME.deploy.update_config", RolloutReader.UpdateKeys),
             ("services.NAME.deploy.rollback_config", RolloutReader.RollbackKeys),
+            ("services.NAME.volumes[N]", MountReader.Keys),
             ("volumes.NAME", VolumeReader.Keys),
         }.SelectMany(p => p.Keys.Where(IsOwn), (p, key) => (p.Place, Key: key)).ToLookup(p => p.Key, p => p.Place, StringComparer.Ordinal));
 

@@ -97,7 +97,7 @@ public sealed class ControlServer : IAsyncDisposable
             new VolumeList(store, _proposals, _leader), transfers,
             new Networks(store, _proposals, _leader), new Endpoints(store, _leader),
             new Examination(store, _leader, look, identity),
-            new RegistryImages(_proposals), new RegistryAccounts(store, _proposals),
+            new RegistryImages(store, _proposals), new RegistryAccounts(store, _proposals),
             new ClusterBackup(store, _proposals, directory.DataKey, time),
             new BackupSchedule(store, _proposals, _leader, Key, time),
             new VolumeScheduling(store, _proposals, _leader, Key),
@@ -279,6 +279,7 @@ public sealed class ControlServer : IAsyncDisposable
             _stop.Token, _leader.RunAsync, _upkeep.RunAsync, _keyUpkeep.RunAsync, _levelUpkeep.RunAsync,
             _revocationWatch.RunAsync, _admission.RunAsync, stop => _store.Completion.WaitAsync(stop),
             stop => new Standing(_directory, _settings, _identity).RunAsync(_store, stop),
+            stop => AddressWatch.RunAsync(_settings, _logger, stop),
             stop => Moving.KeepRecordAsync(_store, _settings, _identity, _logger, stop));
         if (_directory.Founding is { } cluster)
         {

@@ -67,7 +67,7 @@ internal sealed class AgentCommand
         "--reserve-cpus", isNoneAllowed: true, "cores of these kept back for the machine itself (default: none)");
     private readonly Option<long?> _reserveMemory = FlagValue.Bytes(
         "--reserve-memory", 0,
-        "memory of this kept back for the machine itself (default: a twentieth, 128M to 1G; none with --memory)");
+        "memory of this that containers cannot use (default: a twentieth of the machine's, 128M to 1G)");
     private readonly Option<string[]> _resources = new("--resource")
     {
         Description = "countable resource that replicas may reserve, such as gpu=2 (repeatable)", HelpName = "NAME=N",
@@ -162,6 +162,7 @@ internal sealed class AgentCommand
         Labels = (parsed.GetValue(_labels) ?? []).Select(l => l.Split('=', 2)).GroupBy(l => l[0]).ToDictionary(g => g.Key, g => g.Last()[1]),
         InsecureRegistries = parsed.GetRequiredValue(_daemon.InsecureRegistries).ToHashSet(),
         RegistryMirrors = [.. parsed.GetRequiredValue(_daemon.RegistryMirrors).Select(m => RegistryMirror.Parse(m)!)],
+        IsShuttingDown = SystemState.IsStoppingAsync,
         Metrics = parsed.GetValue(_metrics),
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),
         HttpSettings = parsed.GetRequiredValue(_http),

@@ -49,6 +49,7 @@ internal sealed class ServerCommand
             await Console.Error.WriteLineAsync($"orcd: {refusal}");
             return ExitCode.Usage;
         }
+        Linux.OomScore.TryProtect();
         return await DaemonProcess.RunAsync(
             parsed.GetRequiredValue(_daemon.LogLevel), (loggers, stop) => ServeAsync(Options(parsed), loggers, stop),
             e => e is ServerStartException);

@@ -86,6 +86,13 @@ public sealed unsafe partial class ByteDirectory : IDisposable
             return WasCreated(Libc.linkat(targetDirectory.Fd, t, Fd, n, 0), "link", name);
     }
 
+    /// <summary>Moves an entry into another directory of the same file system.</summary>
+    public void Move(ReadOnlySpan<byte> name, ByteDirectory target)
+    {
+        fixed (byte* n = Z(name))
+            Check(Libc.renameat2(Fd, n, target.Fd, n, 0), "move", name);
+    }
+
     /// <summary>Returns the status of an entry, or null if it does not exist.</summary>
     public FileStatus? Status(ReadOnlySpan<byte> name)
     {

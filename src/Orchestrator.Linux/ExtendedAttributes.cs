@@ -7,6 +7,11 @@ namespace Orchestrator.Linux;
 /// </summary>
 public static unsafe class ExtendedAttributes
 {
+    /// <summary>Returns whether an attribute belongs to the content of a file, and is copied with it. All others belong
+    /// to this machine, such as the labels of SELinux and the marks of overlayfs.</summary>
+    public static bool IsContent(string name) => name.StartsWith("user.", StringComparison.Ordinal)
+        || name is "security.capability" or "system.posix_acl_access" or "system.posix_acl_default";
+
     public static void Set(string path, string name, ReadOnlySpan<byte> value)
     {
         fixed (byte* p = Libc.Z(path), n = Libc.Z(name), v = value)

@@ -299,6 +299,13 @@ public static unsafe class FileSystem
 
     public static FileStatus Status(SafeHandle file) => Status("", (int)file.DangerousGetHandle())!.Value;
 
+    /// <summary>Returns the absolute path of a file without links.</summary>
+    public static string RealPath(string path)
+    {
+        using var opened = Open(path, OpenFlags.Path);
+        return new FileInfo($"/proc/self/fd/{opened.DangerousGetHandle()}").LinkTarget!;
+    }
+
     public static FileSystemSpace Space(string path)
     {
         StatFs s;

@@ -58,6 +58,11 @@ public static unsafe class Mounts
     public static IReadOnlyList<MountPoint> Read(string process = "self") =>
         [.. File.ReadLines($"/proc/{process}/mountinfo").Select(Parse)];
 
+    /// <summary>Returns the mount on which a path without links lies.</summary>
+    public static MountPoint Containing(string path) =>
+        Read().Where(m => (path + "/").StartsWith(m.Path.TrimEnd('/') + "/", StringComparison.Ordinal))
+            .OrderBy(m => m.Path.Length).LastOrDefault() ?? new("/", "/", "", "", "", "");
+
     /// <summary>
     /// Lists the mounts of file systems whose type begins with the given text. Only their lines are parsed, because a
     /// busy machine has hundreds of other mounts.

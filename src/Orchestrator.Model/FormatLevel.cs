@@ -17,8 +17,14 @@ public static class FormatLevel
     /// </summary>
     public const int Second = 2;
 
+    /// <summary>
+    /// The third level. It adds the operations SetPathKind, InheritVolume and SetSurroundings. It also adds records of
+    /// bind mounts, replicas that return with their node, the pool of subnets, and new fields of mounts.
+    /// </summary>
+    public const int Third = 3;
+
     /// <summary>The highest level that this release knows.</summary>
-    public const int Newest = Second;
+    public const int Newest = Third;
 
     /// <summary>Returns the format level of a cluster. If the state has no record of the cluster, the first server is
     /// just founding it. Then it begins at the newest level of that server.</summary>

@@ -5,7 +5,7 @@ public static class ReplicaStates
 {
     public static ReplicaState State(this Replica replica) => replica.Observed?.State ?? ReplicaState.New;
 
-    /// <summary>A replica never leaves a final state.</summary>
+    /// <summary>A replica leaves a final state only if it returns with its lost node.</summary>
     public static bool IsFinal(this ReplicaState state) => state >= ReplicaState.Complete;
 
     /// <summary>Returns whether the replica has not ended. Until then, its CPU and memory stay reserved on its
@@ -57,5 +57,6 @@ public static class ReplicaStates
         Rebalancing = replica.Rebalancing,
         BegunMs = replica.BegunMs,
         Preparation = replica.Preparation,
+        LostAs = replica.LostAs,
     };
 }

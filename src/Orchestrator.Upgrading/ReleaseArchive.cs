@@ -1,5 +1,5 @@
-using System.Formats.Tar;
 using System.IO.Compression;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Upgrading;
 
@@ -23,14 +23,14 @@ public static class ReleaseArchive
         try
         {
             using var unzipped = new GZipStream(archive, CompressionMode.Decompress);
-            using var reader = new TarReader(unzipped);
+            var reader = new TarReader(unzipped);
             var (entries, bytes) = (0, 0L);
-            while (reader.GetNextEntry() is { } entry)
+            while (reader.Next() is { } entry)
             {
-                if (++entries > EntriesMax || (bytes += entry.Length) > BytesMax)
+                if (++entries > EntriesMax || (bytes += entry.Size) > BytesMax)
                     throw new UpgradeException(
                         $"the archive is too large: at most {EntriesMax} files with {BytesMax >> 30} GiB are accepted");
-                Unpack(entry, directory);
+                Unpack(entry, reader, directory);
             }
         }
         catch (Exception e) when (
@@ -41,23 +41,26 @@ public static class ReleaseArchive
         }
     }
 
-    private static void Unpack(TarEntry entry, string directory)
+    private static void Unpack(TarEntry entry, TarReader reader, string directory)
     {
-        var path = Path.Combine([directory, .. PartsOf(entry.Name)]);
-        if (entry.EntryType == TarEntryType.Directory)
+        var path = Path.Combine([directory, .. PartsOf(entry.DisplayName)]);
+        if (entry.Kind == TarEntryKind.Directory)
         {
             Directory.CreateDirectory(path);
             return;
         }
-        if (entry.EntryType is not (TarEntryType.RegularFile or TarEntryType.V7RegularFile))
+        if (entry.Kind != TarEntryKind.Regular || entry.SparseMap is not null)
             throw new UpgradeException(
-                $"\"{entry.Name}\" in the archive is a {entry.EntryType}; a release has only files and directories");
+                $"\"{entry.DisplayName}\" in the archive is a {entry.Kind}; a release has only files and "
+                + "directories");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         using var file = new FileStream(path, new FileStreamOptions
         {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = entry.Mode & ModeMost,
+            Mode = FileMode.CreateNew, Access = FileAccess.Write,
+            UnixCreateMode = (UnixFileMode)entry.Mode & ModeMost,
         });
-        entry.DataStream?.CopyTo(file);
+        while (reader.DataLeft > 0)
+            file.Write(reader.ReadData());
     }
 
     private static IEnumerable<string> PartsOf(string name)

@@ -12,7 +12,7 @@ public sealed class TidyTests
     {
         ["Protos"] = [],
         ["Model"] = ["Protos"],
-        ["Oci"] = [],
+        ["Oci"] = ["Linux"],
         ["Dockerfiles"] = ["Oci"],
         ["Registry"] = ["Model", "Oci"],
         ["Linux"] = [],
@@ -20,7 +20,7 @@ public sealed class TidyTests
         ["Compose"] = ["Model"],
         ["Display"] = ["Model"],
         ["Transport"] = ["Linux", "Model"],
-        ["Upgrading"] = ["Linux", "Model"],
+        ["Upgrading"] = ["Linux", "Model", "Oci"],
         ["Backups"] = ["Model"],
         ["Control"] = ["Backups", "Linux", "Model", "Oci", "Transport", "Upgrading"],
         ["Engine"] = ["Dockerfiles", "Oci", "Linux", "Keeping"],

@@ -6,8 +6,8 @@ using Xunit;
 namespace Orchestrator.Durability;
 
 /// <summary>
-/// Kills three real server processes while many clients write. No acknowledged change may be lost, and the servers must
-/// agree.
+/// Kills three or five real server processes while many clients write. No acknowledged change may be lost, and the
+/// servers must agree.
 /// </summary>
 [Collection("processes")]
 public sealed class KillMatrixTests(ITestOutputHelper output)
@@ -23,7 +23,12 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
     public Task No_acknowledged_change_is_lost_by_one_kill_of_each_kind() =>
         RunAsync(output, writers: 16, flushDelayUs: 0, rounds: 1);
 
-    internal static async Task RunAsync(ITestOutputHelper output, int writers, int flushDelayUs, int rounds)
+    [Fact, Slow(Part.Store)]
+    public Task Five_servers_lose_no_change_when_two_fail_at_once() =>
+        RunAsync(output, writers: 16, flushDelayUs: 0, (Rounds + 1) / 2, servers: 5);
+
+    internal static async Task RunAsync(
+        ITestOutputHelper output, int writers, int flushDelayUs, int rounds, int servers = 3)
     {
         var environment = flushDelayUs == 0 ? [] : SlowFlush.Environment(flushDelayUs);
         if (environment is null)
@@ -31,7 +36,7 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
         // Snapshots and digests are frequent, so that some kills happen during them.
         environment["STORE_HOST_SNAPSHOT_ENTRIES"] = "400";
         environment["STORE_HOST_DIGEST_SECONDS"] = "1";
-        await using var group = await HostGroup.StartAsync(3, environment);
+        await using var group = await HostGroup.StartAsync(servers, environment);
         var clients = new Writers(group, writers);
         // A rolling round kills three times.
         foreach (var victims in Enum.GetValues<Victims>())
@@ -58,10 +63,12 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
     private static async Task KillAsync(HostGroup group, Victims victims, Writers clients)
     {
         var leader = await group.LeaderAsync();
+        // As many servers fail as the group can do without.
+        var followers = group.Hosts.Where(h => h != leader).Take(group.Hosts.Count / 2).ToList();
         var hosts = victims switch
         {
-            Victims.Leader => [leader],
-            Victims.Follower => [group.Hosts.First(h => h != leader)],
+            Victims.Leader => [leader, .. followers.Skip(1)],
+            Victims.Follower => [.. followers],
             _ => group.Hosts,
         };
         if (victims == Victims.Rolling)

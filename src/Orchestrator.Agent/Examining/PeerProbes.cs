@@ -107,6 +107,7 @@ internal sealed class PeerProbes(NodeExamination examination, string nodeId, ush
         var size = BinaryPrimitives.ReadInt32BigEndian(payload[SizeAt..]);
         if (!_heard.TryGetValue(peer, out var heard))
             heard = _heard[peer] = new HeardPeer { NodeId = peer, WholeBytes = size };
+        heard.FromAddress = new IPAddress(packet.Slice(12, 4)).ToString();
         heard.Whole |= packet.Length == size;
     }
 }

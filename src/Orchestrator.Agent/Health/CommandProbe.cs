@@ -20,7 +20,7 @@ internal sealed class CommandProbe(
             session.Input.Close();
             var output = ReadAsync(session.Output, cancellationToken);
             var error = ReadAsync(session.Error, cancellationToken);
-            var code = await session.WaitAsync(cancellationToken);
+            var code = await WaitAsync(session, cancellationToken);
             var text = (await output + await error).Trim();
             return (code == 0, text.Length > 0 ? text : $"the check ended with {code}");
         }
@@ -33,6 +33,19 @@ internal sealed class CommandProbe(
 
     public void Dispose()
     {
+    }
+
+    private static async Task<int> WaitAsync(ExecSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await session.WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            await session.KillWithoutZombiesAsync();
+            throw;
+        }
     }
 
     // Read all output, so that the check does not block on a full pipe, but keep only the first part.

@@ -14,6 +14,7 @@ namespace Orchestrator.Agent.Networking;
 /// </summary>
 internal sealed class DataPlane : IDisposable
 {
+    private volatile IReadOnlyList<string> _refused = [];
     private readonly IPAddress _underlay;
     private readonly EndpointTable _table;
     private readonly DnsServer _dns;
@@ -53,7 +54,13 @@ internal sealed class DataPlane : IDisposable
     public int NodeNumber { get; set; }
 
     /// <summary>Messages about the published ports and routes that do not work on this node, with the reason.</summary>
-    public IReadOnlyList<string> Troubles => Publisher.Troubles;
+    public IReadOnlyList<string> Troubles => [.. Publisher.Troubles, .. _refused];
+
+    /// <summary>The MTU of the interface through which the containers' traffic leaves, or 0 if it is unknown.</summary>
+    public int Mtu { get; init; }
+
+    /// <summary>Returns the addresses of the servers.</summary>
+    public Func<IReadOnlyList<IPAddress>> Servers { get; init; } = () => [];
 
     /// <summary>Ports that programs of this machine listen on.</summary>
     public ProgramPorts Programs => Publisher.Programs;
@@ -209,9 +216,21 @@ internal sealed class DataPlane : IDisposable
 
     private NetworkPlan Plan()
     {
-        var node = new PlannedNode(NodeNumber, _underlay, DataPort, Networks.TunnelKey is not null, Ipv6.IsHere);
-        var shared = NetworkPlanner.NetworksOf(_assigned, node);
-        var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), shared);
+        var node = new PlannedNode(NodeNumber, _underlay, DataPort, Networks.TunnelKey is not null, Ipv6.IsHere)
+        {
+            Mtu = Mtu,
+        };
+        var shared = WithoutHarmful(NetworkPlanner.NetworksOf(_assigned, node));
+        var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), shared, Servers());
         return NetworkPlanner.Plan(_assigned, node, own is null ? shared : [.. shared, own]);
+    }
+
+    // The routes of a network that contains a server would cut this node off, and nobody could remove them.
+    private IReadOnlyList<ClusterNetwork> WithoutHarmful(IReadOnlyList<ClusterNetwork> networks)
+    {
+        var harmful = networks.Where(network => Servers().Any(network.Subnet.Contains)).ToList();
+        _refused = harmful.ConvertAll(n => $"network {n.Id} is not set up here, because its subnet {n.Subnet} contains "
+            + "the address of a server; give the network another name or subnet");
+        return [.. networks.Except(harmful)];
     }
 }

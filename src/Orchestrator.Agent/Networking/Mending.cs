@@ -1,27 +1,31 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Agent.Networking;
 
 /// <summary>
-/// Regularly restores networks and endpoints that other programs removed, and checks on which ports the machine's
-/// programs listen.
+/// Restores networks and endpoints that other programs removed, and checks on which ports the machine's programs
+/// listen.
 /// </summary>
 internal static class Mending
 {
-    private const int LooksForOneMending = 3;
+    // The kernel's events cover routing rules and tables. The regular mending finds all other damage.
+    private const int TicksForOneLook = 10, TicksForOneMending = 30;
 
-    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(200);
 
     /// <returns>A task that runs until it is cancelled.</returns>
     public static async Task RunAsync(DataPlane dataPlane, ILogger logger, CancellationToken cancellationToken)
     {
-        for (var look = 0; ; look++)
+        using var removals = new RemovalWatch();
+        for (var tick = 0L; ; tick++)
         {
             try
             {
-                if (look % LooksForOneMending == LooksForOneMending - 1)
+                if (removals.HasSeenRemoval() || tick % TicksForOneMending == TicksForOneMending - 1)
                     await dataPlane.MendAsync(cancellationToken);
-                await dataPlane.Publisher.LookAtProgramsAsync(cancellationToken);
+                if (tick % TicksForOneLook == 0)
+                    await dataPlane.Publisher.LookAtProgramsAsync(cancellationToken);
             }
 #pragma warning disable CA1031 // Log any failure, because the next round may succeed.
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -30,7 +34,7 @@ internal static class Mending
                 logger.LogError(e,
                     "it could not be checked whether the networks and published ports of this node still work");
             }
-            await Task.Delay(s_look, cancellationToken);
+            await Task.Delay(s_tick, cancellationToken);
         }
     }
 }

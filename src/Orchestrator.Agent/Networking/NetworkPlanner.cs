@@ -47,6 +47,7 @@ internal static class NetworkPlanner
         new(node.Number, node.UnderlayAddress, networks, PeersOf(assigned))
         {
             DataPort = node.DataPort,
+            Mtu = node.Mtu,
             Closed =
             [
                 .. assigned.ServerPorts.Select(p => ServerAddress.Parse(p)).OfType<IPEndPoint>()

@@ -10,4 +10,8 @@ namespace Orchestrator.Agent.Networking;
 /// <param name="HasTunnel">True if the kernel has WireGuard, which encrypted networks need.</param>
 /// <param name="HasIpv6">True if the kernel has IPv6.</param>
 internal sealed record PlannedNode(
-    int Number, IPAddress UnderlayAddress, ushort DataPort, bool HasTunnel, bool HasIpv6);
+    int Number, IPAddress UnderlayAddress, ushort DataPort, bool HasTunnel, bool HasIpv6)
+{
+    /// <summary>Has the meaning of <see cref="Engine.Networks.NetworkPlan.Mtu"/>.</summary>
+    public int Mtu { get; init; }
+}

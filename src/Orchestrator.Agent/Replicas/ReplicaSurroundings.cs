@@ -32,6 +32,7 @@ internal sealed class ReplicaSurroundings(
     public ContainerEngine Engine { get; } = engine;
     public NodeNetworks Networks => dataPlane.Networks;
     public SecretFiles Secrets { get; } = secrets;
+    public BindPaths Paths { get; } = new(engine.Volumes.Paths);
     public ILogger Logger { get; } = logger;
     public required NodeLease Lease { get; init; }
 
@@ -70,6 +71,10 @@ internal sealed class ReplicaSurroundings(
         foreach (var replica in records.Select(r => r.Assignment)
             .OrderByDescending(r => Engine.Find(r.ReplicaId)?.Record.CreatedAtUnixMs))
             KeepVolumes(replica);
+        // A file server may not answer, and must not delay the start of the agent.
+        foreach (var replica in records.Select(r => r.Assignment).Where(r => r.Spec.Container.Mounts.Count > 0))
+            if (Engine.Find(replica.ReplicaId) is { State: not ContainerState.Ended } container)
+                _ = Task.Run(() => Paths.Note(replica, container.Record.CreatedAtUnixMs));
     }
 
     /// <summary>Saves the record. A full disk is only logged, because this agent can continue without the file. Only a
@@ -110,6 +115,7 @@ internal sealed class ReplicaSurroundings(
         if (Engine.Find(replicaId) is { } container)
             await Engine.RemoveAsync(container);
         dataPlane.Forget(replicaId);
+        Paths.Forget(replicaId);
         File.Delete(PathOf(replicaId));
     }
 
@@ -162,8 +168,14 @@ internal sealed class ReplicaSurroundings(
         var files = await Secrets.MakeAsync(replica, report, cancellationToken);
         var attachment = await AttachAsync(replica, report, cancellationToken);
         using var turn = await TakeTurnAsync(cancellationToken);
-        await Task.Run(() => Engine.Create(ContainerSetup.Of(replica, image, attachment, files)), cancellationToken);
+        await Task.Run(() => Create(replica, ContainerSetup.Of(replica, image, attachment, files)), cancellationToken);
         return attachment;
+    }
+
+    private void Create(Assignment replica, ContainerOptions options)
+    {
+        Paths.Check(replica);
+        Paths.Note(replica, Engine.Create(options).Record.CreatedAtUnixMs);
     }
 
     public async Task StartAsync(Assignment replica, ContainerLease? lease, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Sharing;
-using Orchestrator.Engine.Volumes;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -15,17 +15,30 @@ internal sealed class SessionNode(
     AgentOptions options, NodeMembership membership, ServerChannel servers, DataPlane dataPlane, StreamServer streams,
     UsageMeter meter, DiskWatch disks, ImageReports images, ILogger logger) : ISessionNode
 {
+    private const int StoredMost = 2000;
+
     private readonly Readmission _readmission = new(options, membership, servers, logger);
     private readonly AgentProcess _process = new(membership.Directory);
+    private IReadOnlyList<string>? _formerIds;
+    private IReadOnlyList<StoredVolume> _stored = [];
 
     /// <summary>Stores images on this node for the cluster's own image registry.</summary>
     public required RegistryNode Registry { get; init; }
 
-    public required VolumeStore Volumes { get; init; }
+    public required ContainerEngine Engine { get; init; }
+
+    public required BindPaths Paths { get; init; }
+
+    public required SurroundingsLook Surroundings { get; init; }
 
     public required AuthorityFollower Authority { get; init; }
 
-    public IEnumerable<string> Troubles => [.. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles];
+    public IEnumerable<string> Troubles =>
+    [
+        .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles,
+        .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
+            : (string[])[],
+    ];
 
     public Register Introduce()
     {
@@ -33,12 +46,14 @@ internal sealed class SessionNode(
         {
             NodeId = membership.Identity.Current.Id,
             Hostname = options.Hostname,
-            Description = Agent.Machine.Describe(options),
+            Description = Agent.Machine.Describe(options, membership.Servers),
             Labels = { options.Labels.ToDictionary() },
         };
         register.Description.WireguardKey = dataPlane.Networks.TunnelKey ?? "";
         register.Description.AuthorityStep = Authority.Step;
         _process.Introduce(register);
+        _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
+        _stored = [.. StoredVolumes.Named(Engine.Volumes).Concat(StoredVolumes.Paths(Engine.Volumes)).Take(StoredMost)];
         return register;
     }
 
@@ -51,9 +66,14 @@ internal sealed class SessionNode(
 
     public void Remember(IReadOnlyList<string> addresses)
     {
-        membership.Remember([.. addresses]);
+        membership.Remember(
+            addresses is [var only] && IsOwnServer(only) ? LocalServers.WithLoopback(addresses) : addresses);
         servers.Addresses = membership.Servers;
     }
+
+    // The machine may have lost the server's address meanwhile, so a server that was found here once stays here.
+    private bool IsOwnServer(string server) => LocalServers.IsHere(server)
+        || LocalServers.WithLoopback([server]).All(membership.Servers.Contains);
 
     public int FollowAuthority(int step)
     {
@@ -85,7 +105,11 @@ internal sealed class SessionNode(
 
     public GuestReport Guests() => dataPlane.Guests();
 
-    public MachineReport Machine() => new() { Programs = dataPlane.Programs, Replicas = { disks.Replicas } };
+    public MachineReport Machine() => new()
+    {
+        Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds }, Volumes = { _stored },
+        FormerIds = { _formerIds ?? [] }, Surroundings = Surroundings.Found,
+    };
 
     public ImageReport? Images(bool isFirst) => images.Next(isFirst);
 
@@ -96,12 +120,6 @@ internal sealed class SessionNode(
         NodeNumber = dataPlane.NodeNumber,
         Networks = { dataPlane.ClusterNetworks },
         Manifests = { Registry.Complete },
-        Volumes =
-        {
-            from name in Volumes.Names
-            let info = Volumes.Find(name)
-            where info is { OfCluster: true, Unfilled: false, Source: null }
-            select new StoredVolume { Name = name, Arrival = info.Arrival ?? "", CreatedMs = info.CreatedAtUnixMs },
-        },
+        Volumes = { StoredVolumes.Named(Engine.Volumes), StoredVolumes.Paths(Engine.Volumes) },
     };
 }

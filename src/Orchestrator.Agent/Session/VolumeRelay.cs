@@ -1,10 +1,14 @@
+using System.Text;
+using System.Text.Unicode;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Agent.Local;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Copying;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Session;
 
@@ -28,6 +32,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
 
     private async Task<VolumeData> AnswerAsync(VolumeCall call)
     {
+        if (DataPaths.IsPath(call.Name) && call.Verb is VolumeVerb.VolumeRead or VolumeVerb.VolumeWrite)
+            CheckPath(call);
         switch (call.Verb)
         {
             case VolumeVerb.VolumeRead:
@@ -39,15 +45,32 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                 break;
             case VolumeVerb.VolumeDecline:
                 engine.Volumes.Decline(call.Arrival);
+                if (DataPaths.IsPath(call.Name))
+                    new PathArrival(call.Name, call.Arrival).Delete();
                 break;
             case VolumeVerb.VolumeRemove:
-                RefuseUsed(call.Name);
+                if (!DataPaths.IsPath(call.Name))
+                    RefuseUsed(call.Name);
                 await Task.Run(() => engine.Volumes.Remove(call.Name), stopping);
                 break;
             case VolumeVerb.VolumeMeasure:
                 return new VolumeData { SizeBytes = await MeasureAsync(call.Name) };
         }
         return new VolumeData { Sum = new VolumeSum() };
+    }
+
+    private static void CheckPath(VolumeCall call)
+    {
+        var path = call.Name;
+        if (File.Exists(path))
+            throw new ContainerException(
+                $"{path} is a single file, and only directories are copied; copy it yourself. Afterwards, `orc volume "
+                + $"rm --force {path}` lets its services run on any node");
+        if (!DataPaths.MayHoldData(Path.Exists(path) ? FileSystem.RealPath(path) : DataPaths.Normalize(path)))
+            throw new ContainerException($"{path} belongs to the system, so it is neither copied nor replaced");
+        if (call is { Verb: VolumeVerb.VolumeWrite, Replaces: false } && Path.Exists(path)
+            && !PathArrival.IsEmpty(path))
+            throw new ContainerException($"{path} has files that the cluster does not know; move them away first");
     }
 
     private async Task<VolumeData> ReadAsync(VolumeCall call)
@@ -58,10 +81,15 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         await send(await SizeAsync(call.Name));
         if (call.Passes)
             return await ReadInPassesAsync(call);
-        var snapshot = new VolumeSnapshot(engine, call.Name);
+        var snapshot = new VolumeSnapshot(engine, call.Name)
+        {
+            Copied = call.CopiesFirst ? () => send(new VolumeData { Copied = true }) : null,
+        };
         TreeSum sum;
         await using (var pieces = Pieces())
-            sum = await (call.Unused ? engine.Volumes.PackAsync(call.Name, call.Arrival, pieces, stopping) : snapshot.WriteAsync(call.Arrival, pieces, stopping));
+            sum = await (call is { Unused: true, CopiesFirst: false }
+                ? engine.Volumes.PackAsync(call.Name, call.Arrival, pieces, stopping, call.TextNames)
+                : snapshot.WriteAsync(call.Arrival, pieces, stopping));
         await send(new VolumeData { End = true });
         var answer = Answer(sum);
         answer.Sum.FrozenMs = (long)snapshot.Frozen.TotalMilliseconds;
@@ -72,7 +100,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     /// before the last pass.</summary>
     private async Task<VolumeData> ReadInPassesAsync(VolumeCall call)
     {
-        using var passes = engine.Volumes.ReadInPasses(call.Name, call.Arrival);
+        using var passes = engine.Volumes.ReadInPasses(call.Name, call.Arrival, call.TextNames);
         while (!passes.IsReady)
             await SendPassAsync(passes, isLast: false);
         await send(new VolumeData { Ready = true });
@@ -90,7 +118,11 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         do
         {
             removed.TryDequeue(out var paths);
-            await send(new VolumeData { Pass = new VolumePass { Removed = { paths ?? [] }, More = removed.Count > 0, Last = isLast } });
+            var names = (paths ?? []).Select(ByteName.ToBytes).ToLookup(name => Utf8.IsValid(name));
+            var pass = new VolumePass { More = removed.Count > 0, Last = isLast };
+            pass.Removed.AddRange(names[true].Select(name => Encoding.UTF8.GetString(name)));
+            pass.RemovedBytes.AddRange(names[false].Select(name => ByteString.CopyFrom(name)));
+            await send(new VolumeData { Pass = pass });
         }
         while (removed.Count > 0);
         await using (var pieces = Pieces())
@@ -101,7 +133,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private async Task<VolumeData> WriteAsync(VolumeCall call)
     {
         RefuseUsed(call.Name);
-        new DiskRoom(call.NeededBytes, call.NeededFiles).CheckFits($"volume {call.Name}", engine.Volumes.Free);
+        new DiskRoom(call.NeededBytes, call.NeededFiles)
+            .CheckFits($"volume {call.Name}", engine.Volumes.FreeFor(call.Name));
         if (call.Passes)
             return Answer(await engine.Volumes.TakeAsync(call.Name, call.Arrival, TakePassesAsync));
         await using var tar = new ChunkStream(NextAsync);
@@ -114,7 +147,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         {
             var pass = (await ReceiveAsync()).Pass
                 ?? throw new IOException("expected a list of removed files at the beginning of a pass");
-            copy.Remove(pass.Removed);
+            copy.Remove(pass.Removed.Select(ByteName.FromText));
+            copy.Remove(pass.RemovedBytes.Select(name => ByteName.FromBytes(name.Span)));
             if (pass.More)
                 continue;
             await using var tar = new ChunkStream(NextAsync);
@@ -152,7 +186,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
 
     private void RefuseUsed(string name)
     {
-        var users = engine.Containers.Where(c => c.State != ContainerState.Ended && c.Record.Volumes.Contains(name)).Select(c => c.Id).ToList();
+        var users = VolumeUsers.Of(engine, name).Select(c => c.Id).ToList();
         if (users.Count > 0)
             throw new ContainerException($"volume {name} is in use by {string.Join(", ", users)}");
     }

@@ -11,7 +11,7 @@ internal static class ClusterSettings
     private const string Accepted =
         "rebalance=on, rebalance=off, rebalance-after=DURATION such as 10m, acme-directory=URL, "
         + "acme-email=ADDRESS, acme-root=FILE, acme-eab=KEYID:FILE, "
-        + "registry-copies=1 to 7 or node-logins=all|needed";
+        + "registry-copies=1 to 7, node-logins=all|needed or subnet-pool=SUBNET from /8 to /22";
 
     // Some certificate authorities require a customer key (ACME external account binding). These are the names of its
     // setting and of its secret. The server uses the same names in Control/Ordering/AcmeSettings.
@@ -25,7 +25,8 @@ internal static class ClusterSettings
             Description = $"{Accepted}: whether running replicas move to nodes that have joined or returned; "
                 + "where certificates for tls: auto are ordered; "
                 + "how many nodes have each image of the cluster's registry; "
-                + "whether nodes get the logins for all registries",
+                + "whether nodes get the logins for all registries; "
+                + "where new networks get their subnets",
         };
         settings.Validators.Add(result =>
         {
@@ -53,6 +54,7 @@ internal static class ClusterSettings
         $"rebalance={(settings.Rebalance ? "on" : "off")}{(settings.RebalanceAfterMs > 0 ? $" rebalance-after={Amount.Seconds(settings.RebalanceAfterMs)}" : "")}"
         + (settings.RegistryCopies > 0 ? $" registry-copies={settings.RegistryCopies}" : "")
         + (settings.NeededLoginsOnly ? " node-logins=needed" : "")
+        + (settings.SubnetPool.Length > 0 ? $" subnet-pool={settings.SubnetPool}" : "")
         + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
 
     /// <summary>Reads a setting for the customer key of a certificate authority, which has the form acme-eab=ID:FILE.
@@ -103,6 +105,9 @@ internal static class ClusterSettings
                 return true;
             case ["node-logins", "all" or "needed"]:
                 update.NeededLoginsOnly = setting.EndsWith("needed", StringComparison.Ordinal);
+                return true;
+            case ["subnet-pool", var pool] when pool.Length == 0 || Model.Allocating.SubnetPool.IsValid(pool):
+                update.SubnetPool = pool;
                 return true;
             case ["registry-copies", [>= '1' and <= '7'] copies]:
                 update.RegistryCopies = copies[0] - '0';

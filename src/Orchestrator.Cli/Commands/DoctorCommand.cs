@@ -45,9 +45,11 @@ internal static class DoctorCommand
             response.Findings.Insert(0, new Finding
             {
                 Subject = "servers", Problem =
-                    "no server answers, so only this machine was examined: "
+                    "no leading server answers, so only this machine was examined: "
                     + $"{e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}",
-                Remedy = "check whether the servers' machines are up, and read the log of orcd there",
+                Remedy = "check whether the servers' machines are up, and read the log of orcd there. If a majority "
+                    + "of the servers is lost for good, run `orcd continue-alone` on one that is left; see "
+                    + "docs/operating/failures.md",
             });
             return response;
         }

@@ -47,13 +47,16 @@ internal static class RegistryCommands
                 "REPOSITORY:TAG removes a tag, REPOSITORY@DIGEST an image with its tags, REPOSITORY everything in it",
             Arity = ArgumentArity.OneOrMore,
         };
+        var force = new Option<bool>("--force", "-f") { Description = "also remove an image that a service runs" };
         return shell.On(
-            new Command("rm", "Remove images from the cluster's registry") { names },
+            new Command("rm", "Remove images from the cluster's registry") { names, force },
             async (session, parse, cancellation) =>
         {
             foreach (var name in parse.GetRequiredValue(names))
             {
-                await session.Api.RemoveFromRegistryAsync(Read(name), cancellationToken: cancellation);
+                var request = Read(name);
+                request.Force = parse.GetValue(force);
+                await session.Api.RemoveFromRegistryAsync(request, cancellationToken: cancellation);
                 session.Out.WriteLine($"{name} is removed");
             }
             return ExitCode.Done;

@@ -10,17 +10,19 @@ namespace Orchestrator.Cli.Commands;
 /// <summary>Implements <c>orc volume backup</c>, which uses the scheduled backups of volumes.</summary>
 internal static class VolumeBackupCommands
 {
-    private const string VolumeText = "STACK_NAME or STACK/NAME; add @NODE if the volume is on several nodes";
+    private const string VolumeText =
+        "STACK_NAME, STACK/NAME or the path of a bind mount; add @NODE if the volume is on several nodes";
 
     public static Command Create(Shell shell) => new("backup", "Back volumes up regularly, and restore them")
     {
-        new VolumeScheduleCommand().Create(shell), Now(shell), List(shell), Restore(shell),
+        new VolumeScheduleCommand().Create(shell), Now(shell), List(shell), Verify(shell), Restore(shell),
     };
 
     public static Argument<string> Volume() => new("VOLUME") { Description = VolumeText };
 
-    public static VolumeScheduleName NameOf(string text) => text.Split('@', 2) is [var volume, var node]
-        ? new() { Volume = volume, Node = node } : new() { Volume = text };
+    public static VolumeScheduleName NameOf(string text) =>
+        text.LastIndexOf('@') is var at && at > text.LastIndexOf('/')
+        ? new() { Volume = text[..at], Node = text[(at + 1)..] } : new() { Volume = text };
 
     private static Command Now(Shell shell)
     {
@@ -48,13 +50,29 @@ internal static class VolumeBackupCommands
         });
     }
 
+    private static Argument<string?> Backup() =>
+        new("BACKUP") { Description = "name of a backup; default: the newest", Arity = ArgumentArity.ZeroOrOne };
+
+    private static Command Verify(Shell shell)
+    {
+        var (volume, backup) = (Volume(), Backup());
+        return shell.On(
+            new Command("verify", "Read a whole backup to check that it can be restored") { volume, backup },
+            async (session, parse, cancellation) =>
+        {
+            var request = new VerifyVolumeBackupRequest
+            {
+                Schedule = NameOf(parse.GetRequiredValue(volume)), Backup = parse.GetValue(backup) ?? "",
+            };
+            using var call = session.Api.VerifyVolumeBackup(request, cancellationToken: cancellation);
+            await new TransferView(session, request.Schedule.Volume).ShowAsync(call.ResponseStream, cancellation);
+            return ExitCode.Done;
+        });
+    }
+
     private static Command Restore(Shell shell)
     {
-        var volume = Volume();
-        var backup = new Argument<string?>("BACKUP")
-        {
-            Description = "name of a backup; default: the newest", Arity = ArgumentArity.ZeroOrOne,
-        };
+        var (volume, backup) = (Volume(), Backup());
         var to = Flag.Text("--to", "VOLUME", "write the files into this volume instead");
         var node = Flag.Text("--node", "NODE", "target node, if the volume is new or its node is lost");
         var stop = Flag.Switch("--stop", "stop the replicas that use the volume meanwhile");

@@ -19,6 +19,7 @@ internal static class MountReader
         { "source", (f, m) => m.Source = f.Text("a volume or a path") ?? "" },
         { "target", (f, m) => m.Target = f.Text("an absolute path") ?? "" },
         { "read_only", (f, m) => m.ReadOnly = f.Flag() ?? false },
+        { "x-orc-shared", (f, m) => m.Shared = f.Flag() ?? false },
         { "consistency", (f, _) => f.Warn("has no effect: the container sees the node's own files") },
         { "bind", (f, m) => s_bindKeys!.Read(f, m) },
         { "volume", (f, m) => s_volumeKeys!.Read(f, m) },
@@ -47,6 +48,8 @@ internal static class MountReader
         { "size", (f, m) => m.TmpfsSizeBytes = ValueReaders.Bytes(f) ?? 0 },
         { "mode", (f, m) => m.TmpfsMode = FileModeReader.Read(f, "an octal mode such as \"1777\"") ?? 0 },
     };
+
+    public static IEnumerable<string> Keys => s_keys;
 
     public static void Read(Field field, ServiceDraft service)
     {
@@ -85,6 +88,8 @@ internal static class MountReader
             other.RefuseKey($"cannot be used with `type: {type}`; leave it out, or change the type");
         if (mount.Type == MountType.Bind && mount.Source.Length == 0)
             item.Refuse("a bind mount needs a source; add `source:` with a path of the node");
+        if (mount is { Shared: true, Type: not MountType.Bind })
+            item.Refuse($"x-orc-shared cannot be used with `type: {type}`; it is for the path of a bind mount");
         if (mount.Type == MountType.Tmpfs && mount.Source.Length > 0)
             item.Refuse("a tmpfs cannot have a source; leave `source` out");
         mount.CreateHostPath &= mount.Type == MountType.Bind;

@@ -4,10 +4,11 @@ using Orchestrator.Compose.Fields;
 namespace Orchestrator.Compose.Services;
 
 /// <summary>Reads security_opt. For AppArmor and SELinux, it accepts only Docker's default and the options that turn
-/// them off. These have no effect, because containers do not use AppArmor or SELinux.</summary>
+/// them off, because containers have one fixed profile and no label.</summary>
 internal static class SecurityReader
 {
-    private const string Accepted = "no-new-privileges:true, no-new-privileges:false, seccomp:unconfined or seccomp:FILE; AppArmor and SELinux are not used";
+    private const string Accepted = "no-new-privileges:true, no-new-privileges:false, seccomp:unconfined, seccomp:FILE "
+        + "or apparmor:unconfined";
 
     public static void Read(Field field, ServiceDraft service)
     {
@@ -35,7 +36,9 @@ internal static class SecurityReader
                 return "seccomp=unconfined";
             case ("seccomp", { Length: > 0 }):
                 return Profile(item, value, service);
-            case ("apparmor", "unconfined" or "docker-default") or ("label", "disable"):
+            case ("apparmor", "unconfined"):
+                return "apparmor=unconfined";
+            case ("apparmor", "docker-default") or ("label", "disable"):
                 return null;
             case ("systempaths", "unconfined"):
                 item.Refuse(

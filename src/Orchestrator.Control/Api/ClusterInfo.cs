@@ -133,5 +133,6 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         Acme = cluster.Acme,
         RegistryCopies = CopyRules.Wanted(cluster),
         NeededLoginsOnly = cluster.NeededLoginsOnly,
+        SubnetPool = cluster.SubnetPool,
     };
 }

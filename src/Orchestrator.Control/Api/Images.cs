@@ -1,5 +1,4 @@
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Sharing;
@@ -61,8 +60,7 @@ internal sealed class Images(RegistryClient registry)
         }
         // These checks come last, because the volumes of a service are known only after its image was read.
         if (!isRun)
-            warnings.AddRange(
-                [.. OverlapWarnings.Resolve(spec), .. VolumeOwner.Warnings(state, spec), .. UnnamedData.Warnings(state, spec)]);
+            warnings.AddRange([.. OverlapWarnings.Resolve(spec), .. VolumeOwner.Warnings(state, spec)]);
         var errors = pulled.Zip(answers).Where(a => a.Second.Error is not null)
             .Select(a => $"service {a.First.Name}: {a.Second.Error}").ToList();
         return errors.Count == 0 ? warnings : throw Refusals.Precondition(string.Join("\n", errors));

@@ -37,13 +37,19 @@ internal sealed class Nodes(ReplicatedStore store, Proposals proposals, Leader l
         RemoveNodeRequest request, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        var node = Lookup.Node(store.State, request.Node);
-        // A ready node cannot be removed, because its agent would register it again at once.
-        if (node.Status == NodeStatus.NodeReady)
+        var node = Lookup.NodeToRemove(store.State, request.Node);
+        // A node whose agent was stopped in order stays ready for a while, because the agent may only be restarting.
+        var isStopped = leader.Current is { } work && work.Sessions.Find(node.Id) is null
+            && work.Heartbeats.EndRestart(node.Id);
+        // Any other ready node cannot be removed, because its agent would register it again at once.
+        if (node.Status == NodeStatus.NodeReady && !isStopped)
             throw Refusals.Precondition(
                 $"node {node.Hostname} is still running and cannot be removed; drain it, stop its agent, and then "
                 + "remove it");
         var change = new Change { Operations = { NodeRemoval.Operations(store.State, node, request.Force) } };
+        if (isStopped)
+            change.Operations.Insert(
+                0, new() { SetNodeStatus = new() { NodeId = node.Id, Status = NodeStatus.NodeDown } });
         foreach (var removal in change.Operations.Select(o => o.RemoveNode).OfType<RemoveNode>())
             removal.Revoke = true;
         var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);

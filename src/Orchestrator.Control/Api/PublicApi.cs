@@ -144,6 +144,11 @@ internal sealed class PublicApi(
         ServerCallContext context) =>
         volumeBackups.RestoreAsync(request, responseStream, Caller.Of(context), context.CancellationToken);
 
+    public override Task VerifyVolumeBackup(
+        VerifyVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responseStream,
+        ServerCallContext context) =>
+        volumeBackups.VerifyAsync(request, responseStream, context.CancellationToken);
+
     public override Task<ListEndpointsResponse> ListEndpoints(ListEndpointsRequest request, ServerCallContext context) =>
         endpoints.ListAsync(request, context.CancellationToken);
 

@@ -88,7 +88,9 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
     public override async Task<RemoveManifestResponse> RemoveManifest(
         RemoveManifestRequest request, ServerCallContext context)
     {
-        await StateAsync(context, request.User, RegistryRight.Push);
+        var state = await StateAsync(context, request.User, RegistryRight.Push);
+        if (NamedImages.WhyKept(state, request.Repository, request.Digest) is { } kept)
+            throw new RpcException(new(StatusCode.PermissionDenied, kept.Message));
         var remove = new RemoveManifest { Repository = request.Repository, Digest = request.Digest };
         var refusal = await ProposeAsync(new() { RemoveManifest = remove }, context);
         if (refusal is null or { Kind: RefusalKind.NotFound })

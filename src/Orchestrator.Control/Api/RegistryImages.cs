@@ -1,4 +1,5 @@
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Indexes;
@@ -6,7 +7,7 @@ using Orchestrator.Model.Indexes;
 namespace Orchestrator.Control.Api;
 
 /// <summary>Lists and removes images of the cluster's registry for the commands of <c>orc registry</c>.</summary>
-internal sealed class RegistryImages(Proposals proposals)
+internal sealed class RegistryImages(ReplicatedStore store, Proposals proposals)
 {
     public static ListRegistryResponse List(ClusterState state, string name)
     {
@@ -30,6 +31,10 @@ internal sealed class RegistryImages(Proposals proposals)
     public async Task<RemoveFromRegistryResponse> RemoveAsync(
         RemoveFromRegistryRequest request, Caller caller, CancellationToken cancellation)
     {
+        // A service names its image by digest, so it needs no tag.
+        if (request is { Force: false } and ({ Digest.Length: > 0 } or { Tag.Length: 0 })
+            && NamedImages.WhyKept(store.State, request.Repository, request.Digest) is { } kept)
+            throw Refusals.Of(kept);
         var result = await proposals.ProposeAsync(OperationOf(request), "", caller.Actor, cancellation);
         return result.Refusal is null ? new() : throw Refusals.Of(result.Refusal);
     }

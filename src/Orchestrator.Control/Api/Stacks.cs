@@ -114,6 +114,8 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
         await store.ReadBarrierAsync(cancellation);
         var state = store.State;
         LevelRules.Reduce(resolved, state.FormatLevel);
+        KeptVolumes.Resolve(state, resolved);
+        warnings = [.. warnings, .. PartedData.Warnings(state, resolved)];
         var contents = StackSecrets.Seal(resolved, state, key);
         byte[] Open(string version) => key().Open(contents.FirstOrDefault(s => s.Version == version) ?? state.Secrets[version])
             ?? throw Refusals.Precondition(

@@ -1,6 +1,9 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Orchestrator.Model;
 using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Backups;
 
@@ -13,7 +16,7 @@ namespace Orchestrator.Control.Backups;
 internal sealed record BackupNames(string Start)
 {
     private const string End = ".backup", Time = "yyyyMMdd'T'HHmmss'Z'";
-    private const int IdCharacters = 8, TimeCharacters = 16, ShownMost = 5;
+    private const int IdCharacters = 8, TimeCharacters = 16, ShownMost = 5, PathCharacters = 100;
 
     public static BackupNames OfCluster { get; } = new("cluster-");
 
@@ -25,8 +28,14 @@ internal sealed record BackupNames(string Start)
     {
         var name = VolumeSchedules.NameOf(schedule)
             .Select(c => char.IsAsciiLetterOrDigit(c) || "_.-@".Contains(c, StringComparison.Ordinal) ? c : '_');
-        return new($"volume-{string.Concat(name)}-{Short(cluster.Id)}-");
+        return new($"volume-{Distinct(string.Concat(name), schedule)}-{Short(cluster.Id)}-");
     }
+
+    // Different paths may give the same characters, and a long one would not fit into the name of a file.
+    private static string Distinct(string name, VolumeSchedule schedule) => !DataPaths.IsPath(schedule.Volume) ? name
+        : name[Math.Max(1, name.Length - PathCharacters)..] + "."
+            + Short(Convert.ToHexStringLower(
+                SHA256.HashData(Encoding.UTF8.GetBytes(VolumeSchedules.NameOf(schedule)))));
 
     public static DateTimeOffset TimeOf(string name) =>
         DateTimeOffset.ParseExact(TimeIn(name), Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);

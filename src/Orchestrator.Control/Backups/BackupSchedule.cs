@@ -32,14 +32,15 @@ internal sealed class BackupSchedule(
             .Or(BackupSecrets.Of(store.State, key()));
         if (secrets.Error is { } wrong)
             throw Refusals.Invalid(wrong);
-        var report = await new ScheduledBackup(store, time).MakeAsync(request.Plan, key(), () => secrets, cancellation);
-        if (report.Error.Length > 0)
+        var reports = await new ScheduledBackup(store, time).MakeAsync(
+            new() { Plan = request.Plan }, key(), () => secrets, cancellation);
+        if (reports[0].Error.Length > 0)
             throw Refusals.Precondition(
-                $"the backups were not scheduled, because the first one failed: {report.Error}");
+                $"the backups were not scheduled, because the first one failed: {reports[0].Error}");
         return
         [
             .. secrets.Operations(key()), new Operation { SetBackupPlan = new() { Plan = request.Plan } },
-            new Operation { ReportBackup = new() { Backup = report } },
+            .. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } }),
         ];
     }
 

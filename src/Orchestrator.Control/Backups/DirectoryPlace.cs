@@ -11,6 +11,7 @@ internal sealed class DirectoryPlace : IBackupPlace
     /// not be mounted yet.</exception>
     public DirectoryPlace(string path)
     {
+        PlaceCheck.RefusePrivate(path, Mounts.Containing(Directory.Exists(path) ? FileSystem.RealPath(path) : path));
         if (!Directory.Exists(path))
             throw new DirectoryNotFoundException(
                 $"there is no such directory on server {Environment.MachineName}; create or mount it on each server");

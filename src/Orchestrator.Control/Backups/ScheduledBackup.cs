@@ -10,13 +10,13 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(30);
 
-    private Task<long> _storing = Task.FromResult(0L);
+    private Task _storing = Task.CompletedTask;
 
-    /// <returns>A report. If the backup has failed, the report contains the error.</returns>
-    public async Task<ClusterBackupReport> MakeAsync(
-        BackupPlan plan, DataKey? key, Func<BackupSecrets> secrets, CancellationToken cancellation)
+    /// <returns>The reports, as <see cref="BackupReports.Of"/> describes them.</returns>
+    public async Task<IReadOnlyList<ClusterBackupReport>> MakeAsync(
+        BackupRecord record, DataKey? key, Func<BackupSecrets> secrets, CancellationToken cancellation)
     {
-        var now = time.GetUtcNow();
+        var (plan, now) = (record.Plan, time.GetUtcNow());
         var report = new ClusterBackupReport { AtMs = now.ToUnixTimeMilliseconds(), Server = Environment.MachineName };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(s_longest);
@@ -29,8 +29,10 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
             report.Name = BackupNames.OfCluster.Of(BackupNames.IdOf(state.Cluster!), now);
             // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled.
             // So the backup runs on another thread, and the leader stops waiting for it after the time limit.
-            _storing = Task.Run(() => StoreAsync(plan, state, key, secrets, now, stop), stop);
-            report.Bytes = await _storing.WaitAsync(stop);
+            var storing = Task.Run(() => StoreAsync(record, state, key, secrets, now, stop), stop);
+            _storing = storing;
+            (report.Bytes, var problem) = await storing.WaitAsync(stop);
+            return BackupReports.Of(report, problem);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -40,20 +42,28 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
         {
             report.Error = $"{plan.Place}: {e.Message}";
         }
-        return report;
+        return [report];
     }
 
-    private static async Task<long> StoreAsync(
-        BackupPlan plan, ClusterState state, DataKey? key, Func<BackupSecrets> secrets, DateTimeOffset now,
+    private static async Task<(long Bytes, string? Problem)> StoreAsync(
+        BackupRecord record, ClusterState state, DataKey? key, Func<BackupSecrets> secrets, DateTimeOffset now,
         CancellationToken cancellation)
     {
         var (id, known) = (BackupNames.IdOf(state.Cluster!), secrets());
-        using var place = BackupPlaces.Open(plan, known);
+        using var place = BackupPlaces.Open(record.Plan, known);
+        var missing = PlaceCheck.BeforeBackup(record, await place.ListAsync(BackupNames.OfCluster.Start, cancellation));
         ReadOnlyMemory<byte>[] content = [Write(state, key, known.Password, now)];
         var bytes = await place.PutAsync(
             BackupNames.OfCluster.Of(id, now), content.ToAsyncEnumerable(), () => content[0].Length, cancellation);
-        await place.PruneAsync(BackupNames.OfCluster, id, plan.Keep, now, cancellation);
-        return bytes;
+        try
+        {
+            await place.PruneAsync(BackupNames.OfCluster, id, record.Plan.Keep, now, cancellation);
+            return (bytes, missing);
+        }
+        catch (Exception e) when (BackupPlaces.IsFailure(e))
+        {
+            return (bytes, $"old backups cannot be deleted: {e.Message}");
+        }
     }
 
     // The backup is written to memory first. It is compressed, so it is much smaller than the state, which is in memory

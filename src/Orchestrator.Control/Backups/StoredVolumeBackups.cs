@@ -45,9 +45,7 @@ internal sealed class StoredVolumeBackups(
         var name = Choose(await NamesAsync(schedule, place, cancellation), request.Backup, schedule);
         // The file is opened before replicas are stopped, so that a wrong password stops nothing.
         await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
-        var password = BackupSecrets.Of(schedule, key()).Password;
-        using var file = await WithinAsync(
-            name, _ => Task.FromResult(VolumeBackupFile.Open(input, password)), cancellation);
+        using var file = await DecryptAsync(schedule, name, input, cancellation);
         await responses.WriteAsync(new() { Step = $"gets the files of {name}" }, cancellation);
         var target = new SnapshotVolumeRequest
         {
@@ -57,6 +55,29 @@ internal sealed class StoredVolumeBackups(
         };
         await transfers.RestoreAsync(target, ReadAsync(name, file, cancellation), responses, caller, cancellation);
     }
+
+    /// <summary>Reads a backup to its end, so that damage and a wrong password show before a restore needs
+    /// it.</summary>
+    public async Task VerifyAsync(
+        VerifyVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses,
+            CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var schedule = VolumeScheduling.Find(store.State, request.Schedule?.Volume ?? "", request.Schedule?.Node ?? "");
+        using var place = await OpenAsync(schedule, cancellation);
+        var name = Choose(await NamesAsync(schedule, place, cancellation), request.Backup, schedule);
+        await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
+        using var file = await DecryptAsync(schedule, name, input, cancellation);
+        var check = new TarCheck(file.Tar);
+        while (await WithinAsync(name, _ => Task.FromResult(check.ReadOn()), cancellation))
+            await responses.WriteAsync(new() { Step = $"reads {name}", Bytes = check.Sum.Bytes }, cancellation);
+        await responses.WriteAsync(new() { Step = $"can be restored from {name}", Sum = check.Sum }, cancellation);
+    }
+
+    private Task<VolumeBackupFile> DecryptAsync(
+        VolumeSchedule schedule, string name, Stream input, CancellationToken cancellation) => WithinAsync(
+        name, _ => Task.FromResult(VolumeBackupFile.Open(input, BackupSecrets.Of(schedule, key()).Password)),
+        cancellation);
 
     private static ListVolumeBackupsResponse Overview(ClusterState state) => new()
     {

@@ -16,27 +16,49 @@ internal sealed class VolumeBackup(
 
     private readonly BackupNames _names = BackupNames.OfVolume(schedule, cluster);
     private readonly BackupPlan _plan = schedule.Record.Plan;
+    private readonly TaskCompletionSource _copied = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _hasBegun;
+    private volatile string? _missing;
     private long _volumeBytes;
 
-    public string Name => _names.Of(BackupNames.IdOf(cluster), now);
+    private string Name => _names.Of(BackupNames.IdOf(cluster), now);
 
+    /// <summary>Makes the backup. If its command of --after fails, it replaces the last such backup and deletes no
+    /// other one. So failed attempts neither displace the history nor fill the place.</summary>
+    /// <param name="report">Gets the name and the size when the backup is stored.</param>
+    /// <param name="isFirst">True if a failure refuses the schedule, so that no file must remain.</param>
     /// <param name="cancellation">Ends the backup, but not the command after it.</param>
     /// <param name="lost">Ends everything, because this server no longer leads.</param>
-    /// <returns>The size of the backup.</returns>
+    /// <returns>A problem that leaves the backup good, or null.</returns>
     /// <exception cref="RpcException">The backup has failed.</exception>
-    public async Task<long> MakeAsync(CancellationToken cancellation, CancellationToken lost)
+    public async Task<string?> MakeAsync(
+        ClusterBackupReport report, bool isFirst, CancellationToken cancellation, CancellationToken lost)
     {
         var patience = TimeSpan.FromMilliseconds(schedule.TimeoutMs);
         var storing = WithinAsync(patience, "the backup", StoreAsync, cancellation);
-        await ((Task)storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAny(storing, _copied.Task);
         // The second command also runs after a failure, because it may have to release a lock of the first one.
         var after = WithinAsync(s_afterPatience, "the command of --after", AfterAsync, lost);
         await ((Task)after).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var bytes = await storing;
+        report.Bytes = await storing;
+        report.Name = Name;
+        var attempt = isFirst && !after.IsCompletedSuccessfully ? Name : schedule.Record.Failed?.Name ?? "";
+        var problem = await TryPruneAsync(attempt, after.IsCompletedSuccessfully, cancellation);
         await after;
-        await WithinAsync(s_afterPatience, "the deletion of old backups", PruneAsync, cancellation);
-        return bytes;
+        return problem ?? _missing;
+    }
+
+    private async Task<string?> TryPruneAsync(string attempt, bool isGood, CancellationToken cancellation)
+    {
+        try
+        {
+            await WithinAsync(s_afterPatience, "the deletion", stop => PruneAsync(attempt, isGood, stop), cancellation);
+            return null;
+        }
+        catch (RpcException e)
+        {
+            return $"old backups cannot be deleted: {e.Status.Detail}";
+        }
     }
 
     // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled. So the
@@ -65,7 +87,7 @@ internal sealed class VolumeBackup(
     {
         using var place = BackupPlaces.Open(_plan, secrets);
         // The place is tried first, so that a failed one does not cause a dump or a stop at each new attempt.
-        await place.ListAsync(_names.Start, cancellation);
+        _missing = PlaceCheck.BeforeBackup(schedule.Record, await place.ListAsync(_names.Start, cancellation));
         cancellation.ThrowIfCancellationRequested();
         _hasBegun = true;
         if (commands is not null)
@@ -84,7 +106,8 @@ internal sealed class VolumeBackup(
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var request = new SnapshotVolumeRequest { Name = schedule.Volume, Node = schedule.Node, Stop = schedule.Stop };
         VolumeSum? sum = null;
-        await foreach (var data in snapshots.ReadAsync(request, cancellation))
+        Action? copied = schedule.After.Count > 0 ? () => _copied.TrySetResult() : null;
+        await foreach (var data in snapshots.ReadAsync(request, copied, cancellation))
         {
             hash.AppendData(data.Tar.Span);
             sum = data.Sum ?? sum;
@@ -102,10 +125,15 @@ internal sealed class VolumeBackup(
         return 0;
     }
 
-    private async Task<long> PruneAsync(CancellationToken cancellation)
+    private async Task<long> PruneAsync(string attempt, bool isGood, CancellationToken cancellation)
     {
         using var place = BackupPlaces.Open(_plan, secrets);
-        await place.PruneAsync(_names, BackupNames.IdOf(cluster), _plan.Keep, now, cancellation);
+        // Two backups within a second have the same name.
+        if (attempt.Length > 0 && attempt != schedule.Record.Done?.Name
+            && (attempt != Name || schedule.Record.Done is null))
+            await place.DeleteAsync(attempt, cancellation);
+        if (isGood)
+            await place.PruneAsync(_names, BackupNames.IdOf(cluster), _plan.Keep, now, cancellation);
         return 0;
     }
 }

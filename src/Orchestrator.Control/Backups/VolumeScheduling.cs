@@ -15,7 +15,7 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
     /// <exception cref="Grpc.Core.RpcException">There is none, or there are several.</exception>
     public static VolumeSchedule Find(ClusterState state, string volume, string node)
     {
-        var all = state.Cluster!.VolumeSchedules.Where(s => s.Volume == volume.Replace('/', '_')).ToList();
+        var all = state.Cluster!.VolumeSchedules.Where(s => s.Volume == VolumeLookup.NameOf(volume)).ToList();
         return all.Find(s => s.Node == node) ?? all switch
         {
             [] => throw Refusals.NotFound(
@@ -42,7 +42,8 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         }
         var schedule = Complete(store.State, request);
         using var reservation = work.VolumeBackups.Reserve(schedule);
-        schedule.Record.Done = await work.VolumeBackups.MakeAsync(schedule, cancellation);
+        var reports = await work.VolumeBackups.MakeAsync(schedule, isFirst: true, cancellation);
+        (schedule.Record.Done, schedule.Record.Failed) = (reports[0], reports.ElementAtOrDefault(1));
         return schedule.Record.Done.Error is { Length: > 0 } error
             ? throw Refusals.Precondition($"the backups were not scheduled, because the first one failed: {error}")
             : await PutAsync(schedule, caller, cancellation);
@@ -56,7 +57,9 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         using var reservation = work.VolumeBackups.Reserve(schedule);
         var report = await work.VolumeBackups.MakeAndRecordAsync(schedule, cancellation);
         return report.Error.Length > 0
-            ? throw Refusals.Precondition($"the backup of volume {schedule.Volume} failed: {report.Error}")
+            ? throw Refusals.Precondition(
+                $"the backup of volume {schedule.Volume} {(report.Bytes > 0 ? "was stored, but" : "failed:")} "
+                + report.Error)
             : WithoutSecrets(Find(store.State, schedule.Volume, schedule.Node));
     }
 

@@ -88,8 +88,14 @@ internal static class Lookup
         };
     }
 
-    /// <summary>Finds a node by its id or hostname.</summary>
-    public static Node Node(ClusterState state, string name)
+    /// <summary>Finds a node by its id or hostname. A machine that has joined anew has two nodes, and its hostname
+    /// means the one that is up.</summary>
+    public static Node Node(ClusterState state, string name) =>
+        state.Nodes.Values.Where(n => n.Hostname == name && n.Status == NodeStatus.NodeReady).ToList() is [var up]
+        && !state.Nodes.ContainsKey(name) ? up : NodeToRemove(state, name);
+
+    /// <summary>Finds a node by its id, or by a hostname that no other node has.</summary>
+    public static Node NodeToRemove(ClusterState state, string name)
     {
         if (state.Nodes.TryGetValue(name, out var exact))
             return exact;

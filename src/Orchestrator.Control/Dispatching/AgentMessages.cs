@@ -61,6 +61,10 @@ internal sealed class AgentMessages(
             uses.Note(session.NodeId, UsageCheck.Check(store.State, session.NodeId, usage, remarks));
         if (message.Machine is { } machine)
             Machines.Put(session.NodeId, machine, id => Registration.IsOn(store.State, id, session.NodeId));
+        // Each heartbeat checks the report again, because the state may have become ready for it meanwhile.
+        if (message.Machine is not null || message.Heartbeat is not null)
+            foreach (var news in Machines.NewsOf(session.NodeId, store.State))
+                Reports.TryAdd(news);
         if (message.Images is { } images)
             Images.Put(session.NodeId, images);
         if (message.Guests is { } guests)

@@ -59,6 +59,13 @@ internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, 
         return new() { Answer = (await leader.CurrentAsync(context.CancellationToken)).Certificates.AnswerTo(request.Token) ?? "" };
     }
 
+    public override async Task<AnnounceRestartResponse> AnnounceRestart(
+        AnnounceRestartRequest request, ServerCallContext context)
+    {
+        (await leader.CurrentAsync(context.CancellationToken)).Heartbeats.AnnounceRestart(Caller.Of(context).Id);
+        return new();
+    }
+
     private static void Check(string name, string field)
     {
         if (name.Length > NameMost)

@@ -34,6 +34,18 @@ internal sealed class Heartbeats(Liveness liveness)
                 liveness.ExpectRestart(node);
     }
 
+    public void AnnounceRestart(string nodeId)
+    {
+        lock (_lock)
+            liveness.AnnounceRestart(nodeId);
+    }
+
+    public bool EndRestart(string nodeId)
+    {
+        lock (_lock)
+            return liveness.EndRestart(nodeId);
+    }
+
     public Silence SilenceOf(string nodeId)
     {
         lock (_lock)

@@ -18,7 +18,7 @@ public sealed class Liveness
     /// <summary>The time for which a node may send no heartbeats after a restart of its agent was announced.</summary>
     private static readonly TimeSpan s_restart = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<string, long> _restarting = [];
+    private readonly Dictionary<string, long> _restarting = [], _announced = [];
     private readonly HeartbeatRule _rule;
     private readonly TimeProvider _time;
     private readonly Dictionary<string, (long At, bool Heard)> _nodes = [];
@@ -42,6 +42,15 @@ public sealed class Liveness
     /// containers go on running. During a long restart, this method must be called again.
     /// </summary>
     public void ExpectRestart(string nodeId) => _restarting[nodeId] = _time.GetTimestamp();
+
+    /// <summary>Notes that an agent has announced its own restart. The node gets the same time as during an upgrade,
+    /// until <see cref="EndRestart"/> is called.</summary>
+    public void AnnounceRestart(string nodeId) => _announced[nodeId] = _time.GetTimestamp();
+
+    /// <summary>Ends the time for an announced restart, because the agent is back or is not expected any
+    /// more.</summary>
+    /// <returns>False if the node had announced none.</returns>
+    public bool EndRestart(string nodeId) => _announced.Remove(nodeId);
 
     public void Forget(string nodeId) => _nodes.Remove(nodeId);
 
@@ -79,7 +88,8 @@ public sealed class Liveness
     }
 
     private bool IsRestarting(string nodeId, long now) =>
-        _restarting.TryGetValue(nodeId, out var said) && _time.GetElapsedTime(said, now) <= s_restart;
+        (_restarting.TryGetValue(nodeId, out var said) && _time.GetElapsedTime(said, now) <= s_restart)
+        || (_announced.TryGetValue(nodeId, out said) && _time.GetElapsedTime(said, now) <= s_restart);
 
     private TimeSpan Patience(bool heard) => heard ? _rule.DownAfter : _rule.DownAfter * 2;
 

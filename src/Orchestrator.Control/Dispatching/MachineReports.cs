@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Model;
+using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Dispatching;
@@ -10,7 +11,8 @@ namespace Orchestrator.Control.Dispatching;
 /// </summary>
 internal sealed class MachineReports
 {
-    private const int ReplicasMost = 1000, MessageMost = 500;
+    private const int ReplicasMost = 1000, MessageMost = 500, VolumesMost = 2000, PathMost = 1024;
+    private const int WordsMost = 256, WordMost = 64;
 
     private readonly ConcurrentDictionary<string, MachineReport> _byNode = new(StringComparer.Ordinal);
 
@@ -22,7 +24,19 @@ internal sealed class MachineReports
     {
         Programs = new() { Ports = { (report.Programs?.Ports ?? []).Where(p => p.Program.Length + p.Address.Length <= MessageMost).Take(TakenPorts.Most) } },
         Replicas = { report.Replicas.Take(ReplicasMost).Where(r => r.Message.Length <= MessageMost && isThere(r.ReplicaId)) },
+        Paths = { report.Paths.Where(p => p.Key.Length <= PathMost).Take(VolumesMost).ToDictionary() },
+        Volumes = { report.Volumes.Take(VolumesMost).Where(HoldingsCheck.IsGood).DistinctBy(v => v.Name) },
+        FormerIds = { Few(report.FormerIds) },
+        Surroundings = report.Surroundings is not { } around ? null
+            : new() { Hosts = { Few(around.Hosts) }, Routes = { Few(around.Routes) } },
     };
+
+    /// <summary>Returns the operations for those parts of the node's report that the state lacks.</summary>
+    public IEnumerable<Operation> NewsOf(string nodeId, ClusterState state) =>
+        _byNode.TryGetValue(nodeId, out var report) ? MachineNews.Of(state, nodeId, report) : [];
+
+    private static IEnumerable<string> Few(IEnumerable<string> words) =>
+        words.Where(word => word.Length <= WordMost && !word.Any(char.IsControl)).Take(WordsMost);
 
     public void Forget(string nodeId) => _byNode.TryRemove(nodeId, out _);
 

@@ -223,6 +223,9 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
 
     private DesiredState DesiredOf(Replica replica)
     {
+        // The order to stop could still reach a node that was only paused, and the replica could then not return.
+        if (replica.LostAs is not null && RunsHere(replica.Id))
+            return DesiredState.DesiredRunning;
         if (_held.ContainsKey(replica.Id) && (replica.IsLive() || MayGoOn(replica)))
             return DesiredState.DesiredRunning;
         return replica.IsLive() ? replica.Desired : DesiredState.DesiredShutdown;
@@ -256,6 +259,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         GivenUp = IsGivenUp(replica),
         ReadinessMs = replica.Observed?.ReadinessMs ?? 0,
         FoundVolumes = { VolumeNames.FoundBy(state, replica).ToDictionary(StringComparer.Ordinal) },
+        SharedPaths = { VolumeNames.SharedBy(state, replica) },
     };
 
     private static Assignment AssignmentOf(FoundReplica held) => new()

@@ -24,6 +24,9 @@ internal sealed class ObservedReports(LeaderProposals proposals)
     public ValueTask AddAsync(string nodeId, KeptManifestReport kept, CancellationToken cancellation) =>
         _reports.Writer.WriteAsync(OperationOf(nodeId, kept), cancellation);
 
+    /// <summary>Adds an operation that is found again later if the queue is full.</summary>
+    public void TryAdd(Operation news) => _reports.Writer.TryWrite(news);
+
     public static Operation OperationOf(string nodeId, KeptManifestReport kept) => new()
     {
         ReportCopy = new ReportCopy
@@ -69,5 +72,6 @@ internal sealed class ObservedReports(LeaderProposals proposals)
     }
 
     private static Actor ActorOf(IEnumerable<Operation> reports) =>
-        Actors.Agents(reports.Select(r => r.SetObserved?.NodeId ?? r.SetPrepared?.NodeId ?? r.ReportCopy.NodeId));
+        Actors.Agents(reports.Select(r => r.SetObserved?.NodeId ?? r.SetPrepared?.NodeId ?? r.SetPathKind?.NodeId
+            ?? r.InheritVolume?.NodeId ?? r.SetSurroundings?.NodeId ?? r.ReportCopy.NodeId));
 }

@@ -35,10 +35,11 @@ internal static class Registration
                 InitialLabels = { register.Labels },
             },
         },
-        new Operation { SetNodeStatus = new NodeStatusChange { NodeId = register.NodeId, Status = NodeStatus.NodeReady } },
         .. register.Replicas.Where(r => IsOn(state, r.ReplicaId, register.NodeId)).Select(r => ObservedReports.OperationOf(register.NodeId, r)),
         .. Lost(register, state),
         .. LostUnclaimed(register, state),
+        // The status comes last, because a node that becomes ready gets back the replicas that still run on it.
+        new Operation { SetNodeStatus = new() { NodeId = register.NodeId, Status = NodeStatus.NodeReady } },
     ];
 
     /// <summary>
@@ -62,7 +63,7 @@ internal static class Registration
         // probably replaced by another replica, which runs now.
         var returns = Returns.IsDue(state, register.NodeId);
         return state.ReplicasOn(register.NodeId).All.Values
-            .Where(replica => replica.IsLive() && !held.Contains(replica.Id)
+            .Where(replica => (replica.IsLive() || replica.LostAs is not null) && !held.Contains(replica.Id)
                 && (replica.State() >= ReplicaState.Starting || (returns && !replica.Spec.IsJob())))
             .Select(replica => new Operation
             {

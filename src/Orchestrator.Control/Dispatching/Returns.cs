@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Dispatching;
 
@@ -74,8 +75,9 @@ internal static class Returns
         return
         [
             .. usual.Where(o => o.SetNodeStatus is null),
-            .. holdings.Volumes.Chunk(PartVolumes).Select(
-                v => new Operation { AdoptVolumes = new() { NodeId = register.NodeId, Volumes = { v } } }),
+            .. holdings.Volumes.Where(v => !DataPaths.IsPath(v.Name) || state.FormatLevel >= FormatLevel.Third)
+                .Chunk(PartVolumes).Select(
+                    v => new Operation { AdoptVolumes = new() { NodeId = register.NodeId, Volumes = { v } } }),
             .. holdings.Replicas.Where(r => IsNew(state, r)).Select(r => Adopt(register.NodeId, r, holdings.Networks)),
             .. Copies(register.NodeId, holdings.Manifests.ToHashSet(StringComparer.Ordinal), state),
             .. usual.Where(o => o.SetNodeStatus is not null),

@@ -220,6 +220,7 @@ internal sealed class Sessions(
         Register register, IEnumerable<IReadOnlyList<Operation>> parts, CancellationToken cancellation)
     {
         heartbeats.Hear(register.NodeId);
+        heartbeats.EndRestart(register.NodeId);
         var result = new ChangeResult();
         foreach (var part in parts)
             result = await proposals.ProposeAsync(part, cancellation, Actors.Agents([register.NodeId]));

@@ -30,6 +30,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         limit.CancelAfter(s_patience);
         var servers = Task.WhenAll(state.Cluster!.Servers.OrderBy(s => s.Hostname, StringComparer.Ordinal).Select(s => ExamineAsync(state.Cluster, s, limit.Token)));
+        var backups = BackupLook.FindingsAsync(state, work.Key(), limit.Token);
         var nodes = await Task.WhenAll(
             from node in state.Nodes.Values.OrderBy(n => n.Hostname, StringComparer.Ordinal)
             select ExamineAsync(work, node, Questions(run, state, node, work.Sessions.Images), limit.Token));
@@ -40,11 +41,21 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             Findings =
             {
                 work.Sessions.Claims.Refused.Select(c => c.ToFinding()), UnclaimedReplicas.Findings(state),
-                BackupChecks.Of(state, NowMs), RotationRules.Findings(state), ClusterChecks.Of(nodes, await servers),
+                BackupChecks.Of(state, NowMs), await backups, RotationRules.Findings(state),
+                ClusterChecks.Of(nodes, await servers), WorkloadChecks.Of(state, NowMs), Troubles(state, work),
             },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };
     }
+
+    // Agents report these with each heartbeat. A machine that has other findings may repeat one of them here.
+    private static IEnumerable<Finding> Troubles(ClusterState state, LeaderWork work) =>
+        from trouble in work.Sessions.Troubles
+        select new Finding
+        {
+            Machine = state.Nodes.GetValueOrDefault(trouble.NodeId)?.Hostname ?? trouble.NodeId, Subject = "node",
+            Problem = trouble.Message, Remedy = "the log of the agent on this machine tells more",
+        };
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
@@ -62,7 +73,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         WholeBytes = state.Nodes.Values.Select(n => n.Description.DataMtu).Where(m => m > 0).DefaultIfEmpty().Min(),
     };
 
-    private static async Task<ExaminedNode> ExamineAsync(
+    private async Task<ExaminedNode> ExamineAsync(
         LeaderWork work, Node node, NodeExamination questions, CancellationToken cancellation)
     {
         NodeFacts? facts = null;
@@ -88,6 +99,8 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         return new ExaminedNode(node.Id, node.Hostname, peer.Address, facts, clock)
         {
             DataPort = peer.DataPort, ImageAddress = work.Sessions.Images.AddressOf(node.Id) ?? "",
+            OwnAddresses = [.. node.Description.OwnAddresses],
+            IsLockedOut = RotationRules.IsLockedOut(store.State.Cluster!, node),
         };
     }
 

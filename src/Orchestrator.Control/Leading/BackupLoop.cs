@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Backups;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Model;
 using Orchestrator.Model.Schedules;
 
 namespace Orchestrator.Control.Leading;
@@ -28,13 +29,14 @@ internal sealed class BackupLoop(
     private async Task MakeAsync(CancellationToken cancellation)
     {
         var (state, own) = (store.State, key());
-        var report = await _backup.MakeAsync(
-            state.Cluster!.Backups.Plan, own, () => BackupSecrets.Of(state, own), cancellation);
-        if (report.Error.Length > 0)
+        var reports = await _backup.MakeAsync(
+            state.Cluster!.Backups, own, () => BackupSecrets.Of(state, own), cancellation);
+        if (reports[0].Error.Length > 0)
             logger.LogError(
-                "the scheduled backup of the cluster failed: {Reason}; trying again in ten minutes", report.Error);
+                "the scheduled backup of the cluster failed: {Reason}; trying again in ten minutes", reports[0].Error);
         else
-            logger.LogInformation("the cluster is backed up: {Name}", report.Name);
-        await proposals.ProposeAsync([new() { ReportBackup = new() { Backup = report } }], cancellation);
+            logger.LogInformation("the cluster is backed up: {Name}", reports[0].Name);
+        await proposals.ProposeAsync(
+            [.. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } })], cancellation);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class LeaderWork
         var proposals = new LeaderProposals(proposer, leadership.Term, logger);
         var heartbeats = Heartbeats.Of(store.State, rule, time);
         Heartbeats = heartbeats;
-        (Lost, Term) = (lost, leadership.Term);
+        (Lost, Term, Key) = (lost, leadership.Term, key);
         _held = VolumeHold.All(store.State);
         _proposals = proposals;
         var clock = proposer.Clock;
@@ -63,6 +63,7 @@ internal sealed class LeaderWork
     public VolumeBackupLoop VolumeBackups { get; }
     public CancellationToken Lost { get; }
     public ulong Term { get; }
+    public Func<DataKey?> Key { get; }
 
     public async Task RunAsync(CancellationToken cancellation)
     {

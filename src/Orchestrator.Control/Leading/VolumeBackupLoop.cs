@@ -46,24 +46,29 @@ internal sealed class VolumeBackupLoop(
     /// <summary>Makes a backup, and records its result in the state.</summary>
     public async Task<ClusterBackupReport> MakeAndRecordAsync(VolumeSchedule schedule, CancellationToken cancellation)
     {
-        var report = await MakeAsync(schedule, cancellation);
+        var reports = await MakeAsync(schedule, isFirst: false, cancellation);
         var name = new VolumeScheduleName { Volume = schedule.Volume, Node = schedule.Node };
-        await proposals.ProposeAsync([new() { ReportVolumeBackup = new() { Schedule = name, Backup = report } }], lost);
-        return report;
+        await proposals.ProposeAsync(
+            [.. reports.Select(r => new Operation { ReportVolumeBackup = new() { Schedule = name, Backup = r } })],
+                lost);
+        return reports[^1];
     }
 
-    /// <returns>A report. If the backup has failed, the report contains the error.</returns>
-    public async Task<ClusterBackupReport> MakeAsync(VolumeSchedule schedule, CancellationToken cancellation)
+    /// <returns>The reports, as <see cref="BackupReports.Of"/> describes them.</returns>
+    public async Task<IReadOnlyList<ClusterBackupReport>> MakeAsync(
+        VolumeSchedule schedule, bool isFirst, CancellationToken cancellation)
     {
         var (state, now) = (store.State, time.GetUtcNow());
         var report = new ClusterBackupReport { AtMs = now.ToUnixTimeMilliseconds(), Server = Environment.MachineName };
+        // The report of a failure names the last attempt that was stored, so that the next backup deletes it.
+        report.Name = schedule.Record.Failed?.Name ?? "";
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lost);
         try
         {
             var backup = new VolumeBackup(
                 state.Cluster!, schedule, BackupSecrets.Of(schedule, key()), snapshots,
                 BackupCommands.For(state, schedule, streams), now);
-            (report.Name, report.Bytes) = (backup.Name, await backup.MakeAsync(stop.Token, lost));
+            return BackupReports.Of(report, await backup.MakeAsync(report, isFirst, stop.Token, lost));
         }
         catch (Exception e) when (!stop.IsCancellationRequested && e is not NotLeaderException)
         {
@@ -71,8 +76,8 @@ internal sealed class VolumeBackupLoop(
             report.Error = e is RpcException refusal ? refusal.Status.Detail : e.Message;
             // The pause before the next attempt begins now, even if this one has taken hours.
             report.AtMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            return [report];
         }
-        return report;
     }
 
     private async Task MakeDueAsync(VolumeSchedule schedule, IDisposable reservation, CancellationToken cancellation)

@@ -38,8 +38,8 @@ internal sealed class ServerList(ReplicatedStore store, Proposals proposals, Ide
             await ForgetUnlistedAsync(server, cancellation);
             if (Others(server).Count >= ReplicatedStore.MembersMax)
                 throw Refusals.Precondition(
-                    $"this cluster already has {ReplicatedStore.MembersMax} servers, and a cluster can have only one "
-                    + "server or three; remove one first");
+                    $"this cluster already has {ReplicatedStore.MembersMax} servers, which is the limit; "
+                    + "remove one first");
             await ChangeMembersAsync(() => store.AddMemberAsync(server.RaftAddress, cancellation));
             await ProposeAsync(new Operation { PutServer = new PutServer { Server = server } }, caller, cancellation);
             Report(server);

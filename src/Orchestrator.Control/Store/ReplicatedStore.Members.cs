@@ -9,7 +9,7 @@ namespace Orchestrator.Control.Store;
 public sealed partial class ReplicatedStore
 {
     /// <summary>Groups with more voters are not tested, so they are refused.</summary>
-    public const int MembersMax = 3;
+    public const int MembersMax = 5;
 
     private static readonly TimeSpan s_catchUpTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_catchUpPause = TimeSpan.FromMilliseconds(200);

@@ -7,6 +7,9 @@ namespace Orchestrator.Control.Volumes;
 /// <summary>Copies the files of a volume from one node to another.</summary>
 internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, TransferProgress progress)
 {
+    /// <summary>Has the meaning of <see cref="VolumeCall.Replaces"/>.</summary>
+    public bool Replaces { get; init; }
+
     /// <param name="read">The request to the sending node. If <c>Passes</c> is set, containers may still write to the
     /// volume at first. After they have stopped, the node sends what has changed.</param>
     /// <param name="arrival">The name of the copy on the receiving node.</param>
@@ -23,6 +26,7 @@ internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, Tran
         var write = new VolumeCall
         {
             Name = read.Name, Verb = VolumeVerb.VolumeWrite, Arrival = arrival, Passes = read.Passes, NeededBytes = size.NeededBytes, NeededFiles = size.NeededFiles,
+            Replaces = Replaces,
         };
         using var target = await streams.OpenAsync(to, write, cancellation);
         var answer = VolumeStreams.AnswerAsync(to, target, cancellation);

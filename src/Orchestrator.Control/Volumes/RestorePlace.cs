@@ -18,7 +18,8 @@ internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
                 $"the cluster has no volume '{request.Name}' yet; say on which node to create it, with --node NODE")
                 : InPlace(VolumeLookup.Copy(state, request.Name, ""));
         var node = Ready(Lookup.Node(state, request.Node));
-        return volume is null ? new(request.Name.Replace('/', '_'), node, null) : new(volume.Name, node, ReplacedBy(state, volume, node));
+        return volume is null ? new(VolumeLookup.NameOf(request.Name), node, null)
+            : new(volume.Name, node, ReplacedBy(state, volume, node));
     }
 
     /// <summary>

@@ -38,16 +38,19 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         if (!isUp && !request.Force)
             throw Refusals.Precondition(WhyForce(volume, copy, node));
         RefuseUsed(Show(store.State, volume, copy), isUp, request.Force);
-        if (isUp)
+        // An agent of an earlier release knows no paths, and has no record of one to remove.
+        if (isUp && !(DataPaths.IsPath(volume.Name) && VolumeStreams.IsOfEarlierRelease(node)))
             await RemoveFilesAsync(work, volume, node, cancellation);
         // A removed node may still have old data of a volume, which the cluster can no longer delete. The user confirms
         // with --force that these files are gone, so they are not reported as left over.
+        var isPath = DataPaths.IsPath(volume.Name);
         var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
         var forget = new ForgetVolume { Name = volume.Name, NodeId = node.Id, Force = request.Force, LeavesFiles = leavesFiles };
         await new VolumeProposals(proposals, work, caller.Actor).ProposeAsync(new Operation { ForgetVolume = forget });
         return new RemoveClusterVolumeResponse
         {
-            Left = leavesFiles
+            Left = isPath ? $"the files stay in {volume.Name} on {node.Hostname}, because the directory is yours"
+                : leavesFiles
                 ? $"the files are still on node {node.Hostname}, which is down; run this command again when it is back"
                 : "",
         };
@@ -104,7 +107,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         Copy = copy,
         Hostname = VolumeLookup.NodeOf(state, copy).Hostname,
         UsedBy = { VolumeNames.Users(state.ReplicasOn(copy.NodeId), volume.Name).Select(r => $"{r.Stack}/{r.Service}.{r.Slot}").Order(StringComparer.Ordinal) },
-        Services = { copy.Users.Select(u => state.Services.GetValueOrDefault(u.ServiceId)).Where(s => s is { Removing: false }).Select(s => s!.Id).Distinct() },
+        Services = { VolumeNeeds.Of(state, volume, copy) },
     };
 
     private static async Task MeasureAsync(VolumeStreams streams, ClusterState state, ClusterVolume volume, CancellationToken cancellation)

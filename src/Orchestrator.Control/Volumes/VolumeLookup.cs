@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -8,9 +9,13 @@ namespace Orchestrator.Control.Volumes;
 /// </summary>
 internal static class VolumeLookup
 {
-    /// <summary>Finds a volume by "shop_data" or "shop/data", or returns null.</summary>
+    /// <summary>Finds a volume by "shop_data", "shop/data" or the path of a bind mount, or returns null.</summary>
     public static Volume? Find(ClusterState state, string name) =>
-        state.Volumes.GetValueOrDefault(name) ?? state.Volumes.GetValueOrDefault(name.Replace('/', '_'));
+        state.Volumes.GetValueOrDefault(NameOf(name));
+
+    /// <summary>Returns the name that a volume has on the nodes.</summary>
+    public static string NameOf(string name) =>
+        DataPaths.IsPath(name) ? DataPaths.Normalize(name) : name.Replace('/', '_');
 
     public static Volume Volume(ClusterState state, string name) => Find(state, name)
         ?? throw Refusals.NotFound($"the cluster has no volume '{name}': {(state.Volumes.IsEmpty ? "it has none yet" : "`orc volume ls` lists them")}");
@@ -24,12 +29,14 @@ internal static class VolumeLookup
         var volume = Volume(state, name);
         if (node.Length == 0)
             return Only(state, volume);
-        if (volume.Copies.FirstOrDefault(c => c.RemovedNode == node) is { } lost)
-            return (volume, lost, NodeOf(state, lost));
+        // A machine that has joined anew has the hostname of its old node, and both may have a copy.
+        var named = volume.Copies.Select(c => (Volume: volume, Copy: c, Node: NodeOf(state, c)))
+            .Where(c => c.Node.Id == node || c.Node.Hostname == node).ToList();
+        if (named.Count > 0)
+            return named.OrderBy(c => c.Node.Status != NodeStatus.NodeReady).First();
         var wanted = Lookup.Node(state, node);
-        return volume.Copies.FirstOrDefault(c => c.NodeId == wanted.Id) is { } copy
-            ? (volume, copy, wanted)
-            : throw Refusals.NotFound($"volume {volume.Name} is not on node {wanted.Hostname}; it is on {Nodes(state, volume.Copies)}");
+        throw Refusals.NotFound(
+            $"volume {volume.Name} is not on node {wanted.Hostname}; it is on {Nodes(state, volume.Copies)}");
     }
 
     /// <summary>Returns the node with the copy. If the node was removed from the cluster, its status is down.</summary>

@@ -8,18 +8,28 @@ namespace Orchestrator.Control.Volumes;
 /// <summary>Reads the files of a volume from its node, as they are at one moment.</summary>
 internal sealed class VolumeSnapshots(ReplicatedStore store, VolumeProposals changes, AgentStreams streams)
 {
+    /// <param name="request">Names the volume.</param>
+    /// <param name="copied">Called if the node has made a copy of its own, so that the volume may change again.</param>
+    /// <param name="cancellation">Ends the transfer.</param>
     /// <exception cref="Grpc.Core.RpcException">The volume is unknown, or its node has failed.</exception>
     public async IAsyncEnumerable<VolumeData> ReadAsync(
-        SnapshotVolumeRequest request, [EnumeratorCancellation] CancellationToken cancellation)
+        SnapshotVolumeRequest request, Action? copied, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var (volume, copy, node) = VolumeLookup.Copy(store.State, request.Name, request.Node);
         await using var hold = request.Stop
             ? await VolumeHold.TakeAsync(changes, store, volume.Name, node, "is being backed up", true, cancellation)
             : null;
-        using var source = await new VolumeStreams(streams).OpenAsync(
-            node, Read(volume, copy, request.Stop), cancellation);
+        var read = Read(volume, copy, request.Stop);
+        read.CopiesFirst = request.Stop || copied is not null;
+        using var source = await new VolumeStreams(streams).OpenAsync(node, read, cancellation);
         await foreach (var data in VolumeStreams.ReadAsync(node, source, cancellation))
-            yield return data;
+            if (!data.Copied)
+                yield return data;
+            else
+            {
+                await (hold?.DisposeAsync() ?? ValueTask.CompletedTask);
+                copied?.Invoke();
+            }
     }
 
     public static VolumeCall Read(Volume volume, VolumeCopy copy, bool unused) =>

@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -22,7 +23,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var changes = new VolumeProposals(proposals, work, caller.Actor);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
-        await foreach (var data in new VolumeSnapshots(store, changes, work.Streams).ReadAsync(request, stop.Token))
+        var snapshots = new VolumeSnapshots(store, changes, work.Streams);
+        await foreach (var data in snapshots.ReadAsync(request, null, stop.Token))
             await responses.WriteAsync(data, stop.Token);
     }
 
@@ -34,13 +36,16 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var changes = new VolumeProposals(proposals, work, caller.Actor);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
+        var progress = new TransferProgress(responses);
+        if (await new VolumeReturn(store.State, changes, new(work.Streams)).TryAsync(request, progress, stop.Token))
+            return;
         var (volume, copy, from) = VolumeLookup.Copy(store.State, request.Name, request.From);
         var to = Target(volume, request.To);
+        PathTransfers.Check(store.State, volume.Name, from, to);
         if (from.Status != NodeStatus.NodeReady)
             throw Refusals.Precondition(
                 $"volume {volume.Name} cannot be moved, because its node {from.Hostname} is down; wait for the node, "
                 + $"or restore a backup with `orc volume restore {volume.Name} FILE --node {to.Hostname}`");
-        var progress = new TransferProgress(responses);
         await progress.BeginAsync($"copies from {from.Hostname} to {to.Hostname}", stop.Token);
         var (streams, arrival) = (new VolumeStreams(work.Streams), Guid.NewGuid().ToString("N"));
         // With --stop, replicas may write to the volume while most of it is copied, and are stopped only at the end.
@@ -49,10 +54,14 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         try
         {
             var read = VolumeSnapshots.Read(volume, copy, unused: !request.Stop);
-            read.Passes = request.Stop;
+            (read.Passes, read.TextNames) = (request.Stop, VolumeStreams.IsOfEarlierRelease(to));
+            var nodes = new NodeToNode(streams, from, to, progress)
+            {
+                Replaces = PathTransfers.Replaces(store.State, volume.Name, to),
+            };
             var sum = await DeclinedOnFailureAsync(work, to, volume.Name, arrival, async () =>
             {
-                var copied = await new NodeToNode(streams, from, to, progress).RunAsync(read, arrival, StopWritersAsync, stop.Token);
+                var copied = await nodes.RunAsync(read, arrival, StopWritersAsync, stop.Token);
                 await hold!.MoveAsync(to.Id, arrival);
                 return copied;
             });
@@ -102,6 +111,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
         var place = RestorePlace.Of(store.State, start);
+        PathTransfers.Check(store.State, place.Volume, place.Replaces, place.Node);
         var progress = new TransferProgress(responses);
         await progress.BeginAsync($"writes to {place.Node.Hostname}", stop.Token);
         await using var hold = place.Replaces is { } old
@@ -139,11 +149,13 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
                 + "no replica could run there with the volume");
     }
 
-    private static async Task<VolumeSum> ReceiveAsync(
+    private async Task<VolumeSum> ReceiveAsync(
         VolumeStreams streams, RestorePlace place, string arrival, IAsyncEnumerable<VolumeData> tar,
         TransferProgress progress, CancellationToken cancellation)
     {
-        using var target = await streams.OpenAsync(place.Node, new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeWrite, Arrival = arrival }, cancellation);
+        var write = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeWrite, Arrival = arrival };
+        write.Replaces = PathTransfers.Replaces(store.State, place.Volume, place.Node);
+        using var target = await streams.OpenAsync(place.Node, write, cancellation);
         var answer = VolumeStreams.AnswerAsync(place.Node, target, cancellation);
         await using var pieces = tar.GetAsyncEnumerator(cancellation);
         while (!answer.IsCompleted && await pieces.MoveNextAsync())
@@ -184,6 +196,9 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     private static async Task<string> RemoveOldAsync(
         VolumeStreams streams, VolumeProposals changes, string volume, Node from)
     {
+        if (DataPaths.IsPath(volume))
+            return $"the old files stay in {volume} on {from.Hostname}, where no replica gets them; delete them, and "
+                + $"run `orc volume rm --node {from.Hostname} {volume}`";
         if (await TryAskAsync(streams, from, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeRemove }) is { } problem)
             return $"the old files are still on {from.Hostname} ({problem}); remove them with `orc volume rm --node "
                 + $"{from.Hostname} {volume}`";

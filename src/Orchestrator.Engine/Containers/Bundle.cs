@@ -22,7 +22,11 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
         foreach (var name in s_writable)
             Directory.CreateDirectory(Path.Combine(directory, name));
         var group = engine.CgroupPathOf(options.Id, options.IsIdle);
-        var config = new BundleConfig(options, process, user, hostname, mounts, group, directory);
+        var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)
+        {
+            AppArmorProfile = options.Privileged || options.AppArmorUnconfined ? null : AppArmor.EnsureProfile(),
+            DefaultOomScore = engine.OomScore,
+        };
         File.WriteAllBytes(Path.Combine(directory, "config.json"), config.ToRuntimeConfig().ToJson());
         return new ContainerRecord
         {

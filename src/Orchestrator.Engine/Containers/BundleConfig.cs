@@ -16,6 +16,11 @@ internal sealed record BundleConfig(
 
     private const ulong DefaultShares = 1024;
 
+    public string? AppArmorProfile { get; init; }
+
+    /// <summary>Has the meaning of <see cref="EngineOptions.OomScore"/>.</summary>
+    public int? DefaultOomScore { get; init; }
+
     public RuntimeConfig ToRuntimeConfig()
     {
         var capabilities = Options.Privileged ? KnownCapabilities.Available : Capabilities(Options.AddCapabilities, Options.DropCapabilities);
@@ -69,7 +74,8 @@ internal sealed record BundleConfig(
         Capabilities = User.Uid == 0 ? DefaultProfile.CapabilitySets(capabilities) : new CapabilitiesConfig { Bounding = capabilities },
         NoNewPrivileges = Options.NoNewPrivileges && !Options.Privileged,
         Rlimits = [.. Options.Ulimits.Select(Limit)],
-        OomScoreAdj = Options.OomScoreAdj == 0 ? null : Options.OomScoreAdj,
+        OomScoreAdj = Options.OomScoreAdj == 0 ? DefaultOomScore : Options.OomScoreAdj,
+        ApparmorProfile = AppArmorProfile,
         Terminal = Options.Terminal,
     };
 

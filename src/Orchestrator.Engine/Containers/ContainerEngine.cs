@@ -18,6 +18,7 @@ public sealed class ContainerEngine : IDisposable
     private readonly RuntimeCommand _runtime;
     private readonly RuntimeState _state;
     private readonly KeeperClient _keeper;
+    private readonly CgroupLayout _cgroups = CgroupLayout.Read();
     private readonly ConcurrentDictionary<string, Container> _containers = new(StringComparer.Ordinal);
 
     private ContainerEngine(EngineOptions options)
@@ -27,12 +28,15 @@ public sealed class ContainerEngine : IDisposable
         _state = new RuntimeState(options);
         _keeper = new KeeperClient(options, _runtime, Reconcile, Note);
         Volumes = new VolumeStore(options.Volumes);
-        IdleGroup = new IdleGroup(CgroupLayout.Read(), "/" + options.IdleCgroupParent);
+        IdleGroup = new IdleGroup(_cgroups, "/" + options.IdleCgroupParent);
     }
 
     public VolumeStore Volumes { get; }
 
     public ICollection<Container> Containers => _containers.Values;
+
+    /// <summary>The reason why the memory of all containers together is not limited, or null.</summary>
+    public string? MemoryProblem { get; private set; }
 
     internal int KeeperPid => _keeper.KeeperPid;
 
@@ -57,6 +61,10 @@ public sealed class ContainerEngine : IDisposable
         // not wait for it.
         _ = engine.Volumes.RemoveLeftoversAsync();
         await engine._keeper.OpenAsync();
+        engine.LimitMemory();
+        // The keeper may be older than this process, so it has not inherited its score.
+        if (options.OomScore is not null)
+            OomScore.TryProtect($"{engine.KeeperPid}");
         foreach (var container in engine.Containers.Where(c => c.State == ContainerState.Running))
             await ExecGroup.EndAbandonedAsync(engine.CgroupPathOf(container));
         return engine;
@@ -75,6 +83,7 @@ public sealed class ContainerEngine : IDisposable
         {
             if (options.IsIdle)
                 IdleGroup.Prepare();
+            LimitMemory();
             var record = new Bundle(_options, Volumes, directory).Write(options);
             record.Save(Container.RecordPath(directory));
             return _containers[options.Id] = new Container(directory, record);
@@ -85,6 +94,14 @@ public sealed class ContainerEngine : IDisposable
             FileTree.Delete(directory);
             throw;
         }
+    }
+
+    // The parent cgroups are removed whenever they are empty, so the limit is set again for each container.
+    private void LimitMemory()
+    {
+        if (_options.MemoryBytes is { } bytes)
+            MemoryProblem = MemoryCeiling.Ensure(_cgroups, CgroupPath, bytes)
+                ?? MemoryCeiling.Ensure(_cgroups, IdleGroup.Path, bytes);
     }
 
     /// <summary>Prepares another run of a container that does not run. Its files, volumes and log stay. The returned

@@ -69,6 +69,9 @@ public sealed record ContainerOptions
 
     /// <summary>If true, the container has no seccomp filter, so it may use all system calls.</summary>
     public bool SeccompUnconfined { get; init; }
+
+    /// <summary>If true, the container gets no AppArmor profile.</summary>
+    public bool AppArmorUnconfined { get; init; }
     public IReadOnlyList<ResourceLimit> Ulimits { get; init; } = [];
 
     /// <summary>Kernel parameters by name, such as "net.core.somaxconn".</summary>

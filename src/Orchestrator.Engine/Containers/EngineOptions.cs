@@ -22,6 +22,13 @@ public sealed record EngineOptions(string DataDirectory, string RunDirectory, st
     /// </summary>
     public string IdleCgroupParent => IdleCgroupParentOf(CgroupParent);
 
+    /// <summary>The memory that all containers may use together. 0 means no limit, and null leaves it as it
+    /// is.</summary>
+    public long? MemoryBytes { get; init; }
+
+    /// <summary>The OOM score of containers that set none. With null, they inherit that of this process.</summary>
+    public int? OomScore { get; init; }
+
     public static string IdleCgroupParentOf(string cgroupParent) => cgroupParent + "-builds";
 
     internal string CgroupPathOf(string container, bool isIdle) =>

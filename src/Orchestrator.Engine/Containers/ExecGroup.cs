@@ -44,6 +44,18 @@ internal sealed class ExecGroup
         }
     }
 
+    public Task KillFromBelowAsync() => Task.Run(() =>
+    {
+        try
+        {
+            ProcessTree.KillFromBelow(_group);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // The container has just ended, and its processes with it.
+        }
+    });
+
     /// <summary>Kills the commands that were still running when the last agent was killed. Detached commands continue,
     /// because they do not need an agent.</summary>
     public static async Task EndAbandonedAsync(string container)

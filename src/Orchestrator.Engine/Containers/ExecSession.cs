@@ -100,6 +100,9 @@ public sealed class ExecSession : IAsyncDisposable
     /// <summary>Kills the processes that the command has started. Its streams can still be read to their end.</summary>
     public Task KillRemainingAsync() => _group.EndAsync();
 
+    /// <summary>Kills the command so that it leaves no zombies. A script may begin its next step meanwhile.</summary>
+    public Task KillWithoutZombiesAsync() => _group.KillFromBelowAsync();
+
     /// <summary>Ends the command if it still runs, with all processes that it started.</summary>
     public async ValueTask DisposeAsync()
     {

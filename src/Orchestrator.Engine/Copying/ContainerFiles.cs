@@ -1,8 +1,8 @@
-using System.Formats.Tar;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Linux;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Copying;
 
@@ -30,62 +30,66 @@ public sealed class ContainerFiles : IDisposable
     /// without its name. If <paramref name="followLink"/> is true and the path is a link, its target is
     /// copied.</summary>
     /// <exception cref="ContainerException">The path does not exist.</exception>
-    public async Task PackAsync(string path, bool followLink, Stream output, CancellationToken cancellation)
-    {
-        await using var tar = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
-        var contents = IsContents(path);
-        var (directory, rest) = Locate(path);
-        try
+    public Task PackAsync(string path, bool followLink, Stream output, CancellationToken cancellation) =>
+        RunAsync(path, (directory, rest) =>
         {
-            using (directory)
-            using (var parent = contents || rest.Length == 0 ? OpenDirectory(directory, rest) : OpenDirectory(directory, Parent(rest)))
-            {
-                var packer = new TarPacker(tar, cancellation);
-                if (contents || rest.Length == 0)
-                    await packer.AddDirectoryAsync(parent, ".");
-                else if (followLink && FileSystem.Status(Last(rest), (int)parent.DangerousGetHandle())?.Kind == FileKind.SymbolicLink)
-                    await packer.AddOpenedAsync(FileSystem.OpenInRoot(directory, rest, OpenFlags.Path), Last(rest));
-                else
-                    await packer.AddAsync(parent, Last(rest), Last(rest));
-            }
-        }
-        catch (LinuxException e)
-        {
-            throw new ContainerException($"{path}: {e.Message}", e);
-        }
-    }
+            var tar = new TarWriter(output);
+            Pack(new TreePacker(tar, cancellation), directory, rest, IsContents(path), followLink);
+            tar.Finish();
+        });
 
     /// <summary>Unpacks a tar into the directory at the path. If the path does not exist, the tar's first entry is
     /// renamed to the last name of the path. Unless <paramref name="keepOwners"/> is true, all new files belong to
     /// root.</summary>
     /// <exception cref="ContainerException">Neither the path nor its parent directory exists, or an entry leads out of
     /// the directory.</exception>
-    public async Task UnpackAsync(string path, Stream tar, bool keepOwners, CancellationToken cancellation)
+    public Task UnpackAsync(string path, Stream tar, bool keepOwners, CancellationToken cancellation) =>
+        RunAsync(path, (directory, rest) =>
+        {
+            using var existing = TryOpenDirectory(directory, rest);
+            if (existing is null && path.EndsWith('/'))
+                throw new ContainerException($"{path}: there is no such directory in the container");
+            using var opened = existing ?? OpenDirectory(directory, Parent(rest));
+            using var target = ByteDirectory.Open(opened);
+            var name = existing is null ? ByteName.FromText(Last(rest)) : null;
+            new TreeUnpacker(target, new() { Name = name, KeepsOwners = keepOwners }, cancellation).Unpack(tar);
+        });
+
+    public void Dispose() => _root.Dispose();
+
+    private Task<bool> RunAsync(string path, Action<SafeFileHandle, string> copy) => WholeTree.RunAsync(() =>
     {
-        var (directory, rest) = Locate(path);
         try
         {
+            var (directory, rest) = Locate(path);
             using (directory)
-            {
-                using var existing = TryOpenDirectory(directory, rest);
-                if (existing is not null)
-                    await new TarTaker(existing, null, keepOwners).TakeAsync(tar, cancellation);
-                else if (path.EndsWith('/'))
-                    throw new ContainerException($"{path}: there is no such directory in the container");
-                else
-                {
-                    using var parent = OpenDirectory(directory, Parent(rest));
-                    await new TarTaker(parent, Last(rest), keepOwners).TakeAsync(tar, cancellation);
-                }
-            }
+                copy(directory, rest);
+            return true;
         }
-        catch (LinuxException e)
+        catch (InvalidDataException e)
+        {
+            throw new ContainerException($"the input is not a tar archive: {e.Message}", e);
+        }
+        catch (IOException e)
         {
             throw new ContainerException($"{path}: {e.Message}", e);
         }
-    }
+    });
 
-    public void Dispose() => _root.Dispose();
+    private static void Pack(TreePacker packer, SafeFileHandle root, string path, bool contents, bool followLink)
+    {
+        contents |= path.Length == 0;
+        using var opened = OpenDirectory(root, contents ? path : Parent(path));
+        using var parent = ByteDirectory.Open(opened);
+        var name = ByteName.FromText(Last(path));
+        if (contents)
+            packer.AddDirectory(parent, ".");
+        else if (followLink && parent.Status(ByteName.ToBytes(name))?.Kind == FileKind.SymbolicLink)
+            using (var target = FileSystem.OpenInRoot(root, path, OpenFlags.ReadOnly | OpenFlags.NonBlocking))
+                packer.TryAddOpened(target, name);
+        else if (!packer.TryAdd(parent, name, name))
+            throw new LinuxException(Errno.ENOENT, $"open {Last(path)}");
+    }
 
     /// <summary>Returns the directory on this machine that contains the path, and the rest of the path. The volumes of
     /// a container that does not run are not mounted in it. So a path in a volume is found in the volume's own

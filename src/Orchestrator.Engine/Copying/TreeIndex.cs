@@ -1,5 +1,5 @@
-using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Copying;
 
@@ -7,7 +7,8 @@ namespace Orchestrator.Engine.Copying;
 /// change time (ctime), because programs can reset the modification time.</summary>
 internal readonly record struct FileMark(FileKind Kind, ulong Device, ulong Inode, uint Links, ulong Size, long ModifiedNs, long ChangedNs);
 
-/// <summary>Lists all files of a directory by their path. A directory comes before its content.</summary>
+/// <summary>Lists all files of a directory by their path, in the form of <see cref="ByteName"/>. A directory comes
+/// before its content.</summary>
 internal sealed class TreeIndex
 {
     public const string Root = ".";
@@ -21,9 +22,9 @@ internal sealed class TreeIndex
     private readonly long _sinceNs = (DateTimeOffset.UtcNow.Ticks - DateTimeOffset.UnixEpoch.Ticks) * 100;
     private readonly OrderedDictionary<string, FileMark> _files = new(StringComparer.Ordinal);
 
-    private TreeIndex(SafeFileHandle root)
+    private TreeIndex(ByteDirectory root)
     {
-        _files.Add(Root, MarkOf(FileSystem.Status(root)));
+        _files.Add(Root, MarkOf(root.Status("."u8)!.Value));
         Add(root, "");
     }
 
@@ -32,8 +33,15 @@ internal sealed class TreeIndex
     /// <summary>The total size of all files. A file with several names (hard links) is counted once.</summary>
     public long Bytes => _files.Values.Where(f => f.Kind == FileKind.Regular).DistinctBy(f => (f.Device, f.Inode)).Sum(f => (long)f.Size);
 
-    /// <exception cref="IOException">A name is not UTF-8.</exception>
-    public static TreeIndex Read(SafeFileHandle root) => new(root);
+    /// <exception cref="IOException">A path is too long.</exception>
+    public static TreeIndex Read(string path)
+    {
+        using var root = WholeTree.Open(path);
+        return new(root);
+    }
+
+    /// <summary>The disk space that the files take.</summary>
+    public long AllocatedBytes { get; private set; }
 
     public FileMark this[string path] => _files[path];
 
@@ -75,22 +83,20 @@ internal sealed class TreeIndex
 
     private bool MayDiffer(string path, FileMark now) => !_files.TryGetValue(path, out var known) || known != now || known.ChangedNs >= _sinceNs - StepNs;
 
-    private void Add(SafeFileHandle directory, string prefix)
+    private void Add(ByteDirectory directory, string prefix)
     {
-        foreach (var name in Directory.EnumerateFileSystemEntries($"/proc/self/fd/{directory.DangerousGetHandle()}/").Select(n => Path.GetFileName(n)).Order(StringComparer.Ordinal))
+        TreePacker.CheckLength(prefix);
+        foreach (var name in directory.List().Select(n => ByteName.FromBytes(n)).Order(StringComparer.Ordinal))
         {
-            if (FileSystem.Status(name, (int)directory.DangerousGetHandle()) is not { } status)
-            {
-                if (name.Contains('\uFFFD', StringComparison.Ordinal))
-                    throw new IOException($"{prefix}{name} has a name that is not UTF-8");
-                continue;
-            }
             // Leave out sockets, because they are useless without the program that listens on them.
-            if (status.Kind == FileKind.Socket)
+            if (directory.Status(ByteName.ToBytes(name)) is not { Kind: not FileKind.Socket } status)
                 continue;
             _files.Add(prefix + name, MarkOf(status));
-            if (status.Kind == FileKind.Directory && FileSystem.FindInRoot(directory, name, OpenFlags.ReadOnly | OpenFlags.Directory | OpenFlags.NoFollow) is { } child)
-                using (child)
+            AllocatedBytes += (long)status.AllocatedBytes;
+            using var opened = status.Kind == FileKind.Directory
+                ? directory.Below(ByteName.ToBytes(name), FileKind.Directory) : null;
+            if (opened is not null)
+                using (var child = ByteDirectory.Open(opened))
                     Add(child, prefix + name + "/");
         }
     }

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Copying;
 
@@ -17,18 +17,16 @@ public sealed class TreePasses : IDisposable
     private const int PassesMax = 6;
 
     private readonly string _path;
-    private readonly SafeFileHandle _root;
     private readonly PassSums _sums = new();
     private TreeIndex? _sent;
     private IReadOnlyList<string> _changed = [];
     private long _bytesBefore = long.MaxValue;
     private int _passes;
 
-    internal TreePasses(string path)
-    {
-        _path = path;
-        _root = FileSystem.Open(path, OpenFlags.ReadOnly | OpenFlags.Directory);
-    }
+    internal TreePasses(string path) => _path = path;
+
+    /// <summary>Has the meaning of <see cref="TreePacker.NeedsText"/>.</summary>
+    public bool NeedsText { get; init; }
 
     /// <summary>
     /// True when further passes would not make the last pass much shorter. The programs that write to the directory
@@ -40,11 +38,12 @@ public sealed class TreePasses : IDisposable
     public TreeSum Sum => _sums.Of(_sent ?? throw new InvalidOperationException("nothing was sent yet"));
 
     /// <summary>Starts a pass by listing the files that have changed since the previous one.</summary>
-    /// <returns>The paths to remove from the copy before the pass is written.</returns>
+    /// <returns>The paths to remove from the copy before the pass is written, in the form of
+    /// <see cref="ByteName"/>.</returns>
     /// <param name="isLast">True if no program writes any more.</param>
     public IReadOnlyList<string> Begin(bool isLast)
     {
-        var now = TreeIndex.Read(_root);
+        var now = TreeIndex.Read(_path);
         var gone = _sent is null ? [] : now.GoneSince(_sent);
         _changed = now.ChangedSince(_sent);
         // Flush the files after their times were read. When a program writes to a file by a memory mapping, the kernel
@@ -60,53 +59,43 @@ public sealed class TreePasses : IDisposable
     /// <exception cref="Containers.ContainerException">A file cannot be read.</exception>
     public async Task WriteAsync(Stream tar, bool isLast, CancellationToken cancellation)
     {
-        var sum = await WholeTree.PackAsync(_path, tar, packer => AddAsync(packer, isLast, cancellation), cancellation);
+        var sum = await WholeTree.PackAsync(
+            _path, tar, (packer, root) => Add(packer, root, isLast), NeedsText, cancellation);
         _sums.Add(sum);
         IsReady = sum.Bytes <= SmallBytes || sum.Bytes > _bytesBefore / 2 || ++_passes == PassesMax;
         _bytesBefore = sum.Bytes;
     }
 
-    public void Dispose()
-    {
-        _root.Dispose();
-        _sums.Dispose();
-    }
+    public void Dispose() => _sums.Dispose();
 
-    private async Task AddAsync(TarPacker packer, bool isLast, CancellationToken cancellation)
+    private void Add(TreePacker packer, ByteDirectory root, bool isLast)
     {
+        // Before the last pass, a program may delete or replace a file meanwhile. The next pass handles that change.
         foreach (var path in _changed)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            try
-            {
-                await AddAsync(packer, path);
-            }
-            catch (LinuxException e) when (!isLast && e.Errno is Errno.ENOENT or Errno.ENOTDIR or Errno.ELOOP)
-            {
-                // A program has deleted or replaced the file meanwhile. Skip it, because the next pass handles that
-                // change.
-            }
-        }
+            if (!TryAdd(packer, root, path) && isLast)
+                throw new LinuxException(Errno.ENOENT, $"open {ByteName.ToText(path)}");
     }
 
-    private async Task AddAsync(TarPacker packer, string path)
+    private bool TryAdd(TreePacker packer, ByteDirectory root, string path)
     {
-        if (path == TreeIndex.Root)
+        var isDirectory = _sent![path].Kind == FileKind.Directory;
+        try
         {
-            await packer.AddDirectoryItselfAsync(_root, TreeIndex.Root);
-            return;
+            using var opened = root.Below(
+                ByteName.ToBytes(isDirectory ? path : TreeIndex.ParentOf(path)), FileKind.Directory);
+            if (opened is null)
+                return false;
+            using var directory = ByteDirectory.Open(opened);
+            var name = ByteName.Split(path).Name;
+            if (isDirectory)
+                packer.AddDirectoryItself(directory, path == TreeIndex.Root ? path : "./" + path);
+            return isDirectory || (directory.Status(ByteName.ToBytes(name))?.Kind == _sent[path].Kind
+                && packer.TryAdd(directory, name, "./" + path));
         }
-        using var parent = FileSystem.OpenInRoot(_root, TreeIndex.ParentOf(path), OpenFlags.ReadOnly | OpenFlags.Directory);
-        var name = path[(path.LastIndexOf('/') + 1)..];
-        if (FileSystem.Status(name, (int)parent.DangerousGetHandle())?.Kind != _sent![path].Kind)
-            throw new LinuxException(Errno.ENOENT, $"open {path}");
-        if (_sent[path].Kind != FileKind.Directory)
+        catch (LinuxException e) when (e.Errno is Errno.ENOENT or Errno.EINVAL)
         {
-            await packer.AddAsync(parent, name, "./" + path);
-            return;
+            return false;
         }
-        using var directory = FileSystem.OpenInRoot(parent, name, OpenFlags.ReadOnly | OpenFlags.Directory | OpenFlags.NoFollow);
-        await packer.AddDirectoryItselfAsync(directory, "./" + path);
     }
 }
 
@@ -121,14 +110,7 @@ public sealed class TreeCopy : IDisposable
     /// <summary>
     /// The number and size of the files that are in the directory now, with a checksum of all received tars.
     /// </summary>
-    public TreeSum Sum
-    {
-        get
-        {
-            using var root = FileSystem.Open(_path, OpenFlags.ReadOnly | OpenFlags.Directory);
-            return _sums.Of(TreeIndex.Read(root));
-        }
-    }
+    public TreeSum Sum => _sums.Of(TreeIndex.Read(_path));
 
     /// <summary>Removes files and directories. Missing ones are ignored.</summary>
     public void Remove(IEnumerable<string> paths)
@@ -136,8 +118,8 @@ public sealed class TreeCopy : IDisposable
         using var root = ByteDirectory.Open(_path);
         foreach (var path in paths)
         {
-            using var parent = root.Enter(Encoding.UTF8.GetBytes(TreeIndex.ParentOf(path)), out _);
-            parent?.Remove(Encoding.UTF8.GetBytes(path[(path.LastIndexOf('/') + 1)..]));
+            using var parent = root.Enter(ByteName.ToBytes(TreeIndex.ParentOf(path)), out _);
+            parent?.Remove(ByteName.ToBytes(path[(path.LastIndexOf('/') + 1)..]));
         }
     }
 

@@ -1,7 +1,7 @@
-using System.Formats.Tar;
 using System.Security.Cryptography;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Copying;
 
@@ -21,52 +21,61 @@ internal static class WholeTree
     /// interrupted.</summary>
     private const int EndOfTar = 1024;
 
-    /// <exception cref="ContainerException">A file cannot be read, or its name is not UTF-8.</exception>
-    public static Task<TreeSum> PackAsync(string path, Stream output, CancellationToken cancellation) => PackAsync(path, output, async packer =>
-    {
-        using var directory = FileSystem.Open(path, OpenFlags.ReadOnly | OpenFlags.Directory);
-        await packer.AddDirectoryAsync(directory, ".");
-    }, cancellation);
+    /// <summary>Opens a directory. Its path may be a link, as that of a bind mount often is.</summary>
+    public static ByteDirectory Open(string path) => ByteDirectory.Open(path + "/.");
 
-    /// <summary>Writes a tar with the entries that <paramref name="add"/> adds. The path is used only for error
-    /// messages.</summary>
-    public static async Task<TreeSum> PackAsync(string path, Stream output, Func<TarPacker, Task> add, CancellationToken cancellation)
+    /// <summary>Runs work that blocks on a stream, without occupying a thread of the pool.</summary>
+    public static Task<T> RunAsync<T>(Func<T> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <exception cref="ContainerException">A file cannot be read.</exception>
+    public static Task<TreeSum> PackAsync(
+        string path, Stream output, CancellationToken cancellation, bool needsText = false) =>
+        PackAsync(path, output, (packer, directory) => packer.AddDirectory(directory, "."), needsText, cancellation);
+
+    /// <summary>Writes a tar with the entries that <paramref name="add"/> takes from the directory.</summary>
+    public static Task<TreeSum> PackAsync(
+        string path, Stream output, Action<TreePacker, ByteDirectory> add, bool needsText,
+        CancellationToken cancellation) => RunAsync(() =>
     {
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        await using var hashed = new HashingStream(output, sha);
+        using var hashed = new HashingStream(output, sha);
         try
         {
-            TarPacker packer;
-            await using (var tar = new TarWriter(hashed, TarEntryFormat.Pax, leaveOpen: true))
-            {
-                packer = new TarPacker(tar, cancellation, whole: true);
-                await add(packer);
-            }
-            return new(packer.Entries, packer.Bytes, Convert.ToHexStringLower(sha.GetHashAndReset()));
+            var tar = new TarWriter(hashed);
+            var packer = new TreePacker(tar, cancellation) { IsWhole = true, NeedsText = needsText };
+            using (var directory = Open(path))
+                add(packer, directory);
+            tar.Finish();
+            return new TreeSum(packer.Entries, packer.Bytes, Convert.ToHexStringLower(sha.GetHashAndReset()));
         }
         catch (IOException e)
         {
             throw new ContainerException($"{path} cannot be read whole: {e.Message}", e);
         }
-    }
+    });
 
     /// <exception cref="ContainerException">The stream is not a valid tar, or its files cannot be written.</exception>
-    public static async Task<TreeSum> TakeAsync(string path, Stream tar, CancellationToken cancellation)
+    public static Task<TreeSum> TakeAsync(string path, Stream tar, CancellationToken cancellation) => RunAsync(() =>
     {
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        await using var hashed = new HashingStream(tar, sha);
+        using var hashed = new HashingStream(tar, sha);
         try
         {
-            using var directory = FileSystem.Open(path, OpenFlags.ReadOnly | OpenFlags.Directory);
-            var taker = new TarTaker(directory, null, keepOwners: true, whole: true);
-            await taker.TakeAsync(hashed, cancellation);
+            using var directory = Open(path);
+            var unpacker = new TreeUnpacker(directory, new() { KeepsOwners = true, IsWhole = true }, cancellation);
+            unpacker.Unpack(hashed);
             if (hashed.TrailingZeros < EndOfTar)
                 throw new ContainerException("the tar ends early: its last blocks are missing");
-            return new(taker.Entries, taker.Bytes, Convert.ToHexStringLower(sha.GetHashAndReset()));
+            return new TreeSum(unpacker.Entries, unpacker.Bytes, Convert.ToHexStringLower(sha.GetHashAndReset()));
+        }
+        catch (InvalidDataException e)
+        {
+            throw new ContainerException($"the input is not a tar archive: {e.Message}", e);
         }
         catch (IOException e)
         {
             throw new ContainerException($"{path} cannot be written: {e.Message}", e);
         }
-    }
+    });
 }

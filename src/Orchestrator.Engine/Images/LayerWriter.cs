@@ -2,7 +2,6 @@ using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Oci.Archives;
-using FileAttributes = Orchestrator.Engine.Copying.FileAttributes;
 
 namespace Orchestrator.Engine.Images;
 
@@ -175,7 +174,7 @@ internal sealed class LayerWriter
             if (_isLayer && attribute is OverlayAttributes + "redirect" or OverlayAttributes + "metacopy")
                 throw Refused(path, $"overlayfs has changed only its name or attributes, and the layer lacks its data "
                     + "(turn off the options redirect_dir and metacopy of the kernel module overlay)");
-            if (FileAttributes.IsContent(attribute) && parent.Attribute(name, attribute) is { } value)
+            if (ExtendedAttributes.IsContent(attribute) && parent.Attribute(name, attribute) is { } value)
                 attributes.Add((attribute, value));
         }
         return attributes;

@@ -23,13 +23,18 @@ public static class MachineNetwork
     /// contains the machine's network, its subnet stays the same if possible, because containers have addresses in
     /// it.</summary>
     /// <returns>Null if all possible subnets overlap with other networks.</returns>
-    public static ClusterNetwork? Choose(IEnumerable<ClusterNetwork> before, IReadOnlyCollection<ClusterNetwork> others)
+    public static ClusterNetwork? Choose(
+        IEnumerable<ClusterNetwork> before, IReadOnlyCollection<ClusterNetwork> others,
+        IEnumerable<IPAddress>? needed = null)
     {
         if (before.FirstOrDefault(n => n.IsLocal) is { } known && others.All(o => !Overlap(o.Subnet, known.Subnet)))
             return known with { Vni = Vni };
         var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses)
-            .Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork).Select(a => a.Address).ToList();
+            .Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork).Select(a => a.Address)
+            .Concat(MachineSurroundings.NameServers()).Concat(needed ?? []).ToList();
+        var routes = MachineSurroundings.Routes().ToList();
         return s_subnets.Where(s => !own.Any(s.Contains) && others.All(o => !Overlap(o.Subnet, s)))
+            .OrderBy(s => routes.Exists(route => Overlap(route, s)))
             .Select(s => new ClusterNetwork(Id, Vni, s, Internal: false, IsLocal: true)).FirstOrDefault();
     }
 

@@ -36,6 +36,9 @@ public sealed record NetworkPlan(
     /// <summary>The UDP port on which this machine receives VXLAN packets.</summary>
     public ushort DataPort { get; init => field = OverlayDevices.PortOrDefault(value); } = OverlayDevices.VxlanPort;
 
+    /// <summary>The MTU of the interface through which packets leave if the machine is behind NAT, or 0.</summary>
+    public int Mtu { get; init; }
+
     /// <summary>The ports that no container may reach, such as those of the cluster's servers. Null in records of
     /// earlier releases.</summary>
     public IReadOnlyList<ClosedPort>? Closed { get; init; }

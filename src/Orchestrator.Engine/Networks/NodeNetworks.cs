@@ -159,6 +159,7 @@ public sealed class NodeNetworks : IDisposable
         new OverlayDevices(route).RemoveAll();
         using var nftables = new Nftables();
         ForwardingRules.RemoveAll(nftables);
+        Foreign.Remove(nftables, route);
         DockerFirewall.RemoveAll(nftables);
         Save(_records with { Plan = null });
         return true;
@@ -185,8 +186,9 @@ public sealed class NodeNetworks : IDisposable
 
     private bool Ensure(RouteSocket route, NetworkPlan plan)
     {
-        _mtu = new OverlayDevices(route).Ensure(plan);
         using var nftables = new Nftables();
+        Foreign.Ensure(nftables, plan.Networks.Any(n => n.Ipv6 is not null));
+        _mtu = new OverlayDevices(route).Ensure(plan);
         ForwardingRules.Ensure(nftables, plan);
         DockerFirewall.Ensure(nftables, plan.Networks.Any(n => n.Ipv6 is not null));
         Interfaces(route).RemoveOthers(_records.Containers);
@@ -196,6 +198,8 @@ public sealed class NodeNetworks : IDisposable
 
     private Task<bool> IsRunningAsync(string containerId, ContainerRecord record, CancellationToken cancellationToken) =>
         OnHost(route => Interfaces(route).AreRunning(containerId, record), cancellationToken);
+
+    private ForeignTraffic Foreign => new(Path.GetDirectoryName(_netnsDirectory)!);
 
     private ContainerInterfaces Interfaces(RouteSocket route) => new(route, _netnsDirectory);
 

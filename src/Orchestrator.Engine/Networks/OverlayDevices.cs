@@ -59,8 +59,10 @@ public sealed class OverlayDevices(RouteSocket route)
         var own = addresses.FirstOrDefault(a => a.Address.Equals(plan.UnderlayAddress));
         // If the machine is behind NAT, none of its interfaces has the address that other nodes use. The kernel then
         // chooses the source address of VXLAN packets itself.
-        if (own is null || IPAddress.IsLoopback(own.Address))
-            return (own?.Address ?? IPAddress.Any, SmallestMtu(plan, EthernetMtu) - VxlanOverhead);
+        if (own is null)
+            return (IPAddress.Any, SmallestMtu(plan, plan.Mtu > 0 ? plan.Mtu : EthernetMtu) - VxlanOverhead);
+        if (IPAddress.IsLoopback(own.Address))
+            return (own.Address, SmallestMtu(plan, EthernetMtu) - VxlanOverhead);
         return (own.Address, SmallestMtu(plan, links.First(l => l.Index == own.Link).Mtu) - VxlanOverhead);
     }
 

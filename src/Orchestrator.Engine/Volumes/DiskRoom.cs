@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Copying;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -10,12 +11,8 @@ public sealed record DiskRoom(long Bytes, long Files)
     /// space.</summary>
     public static DiskRoom TakenBy(string directory)
     {
-        // Do not follow links, because they could lead out of the directory.
-        var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = true };
-        var (bytes, files) = (0L, 1L);
-        foreach (var path in Directory.EnumerateFileSystemEntries(directory, "*", all))
-            (bytes, files) = (bytes + (long)(FileSystem.Status(path)?.AllocatedBytes ?? 0), files + 1);
-        return new(bytes, files);
+        var tree = TreeIndex.Read(directory);
+        return new(tree.AllocatedBytes, tree.Count);
     }
 
     /// <summary>Returns the free space of a directory's file system. The number of files is unlimited if the file
@@ -26,13 +23,17 @@ public sealed record DiskRoom(long Bytes, long Files)
         return new((long)space.AvailableBytes, space.TotalFiles == 0 ? long.MaxValue : (long)space.FreeFiles);
     }
 
+    public bool Fits(DiskRoom free) => Bytes <= free.Bytes && Files <= free.Files;
+
+    internal DiskRoom Times(int factor) => new(Bytes * factor, Files * factor);
+
     /// <summary>Throws if the needed space, which this object describes, is larger than the free space. The message
     /// begins with <paramref name="what"/>, such as "a copy of volume shop_data".</summary>
     /// <exception cref="ContainerException">The disk has not enough free space. The message has both
     /// numbers.</exception>
     public void CheckFits(string what, DiskRoom free, string advice = "")
     {
-        if (Bytes > free.Bytes || Files > free.Files)
+        if (!Fits(free))
             throw new ContainerException(FormattableString.Invariant(
                 $"{what} needs {Bytes / 1048576.0:0.#} MiB and {Files} files, and the disk has room for {free.Bytes / 1048576.0:0.#} MiB and {free.Files} files{advice}"));
     }

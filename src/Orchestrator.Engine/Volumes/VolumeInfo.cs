@@ -43,4 +43,5 @@ public sealed record VolumeInfo(
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(VolumeInfo))]
+[JsonSerializable(typeof(PathRecord))]
 internal sealed partial class VolumeJson : JsonSerializerContext;

@@ -17,19 +17,25 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     /// <summary>The time for which the containers were frozen.</summary>
     public TimeSpan Frozen { get; private set; }
 
+    /// <summary>Called when the copy is complete, before it is written. If it is set, a volume without writers is
+    /// copied, too, unless the copy would take more than half of the free space.</summary>
+    public Func<Task>? Copied { get; init; }
+
     /// <summary>Writes the volume as a tar.</summary>
     /// <exception cref="ContainerException">The disk has no room for the copy. Or the last pass takes too long, during
     /// which the containers are frozen.</exception>
     public async Task<TreeSum> WriteAsync(string arrival, Stream output, CancellationToken cancellation)
     {
         engine.Volumes.Settle(name, arrival);
-        if (Writers.Count == 0)
+        var needed = await WholeTree.RunAsync(() => DiskRoom.TakenBy(engine.Volumes.PathOf(name)));
+        if (Writers.Count == 0 && (Copied is null || !needed.Times(2).Fits(engine.Volumes.Free)))
             return await WriteUnusedAsync(output, cancellation);
         var directory = engine.Volumes.NewTemporary();
         try
         {
-            DiskRoom.TakenBy(engine.Volumes.PathOf(name)).CheckFits(
-                $"a copy of volume {name}", DiskRoom.FreeAt(engine.Volumes.PathOf(name)), "; --stop needs no copy, and stops what uses the volume meanwhile");
+            needed.CheckFits(
+                $"a copy of volume {name}", engine.Volumes.Free,
+                "; --stop needs no copy, and stops what uses the volume meanwhile");
             Directory.CreateDirectory(directory);
             using (var source = engine.Volumes.ReadInPasses(name, arrival))
             using (var copy = new TreeCopy(directory))
@@ -38,6 +44,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
                     await CopyAsync(source, copy, isLast: false, cancellation);
                 await CopyRestAsync(source, copy, cancellation);
             }
+            await (Copied?.Invoke() ?? Task.CompletedTask);
             return await WholeTree.PackAsync(directory, output, cancellation);
         }
         finally
@@ -47,8 +54,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     }
 
     /// <summary>The containers that may write to the volume.</summary>
-    private List<Container> Writers =>
-        [.. engine.Containers.Where(c => c.State is ContainerState.Starting or ContainerState.Running && c.Record.Volumes.Contains(name) && !c.Record.ReadOnlyVolumes.Contains(name))];
+    private List<Container> Writers => [.. VolumeUsers.Writers(engine, name)];
 
     private async Task<TreeSum> WriteUnusedAsync(Stream output, CancellationToken cancellation)
     {

@@ -14,10 +14,11 @@ public sealed partial class VolumeStore
     /// <summary>Writes all files of a volume as a tar, with owners, modes, times, links and extended
     /// attributes.</summary>
     /// <exception cref="ContainerException">The volume does not exist, or a file cannot be read.</exception>
-    public async Task<TreeSum> PackAsync(string name, string arrival, Stream output, CancellationToken cancellation)
+    public async Task<TreeSum> PackAsync(
+        string name, string arrival, Stream output, CancellationToken cancellation, bool needsText = false)
     {
         Settle(name, arrival);
-        return await WholeTree.PackAsync(PathOf(name), output, cancellation);
+        return await WholeTree.PackAsync(PathOf(name), output, cancellation, needsText);
     }
 
     /// <summary>
@@ -42,16 +43,18 @@ public sealed partial class VolumeStore
 
     /// <summary>Starts to copy the volume while containers write to it. Each pass copies the changes since the previous
     /// one.</summary>
-    public TreePasses ReadInPasses(string name, string arrival)
+    public TreePasses ReadInPasses(string name, string arrival, bool needsText = false)
     {
         Settle(name, arrival);
-        return new TreePasses(PathOf(name));
+        return new TreePasses(PathOf(name)) { NeedsText = needsText };
     }
 
     private async Task<TreeSum> TakeAsync(string name, string arrival, Func<string, Task<TreeSum>> fill)
     {
-        CheckName(name);
         CheckName(arrival);
+        if (PathStore.IsPath(name))
+            return await Paths.TakeAsync(name, arrival, fill);
+        CheckName(name);
         var arriving = Aside(arrival, Arriving);
         try
         {
@@ -77,6 +80,11 @@ public sealed partial class VolumeStore
     /// <exception cref="ContainerException">The data is not on this machine.</exception>
     public void Settle(string name, string arrival)
     {
+        if (PathStore.IsPath(name))
+        {
+            Paths.Settle(name, arrival);
+            return;
+        }
         CheckName(name);
         lock (LockOf(name))
             Receive(name, arrival);
@@ -97,10 +105,14 @@ public sealed partial class VolumeStore
     {
         string[] endings = [Unfinished, Arriving, Replaced, Removed];
         var leftovers = Directory.EnumerateDirectories(root, ".*").Where(d => endings.Any(e => d.EndsWith("." + e, StringComparison.Ordinal))).ToList();
-        return Task.Run(() => leftovers.ForEach(Discard));
+        return Task.WhenAll(Task.Run(() => leftovers.ForEach(Discard)), Task.Run(Paths.RemoveLeftovers));
     }
 
     public DiskRoom Free => DiskRoom.FreeAt(root);
+
+    /// <summary>Returns the free space on the disk that has the volume, or would get it.</summary>
+    public DiskRoom FreeFor(string name) => !PathStore.IsPath(name) ? Free
+        : Directory.Exists(name) ? DiskRoom.FreeAt(name) : FreeFor(Path.GetDirectoryName(name)!);
 
     /// <summary>Returns a path for a temporary directory on the same disk as the volumes. If the agent crashes, it
     /// deletes the directory after its restart.</summary>

@@ -14,7 +14,13 @@ public sealed partial class VolumeStore(string root)
     public IReadOnlyList<string> Names =>
         Directory.Exists(root) ? [.. Directory.EnumerateDirectories(root).Select(d => Path.GetFileName(d)).Where(n => NamePattern().IsMatch(n))] : [];
 
-    public string PathOf(string name) => Path.Combine(root, name, "_data");
+    /// <summary>The directories of bind mounts. Methods that copy a volume accept such a path as its name.</summary>
+    public PathStore Paths { get; } = new(Path.Combine(root, ".paths"));
+
+    /// <summary>The file that lists the ids of the nodes to which these volumes have belonged.</summary>
+    public string NodeIdsFile => Path.Combine(root, ".nodes");
+
+    public string PathOf(string name) => PathStore.IsPath(name) ? name : Path.Combine(root, name, "_data");
 
     /// <summary>Creates the volume that a mount needs, unless it exists. The files that the image has at
     /// <paramref name="imagePath"/> are copied into a new volume. If <paramref name="image"/> is null, it stays empty.
@@ -79,6 +85,11 @@ public sealed partial class VolumeStore(string root)
 
     public void Remove(string name)
     {
+        if (PathStore.IsPath(name))
+        {
+            Paths.Forget(name);
+            return;
+        }
         lock (LockOf(name))
         {
             if (!Directory.Exists(DirectoryOf(name)))

@@ -214,7 +214,8 @@ public sealed class Cgroup(CgroupLayout layout, string path)
         return errno is 0 or Errno.ENOENT || (errno is Errno.EBUSY or Errno.ENOTEMPTY ? false : throw new LinuxException(errno, $"remove {directory}"));
     }
 
-    private static void Send(int pid, int signal)
+    /// <summary>Signals a process, unless it has ended.</summary>
+    public static void Send(int pid, int signal)
     {
         try
         {

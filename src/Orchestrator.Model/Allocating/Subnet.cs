@@ -54,11 +54,14 @@ public readonly record struct Subnet(uint Start, int PrefixLength = Subnet.Wides
 
     private uint VirtualSize => Math.Max(Size / 16, Math.Min(Size / 4, VirtualUsually));
 
-    public static bool TryParse(string text, out Subnet subnet)
+    public static bool TryParse(string text, out Subnet subnet) => TryRead(text, Widest, Narrowest, out subnet);
+
+    internal static bool TryRead(string text, int widest, int narrowest, out Subnet subnet)
     {
         subnet = default;
         if (text.Split('/') is not [var start, var prefix] || ParseAddress(start) is not { } address
-            || !int.TryParse(prefix, NumberStyles.None, CultureInfo.InvariantCulture, out var length) || length is < Widest or > Narrowest)
+            || !int.TryParse(prefix, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+            || length < widest || length > narrowest)
             return false;
         subnet = new(address, length);
         return (address & (subnet.Size - 1)) == 0 && subnet.ToString() == text;

@@ -96,10 +96,12 @@ internal static class NetworkChanges
 
     private static Refusal? Create(Draft draft, Network network, string subnet, bool ipv6, string ipv6Subnet)
     {
-        if (subnet.Length > 0 && ObstacleTo(draft, subnet) is { } obstacle)
+        if (subnet.Length > 0 && SubnetChoice.ObstacleTo(draft, subnet) is { } obstacle)
             return Refuse.Conflict($"network {network.Id}: subnet {subnet} {obstacle}; choose another one, or none");
-        if ((subnet.Length > 0 ? subnet : FreeSubnet(draft)) is not { } given)
-            return Refuse.Exhausted($"network {network.Id}: no free subnet is left in 10.132.0.0 to 10.255.255.255; remove a network, or write a subnet of its own");
+        if ((subnet.Length > 0 ? subnet : SubnetChoice.FindFree(draft)) is not { } given)
+            return Refuse.Exhausted($"network {network.Id}: no free subnet is left in "
+                + $"{SubnetPool.Describe(draft.Cluster?.SubnetPool ?? "")}; remove a network, or write a subnet of its "
+                + "own");
         (network.Vni, network.Subnet) = (FreeVni(draft), given);
         if (ipv6 && GiveIpv6(draft, network, ipv6Subnet) is { } taken)
             return taken;
@@ -120,24 +122,6 @@ internal static class NetworkChanges
         network.Ipv6Subnet = subnet.ToString();
         return null;
     }
-
-    private static string? ObstacleTo(Draft draft, string text)
-    {
-        if (!Subnet.TryParse(text, out var subnet))
-            return $"is not {Subnet.Accepted}";
-        if (draft.Networks.FirstOrDefault(n => Subnet.Of(n).Overlaps(subnet)) is { } holder)
-            return holder.Subnet == text ? $"is that of network {holder.Id}" : $"overlaps {holder.Subnet} of network {holder.Id}";
-        return draft.Nodes.FirstOrDefault(n => HasAddressIn(n, subnet)) is { } node ? $"holds an address of node {node.Hostname}" : null;
-    }
-
-    private static string? FreeSubnet(Draft draft)
-    {
-        var taken = draft.Networks.Select(Subnet.Of).ToList();
-        var free = Subnet.Pool.Where(s => !taken.Exists(s.Overlaps) && !draft.Nodes.Any(n => HasAddressIn(n, s)));
-        return free.Select(s => s.ToString()).FirstOrDefault();
-    }
-
-    private static bool HasAddressIn(Node node, Subnet subnet) => subnet.Contains(node.Description.Address) || subnet.Contains(node.Description.DataAddress);
 
     private static uint FreeVni(Draft draft)
     {

@@ -49,6 +49,19 @@ internal static class NodeChanges
         next.StatusSinceMs = node.Status == change.Status ? node.StatusSinceMs : draft.NowMs;
         (next.Status, next.CutOff) = (change.Status, change.CutOff);
         draft.Put(next);
+        if (next.Status == NodeStatus.NodeReady)
+            ReturningReplicas.Return(draft, next);
+        return null;
+    }
+
+    public static Refusal? SetSurroundings(Draft draft, SetSurroundings set)
+    {
+        if (draft.Level < FormatLevel.Third)
+            return Refuse.Conflict(Validation.LevelRules.TooEarly("the surroundings of a node"));
+        if (draft.Node(set.NodeId)?.Clone() is not { } next)
+            return Unknown(set.NodeId);
+        next.Surroundings = set.Surroundings?.Clone();
+        draft.Put(next);
         return null;
     }
 

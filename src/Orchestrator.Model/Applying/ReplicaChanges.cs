@@ -105,6 +105,8 @@ internal static class ReplicaChanges
         }
         if (replica.NodeId != report.NodeId)
             return Refuse.Conflict($"replica {replica.Id}: it is on node '{replica.NodeId}', so node '{report.NodeId}' cannot report on it");
+        if (replica.LostAs is { } lostAs && Enum.IsDefined(observed.State) && !IsLate(observed, lostAs))
+            ReturningReplicas.Observe(draft, replica, observed);
         if (!replica.IsLive() || IsLate(observed, replica.Observed) || !Enum.IsDefined(observed.State) || observed.Equals(replica.Observed))
             return null;
         var next = replica.Copy();
@@ -129,8 +131,9 @@ internal static class ReplicaChanges
         report.State < known.State
         || (report.State == known.State && (report.Health < known.Health || (report.Health == known.Health && report.ReadinessMs < known.ReadinessMs)));
 
-    /// <summary>Marks a replica as ended because its node is lost. The agent must stop it if the node comes back. The
-    /// operation is refused if the node has come back already, because then nothing is lost.</summary>
+    /// <summary>Marks a replica as ended because its node is lost. It may return with its node
+    /// (<see cref="ReturningReplicas"/>). The operation is refused if the node has come back already, because then
+    /// nothing is lost.</summary>
     public static Refusal? Orphan(Draft draft, string id)
     {
         if (draft.Replica(id) is not { } replica)
@@ -140,7 +143,7 @@ internal static class ReplicaChanges
         if (draft.Node(replica.NodeId) is { Status: NodeStatus.NodeReady } back)
             return Refuse.Conflict($"replica {id}: its node {back.Hostname} is back");
         var next = replica.Copy();
-        next.Desired = DesiredState.DesiredShutdown;
+        (next.Desired, next.LostAs) = (DesiredState.DesiredShutdown, ReturningReplicas.StateToKeep(draft, replica));
         next.Observed = replica.Observed.Clone();
         next.Observed.State = ReplicaState.Orphaned;
         next.Observed.FinishedMs = draft.NowMs;

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Allocating;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 
@@ -29,7 +30,10 @@ internal static class ServerChanges
         var next = cluster.Clone();
         next.FormatLevel = level;
         draft.Put(next);
-        VolumeChanges.NoteSlots(draft);
+        if (draft.Level < FormatLevel.Second)
+            VolumeChanges.NoteSlots(draft);
+        if (draft.Level < FormatLevel.Third && level >= FormatLevel.Third)
+            PathChanges.RecordAll(draft);
         return null;
     }
 
@@ -51,6 +55,10 @@ internal static class ServerChanges
             return Refuse.Invalid(
                 $"cluster: registry-copies is {update.RegistryCopies}; it must be 0 (2) to {RegistryRules.CopiesMost}");
         var next = cluster.Clone();
+        if (update.HasSubnetPool && draft.Level >= FormatLevel.Third)
+            next.SubnetPool = update.SubnetPool;
+        if (next.SubnetPool.Length > 0 && !SubnetPool.IsValid(next.SubnetPool))
+            return Refuse.Invalid($"cluster: subnet-pool is '{next.SubnetPool}'; it must be {SubnetPool.Accepted}");
         if (update.HasRegistryCopies)
             next.RegistryCopies = update.RegistryCopies;
         if (update.HasNeededLoginsOnly)

@@ -11,10 +11,11 @@ internal static class SpecDifference
     /// moves only replicas on nodes that it does not allow. Other placement rules apply only to new replicas.</summary>
     public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after) => !OfTheReplica(before).Equals(OfTheReplica(after)) || BeginsToKeep(before, after);
 
-    // When a replica is placed, the state records which node has the data of its volumes. Ephemeral volumes have no
-    // such record. So when a volume is no longer ephemeral, new replicas are needed to create the record.
+    // When a replica is placed, the state records which node has the data of its volumes. Ephemeral volumes and shared
+    // paths have no such record. So when a mount loses this mark, new replicas are needed to create the record.
     private static bool BeginsToKeep(ServiceSpec before, ServiceSpec after) =>
-        before.Container is { } old && after.Container is { } next && old.Mounts.Zip(next.Mounts).Any(m => m.First.Ephemeral && !m.Second.Ephemeral);
+        before.Container is { } old && after.Container is { } next && old.Mounts.Zip(next.Mounts)
+            .Any(m => (m.First.Ephemeral && !m.Second.Ephemeral) || (m.First.Shared && !m.Second.Shared));
 
     private static ServiceSpec OfTheReplica(ServiceSpec spec)
     {
@@ -37,7 +38,7 @@ internal static class SpecDifference
             container.PullPolicy = "";
             container.UnnamedVolumes.Clear();
             foreach (var mount in container.Mounts)
-                mount.Ephemeral = false;
+                mount.Ephemeral = mount.Shared = false;
         }
         var hostPorts = part.Ports.Where(p => p.Mode == PortMode.Host).ToList();
         part.Ports.Clear();

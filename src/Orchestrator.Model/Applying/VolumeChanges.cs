@@ -112,6 +112,8 @@ internal static class VolumeChanges
             volume.Copies.Remove(leftBehind);
         volume.Add(new VolumeCopy { NodeId = release.MovedTo, CreatedMs = copy.CreatedMs, Filled = true, Arrival = release.Arrival, Users = { copy.Users } });
         copy.LeaveBehind();
+        if (DataPaths.IsPath(release.Name))
+            PathChanges.MoveNested(draft, release);
         return null;
     }
 
@@ -134,6 +136,8 @@ internal static class VolumeChanges
         {
             var kept = draft.Edit(forget.Name).On(forget.NodeId)!;
             (kept.RemovedNode, kept.Held) = (forget.RemovedNode, "");
+            if (draft.Level >= FormatLevel.Third)
+                kept.SilentSinceMs = draft.Node(forget.NodeId)?.StatusSinceMs ?? 0;
             return null;
         }
         if (UsersOn(draft, forget.Name, forget.NodeId).ToList() is { Count: > 0 } users)
@@ -152,7 +156,9 @@ internal static class VolumeChanges
     /// global services are ignored, because each node has its own.</summary>
     public static string? WhyNodeMustStay(Draft draft, Node node)
     {
-        var needed = draft.Volumes.Where(v => !VolumeNames.IsOfSlot(v.Name) && v.On(node.Id) is { LeftBehind: false, RemovedNode: "" } copy && !copy.IsOfNodeAlone(draft.Service))
+        var needed = draft.Volumes.Where(v => !VolumeNames.IsOfSlot(v.Name)
+                && v.On(node.Id) is { LeftBehind: false, RemovedNode: "" } copy && copy.IsOnlyHere()
+                && !copy.IsOfNodeAlone(draft.Service))
             .Select(v => v.Name).ToList();
         return needed.Count == 0 ? null
             : $"node {node.Hostname}: volume {string.Join(", ", needed)} is on it; move it to another node with `orc "
@@ -189,7 +195,11 @@ internal static class VolumeChanges
     private static bool IsHeldByAnother(Draft draft, Replica ended) =>
         draft.ReplicasOf(ended.ServiceId).Slot(ended.Slot).All.Any(r => r.Id != ended.Id && r.IsLive() && r.NodeId == ended.NodeId);
 
-    private static IReadOnlyList<string> NamesOf(Draft draft, Replica replica) =>
+    // Servers of earlier releases keep no records of bind mounts.
+    private static IEnumerable<string> NamesOf(Draft draft, Replica replica) =>
+        AllNamesOf(draft, replica).Where(name => draft.Level >= FormatLevel.Third || !DataPaths.IsPath(name));
+
+    private static IReadOnlyList<string> AllNamesOf(Draft draft, Replica replica) =>
         replica.Spec.Container is not { } container || container.Mounts.Count + container.UnnamedVolumes.Count == 0 ? []
         : VolumeNames.Pinning(replica.Stack, draft.Service(replica.ServiceId) is { } service ? PlacementRules.For(service, replica) : replica.Spec, replica.Slot);
 

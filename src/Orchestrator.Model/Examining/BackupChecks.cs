@@ -15,6 +15,7 @@ public static class BackupChecks
 
     private const string OfVolumes = "orc volume backup schedule VOLUME PLACE; see docs/guides/volume-backups.md",
         Retries = "correct the problem; the cluster tries again every ten minutes",
+        Correct = "correct the problem; the next backup is made at its regular time",
         LookIntoLog = "look into the log of the leading server";
 
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs)
@@ -41,7 +42,9 @@ public static class BackupChecks
     private static IEnumerable<Finding> OfVolume(VolumeSchedule schedule, long nowMs)
     {
         var (name, record) = (VolumeSchedules.NameOf(schedule), schedule.Record);
-        if (record.Failed is { } failed)
+        if (record.Failed is { Bytes: > 0 } stored)
+            yield return Finding($"the last backup of volume {name} was stored, but {stored.Error}", Correct);
+        else if (record.Failed is { } failed)
             yield return Finding(
                 $"the last backup of volume {name} failed: {failed.Error}; {AgeOf(record, nowMs)}",
                 schedule.Stop ? $"correct the problem, and run orc volume backup now {name}" : Retries);
@@ -52,6 +55,8 @@ public static class BackupChecks
     private static IEnumerable<Finding> OfCluster(Cluster cluster, long nowMs)
     {
         var record = cluster.Backups ?? new();
+        if (record.Failed is { Bytes: > 0 } stored)
+            return [Finding($"the last backup was stored, but {stored.Error}", Correct)];
         if (record.Failed is { } failed)
             return [Finding($"the last backup failed: {failed.Error}; {AgeOf(record, nowMs)}", Retries)];
         if (record.HasOldAuthority)

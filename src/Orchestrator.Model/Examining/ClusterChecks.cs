@@ -18,6 +18,12 @@ public sealed record ExaminedNode(string Id, string Hostname, string Address, No
 
     /// <summary>The address at which other nodes copy images from this one, or empty if it shares none.</summary>
     public string ImageAddress { get; init; } = "";
+
+    /// <summary>The addresses of the machine's interfaces.</summary>
+    public IReadOnlyList<string> OwnAddresses { get; init; } = [];
+
+    /// <summary>True if the node has missed a rotation of the CA.</summary>
+    public bool IsLockedOut { get; init; }
 }
 
 public sealed record ExaminedServer(ServerMember Member, ServerFacts? Facts, ClockReading? Clock);
@@ -54,7 +60,10 @@ public static class ClusterChecks
             "the leader gets no answer from this server at "
             + $"{s.Member.ApiAddress}",
             "check that the machine is up, that `orcd server` runs there, and that no firewall closes the port")])),
-        .. nodes.Where(n => n.Facts is null).SelectMany(n => On(n.Hostname, [Finding(
+        .. nodes.Where(n => n.Facts is null && n.IsLockedOut).SelectMany(n => On(n.Hostname, [Finding(
+            "ca", "the node is locked out, because it has missed the rotation of the CA",
+            "run `orcd leave --force` there, and let it join again with a token; it keeps its volumes")])),
+        .. nodes.Where(n => n.Facts is null && !n.IsLockedOut).SelectMany(n => On(n.Hostname, [Finding(
             "agent",
             "the agent does not answer, so this machine was not "
             + "examined",
@@ -67,6 +76,10 @@ public static class ClusterChecks
             yield return Finding("servers",
                 "the cluster has two servers, and stops accepting changes if either of them fails",
                 "add a third server; 'orc cluster info --tokens' prints the command");
+        if (servers.Count == 4)
+            yield return Finding("servers",
+                "the cluster has four servers, and survives the failure of only one, as with three",
+                "add a fifth server, or remove one");
         if (servers.Where(s => s.Member.Locked).Select(s => s.Member.Hostname).ToList() is { Count: > 0 } locked)
             yield return Finding("secrets",
                 $"these servers are locked, so they cannot read secrets: {string.Join(", ", locked)}",
@@ -140,7 +153,14 @@ public static class ClusterChecks
         var vxlan = $"UDP {(to.DataPort == 0 ? ClusterPorts.Vxlan : to.DataPort)}";
         var heard = to.Facts!.Heard.ToDictionary(h => h.NodeId, StringComparer.Ordinal);
         var unheard = others.Where(o => !heard.ContainsKey(o.Id)).ToList();
-        if (unheard.Count > 0)
+        if (TranslatedAddress(to, others) is { } seen)
+            yield return Finding(
+                "nat",
+                $"this node is behind NAT: it advertises {to.Address}, but its packets arrive from {seen}, so "
+                + "containers on other nodes cannot reach those here",
+                $"forward {vxlan} from {seen} to this machine and start the agent with --advertise {seen}, or connect "
+                + "the machines by a VPN and advertise that address");
+        else if (unheard.Count > 0)
             yield return Finding(
                 "vxlan",
                 $"{vxlan} does not arrive from {Names(unheard, others)}, so containers there cannot reach containers "
@@ -156,6 +176,10 @@ public static class ClusterChecks
                 "on all nodes, set the MTU of the interface to one that the network between them supports (ip link set "
                 + "dev NAME mtu N), and restart the agents");
     }
+
+    private static string? TranslatedAddress(ExaminedNode node, IEnumerable<ExaminedNode> others) =>
+        others.SelectMany(o => o.Facts!.Heard).Where(h => h.NodeId == node.Id).Select(h => h.FromAddress)
+            .FirstOrDefault(seen => seen.Length > 0 && seen != node.Address && !node.OwnAddresses.Contains(seen));
 
     private static string Names(List<ExaminedNode> some, IReadOnlyCollection<ExaminedNode> all) =>
         some.Count == all.Count && all.Count > 1 ? "any other node" : string.Join(", ", some.Select(n => n.Hostname));

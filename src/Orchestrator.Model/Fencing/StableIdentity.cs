@@ -39,13 +39,14 @@ public static class StableIdentity
     public static string NameOf(Replica replica) => string.Create(CultureInfo.InvariantCulture, $"{replica.Service}.{replica.Slot}");
 
     /// <summary>Returns the spec that the slot's replica runs. It has a host name and volumes of its own, such as
-    /// "data.1". Without a stable identity, the service's spec is returned.</summary>
+    /// "data.1". Without a stable identity, only the volumes that the slot has kept differ.</summary>
     public static ServiceSpec SpecOf(ServiceSpec spec, int slot)
     {
-        if (!spec.StableIdentity || spec.Container is null)
+        if (spec.Container is null || !(spec.StableIdentity || spec.Container.Mounts.Any(m => m.KeptVolumes.Count > 0)))
             return spec;
         var own = spec.Clone();
-        if (own is { NetworkMode: not "host", Container: { Hostname.Length: 0, UtsMode.Length: 0 } })
+        if (own is { StableIdentity: true, NetworkMode: not "host" }
+            && own.Container is { Hostname.Length: 0, UtsMode.Length: 0 })
             own.Container.Hostname = HostnameOf(spec.Name, slot);
         for (var i = 0; i < own.Container.Mounts.Count; i++)
             own.Container.Mounts[i] = MountOf(spec, own.Container.Mounts[i], slot);
@@ -70,6 +71,12 @@ public static class StableIdentity
     /// <summary>Returns a mount of the spec with the slot's own volume.</summary>
     public static MountSpec MountOf(ServiceSpec spec, MountSpec mount, int slot)
     {
+        if (mount.KeptVolumes.TryGetValue(slot, out var kept))
+        {
+            var earlier = new MountSpec(mount) { Source = kept, External = true, VolumeId = "" };
+            earlier.KeptVolumes.Clear();
+            return earlier;
+        }
         // Each slot gets its own volume, with two exceptions. Users choose the names of external volumes, so all slots
         // share these. They also share volumes with driver options, because the options would mount the same data for
         // each slot.

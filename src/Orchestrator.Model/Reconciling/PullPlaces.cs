@@ -1,6 +1,5 @@
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Scheduling;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -45,16 +44,17 @@ internal sealed class PullPlaces(ClusterState state)
     private (Node? Node, Explanation Why) Place(Wanted wanted, ServiceSpec spec, Replica? old)
     {
         var (service, slot) = (wanted.Service, wanted.Replica.Slot);
-        var volumes = VolumeNames.Pinning(service.Stack, spec, slot);
+        var hasVolumes = _volumes.Concern(service, spec, slot);
         var home = wanted.Replica.Preparation is { Done: true } known ? known.NodeId
-            : volumes.Count > 0 || PrefersHome(spec) ? old?.NodeId
+            : hasVolumes || PrefersHome(spec) ? old?.NodeId
             : null;
-        var (placed, reason) = volumes.Count > 0 ? _volumes.Place(_scheduler, wanted, spec, volumes, home)
+        var (placed, reason) = hasVolumes ? _volumes.Place(_scheduler, wanted, spec, home)
             : wanted.Only is { } only ? _scheduler.PlaceOn(service.Id, spec, only)
             : _scheduler.PlaceAtHome(service.Id, spec, home);
         if (placed is [var fit])
             return (fit, Explanation.None);
-        return spec.Preempts && WithLower(new(_scheduler, service.Id, spec, _volumes.FiltersOf(volumes, service.Id, slot, wanted.Only)), wanted, old) is { } node
+        var filters = _volumes.FiltersOf(service, spec, slot, wanted.Only);
+        return spec.Preempts && WithLower(new(_scheduler, service.Id, spec, filters), wanted, old) is { } node
             ? (node, Explanation.None)
             : (null, reason!);
     }

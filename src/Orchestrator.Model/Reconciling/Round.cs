@@ -2,7 +2,6 @@ using Orchestrator.Model.Applying;
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Scheduling;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -205,10 +204,10 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     {
         var service = alike[0].Service;
         var spec = PlacementRules.For(service, alike[0].Replica);
-        if (VolumeNames.Pinning(service.Stack, spec, alike[0].Replica.Slot).Count > 0)
+        if (_volumes.Concern(service, spec, alike[0].Replica.Slot))
         {
             foreach (var wanted in alike)
-                PlacePinned(scheduler, new(wanted, spec, VolumeNames.Pinning(service.Stack, spec, wanted.Replica.Slot)));
+                PlacePinned(scheduler, new(wanted, spec));
             return;
         }
         if (alike[0].Only is not null)
@@ -228,12 +227,13 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
 
     private void PlacePinned(Scheduler scheduler, Pinned pinned)
     {
-        var (placed, why) = _volumes.Place(scheduler, pinned.Wanted, pinned.Spec, pinned.Volumes, Home(pinned.Wanted));
+        var (placed, why) = _volumes.Place(scheduler, pinned.Wanted, pinned.Spec, Home(pinned.Wanted));
         if (placed.Count > 0)
             Assign(pinned.Wanted, placed[0].Id);
         // To make room, stop replicas of a lower priority now, and not after the other replicas are placed. Those that
         // are placed next have a lower priority, too, and must not take this room.
-        else if (!pinned.Spec.Preempts || !MakeRoom(pinned.Wanted, pinned.Spec, _volumes.FiltersOf(pinned.Volumes, pinned.Wanted.Service.Id, pinned.Wanted.Replica.Slot, pinned.Wanted.Only)))
+        else if (!pinned.Spec.Preempts || !MakeRoom(pinned.Wanted, pinned.Spec,
+            _volumes.FiltersOf(pinned.Wanted.Service, pinned.Spec, pinned.Wanted.Replica.Slot, pinned.Wanted.Only)))
             _pinned.Add(pinned with { Why = why!, Copies = _volumes.CopiesMade });
     }
 
@@ -307,6 +307,5 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     }
 
     /// <summary>A replica that must run where its volumes are.</summary>
-    private sealed record Pinned(
-        Wanted Wanted, ServiceSpec Spec, IReadOnlyList<string> Volumes, Explanation? Why = null, int Copies = 0);
+    private sealed record Pinned(Wanted Wanted, ServiceSpec Spec, Explanation? Why = null, int Copies = 0);
 }

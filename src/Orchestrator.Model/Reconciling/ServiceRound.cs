@@ -93,9 +93,14 @@ internal sealed partial class ServiceRound(
     {
         foreach (var replica in view.Up.ToList())
             view.Shut(replica);
-        view.RemoveEnded(keep: HasDoneItsWork(view) ? 1 : 0);
+        view.RemoveEnded(keep: HasDoneItsWork(view) || MayReturn(view) ? 1 : 0);
         return view.Going.Count;
     }
+
+    // A global service has no slot for a node that is down. The record stays, so that the replica can return with it.
+    private bool MayReturn(SlotView view) => service is { Removing: false, Spec.Mode: ServiceMode.Global }
+        && round.State.FormatLevel >= FormatLevel.Third && view.Ended.LastOrDefault() is { } last
+        && (last.IsLive() || last.LostAs is not null) && round.State.Nodes.ContainsKey(last.NodeId);
 
     // Returns whether the slot of a global job has done its work. The record of its replica stays, because a node that
     // was away for a moment must not run the job twice.

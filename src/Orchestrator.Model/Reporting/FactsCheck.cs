@@ -11,7 +11,7 @@ public static class FactsCheck
     /// <summary>Shortens the lists and texts of the given object to the limits, and returns the same object.</summary>
     public static NodeFacts Check(NodeFacts facts)
     {
-        Replace(facts.Heard, facts.Heard.DistinctBy(h => h.NodeId));
+        Replace(facts.Heard, facts.Heard.Where(h => h.FromAddress.Length <= 45).DistinctBy(h => h.NodeId));
         Replace(facts.Tried, facts.Tried.Select(t => new TriedAddress { Address = Short(t.Address), Error = Short(t.Error) }));
         if (facts.Machine is { } machine)
             Check(machine);

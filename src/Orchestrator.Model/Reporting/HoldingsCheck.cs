@@ -3,6 +3,7 @@ using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reporting;
 
@@ -11,7 +12,7 @@ namespace Orchestrator.Model.Reporting;
 /// </summary>
 public static class HoldingsCheck
 {
-    private const int NameMost = 255, AddressMost = 45, AddressesMost = 64, SlotMost = 1_000_000;
+    private const int NameMost = 255, PathMost = 1024, AddressMost = 45, AddressesMost = 64, SlotMost = 1_000_000;
 
     // The limits of size let a replica and its networks fit into one change of the Raft log.
     private const int SpecBytesMost = 512 << 10, NetworkBytesMost = 8 << 10;
@@ -79,8 +80,12 @@ public static class HoldingsCheck
         && network.Shares.All(s => s.Number >= subnet.FirstShare && s.Number < subnet.FirstShare + subnet.ShareCount)
         && network.Shares.DistinctBy(s => s.Number).Count() == network.Shares.Count;
 
-    private static bool IsGood(StoredVolume volume) =>
-        IsName(volume.Name) && volume.Arrival.Length <= NameMost && volume.CreatedMs is >= 0 and <= TimeMost;
+    public static bool IsGood(StoredVolume volume) =>
+        (IsName(volume.Name) || IsPath(volume.Name)) && volume.Arrival.Length <= NameMost
+        && volume.CreatedMs is >= 0 and <= TimeMost;
+
+    private static bool IsPath(string text) => text.Length <= PathMost && !text.Any(char.IsControl)
+        && text == DataPaths.Normalize(text) && DataPaths.MayHoldData(text);
 
     private static bool IsName(string text) =>
         text.Length is > 0 and <= NameMost && text.All(c => c > ' ' && c != '/' && !char.IsControl(c));

@@ -61,6 +61,12 @@ public static class RotationRules
         },
     ];
 
+    /// <summary>Returns whether a rotation of the CA was finished without the node, so that servers refuse
+    /// it.</summary>
+    public static bool IsLockedOut(Cluster cluster, Node node) => node.Status != NodeStatus.NodeReady
+        && cluster.Rotation?.Phase != RotationPhase.RotationPrepared
+        && (node.Description?.AuthorityStep ?? 0) < PreparedStep(cluster);
+
     /// <summary>Returns a text such as "node worker-3".</summary>
     public static string NameOf(AuthorityHolder holder) => holder.Kind switch
     {

@@ -22,8 +22,8 @@ public static class BackupTimes
 
     /// <summary>
     /// Returns the time of the next backup, or null if no backups are scheduled. A failed backup is repeated after ten
-    /// minutes, unless <paramref name="retries"/> is false. A backup is due at once if the last one has
-    /// an outdated CA.
+    /// minutes, unless <paramref name="retries"/> is false or the backup was stored before the failure. A backup is due
+    /// at once if the last one has an outdated CA.
     /// </summary>
     public static long? NextMs(BackupRecord? record, bool retries = true)
     {
@@ -32,7 +32,7 @@ public static class BackupTimes
         if ((record.Done is null || record.HasOldAuthority) && record.Failed is null)
             return 0;
         var regular = schedule.After(Math.Max(record.Done?.AtMs ?? 0, record.Failed?.AtMs ?? 0), null);
-        return retries && record.Failed is { } failed
+        return retries && record.Failed is { Bytes: 0 } failed
             ? Math.Min(failed.AtMs + RetryMs, regular ?? long.MaxValue) : regular;
     }
 }

@@ -1,6 +1,5 @@
 using Orchestrator.Model.Applying;
 using Orchestrator.Model.Reconciling;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Scheduling;
 
@@ -19,7 +18,7 @@ public static class PlacementReview
         var service = state.Services[replica.ServiceId];
         var scheduler = new Scheduler(Without(state, replica).At(nowMs));
         var spec = PlacementRules.For(service, replica);
-        var volumes = new VolumePlaces(state).FiltersOf(VolumeNames.Pinning(service.Stack, spec, replica.Slot), service.Id, replica.Slot);
+        var volumes = new VolumePlaces(state).FiltersOf(service, spec, replica.Slot);
         var placing = new Placing(scheduler, service.Id, spec, volumes);
         var candidates = state.Nodes.Values.Select(scheduler.CandidateOf).ToList();
         var preemption = new Preemption(scheduler.State, scheduler, new HashSet<string>(), []);

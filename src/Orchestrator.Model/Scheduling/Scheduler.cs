@@ -67,9 +67,10 @@ internal sealed class Scheduler(ClusterState state)
 
     /// <summary>Places one replica on the best of these nodes. If none can take it, the result has the failed filter of
     /// each node.</summary>
-    public (Node? Placed, IReadOnlyList<Filter?> Refusals) PlaceAmong(string serviceId, ServiceSpec spec, IReadOnlyList<Node> nodes)
+    public (Node? Placed, IReadOnlyList<Filter?> Refusals) PlaceAmong(
+        string serviceId, ServiceSpec spec, IReadOnlyList<Node> nodes, params IEnumerable<Filter> more)
     {
-        var placing = new Placing(this, serviceId, spec);
+        var placing = new Placing(this, serviceId, spec, more);
         var refusals = nodes.Select(n => placing.Refusal(CandidateOf(n))).ToList();
         if (nodes.Where((_, i) => refusals[i] is null).Select(CandidateOf).MinBy(placing.RankOf) is not { } best)
             return (null, refusals);

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Rules;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Scheduling;
@@ -11,73 +12,163 @@ namespace Orchestrator.Model.Scheduling;
 internal sealed class VolumePlaces(ClusterState state)
 {
     private readonly Dictionary<string, Volume> _made = new(StringComparer.Ordinal);
+    private readonly HashSet<(string ServiceId, string NodeId)> _placed = [];
+    private readonly Lazy<List<(string Path, VolumeCopy Copy)>> _heldPaths = new(() =>
+    [
+        .. from volume in state.Volumes.Values
+           where DataPaths.IsPath(volume.Name)
+           from copy in volume.Copies
+           where copy.Held.Length > 0
+           select (volume.Name, copy),
+    ]);
 
     /// <summary>The number of times that a node was given a volume that it did not have before. When it grows, the
     /// scheduler tries again to place replicas that found no node because of their volumes.</summary>
     public int CopiesMade { get; private set; }
 
-    /// <summary>Returns a node for a replica with these volumes, or the reason why there is none.</summary>
+    /// <summary>Returns whether volumes or bind mounts restrict the nodes of the slot's replica.</summary>
+    public bool Concern(Service service, ServiceSpec spec, int slot) =>
+        VolumeNames.Pinning(service.Stack, spec, slot).Count > 0 || Joined(service, spec, slot).Count > 0
+        || HeldPaths(service, spec, slot).Any();
+
+    /// <summary>Returns a node for a replica with volumes, or the reason why there is none.</summary>
     public (IReadOnlyList<Node> Placed, Explanation? Why) Place(
-        Scheduler scheduler, Wanted wanted, ServiceSpec spec, IReadOnlyList<string> volumes, string? homeId)
+        Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId)
     {
-        var (serviceId, slot) = (wanted.Service.Id, wanted.Replica.Slot);
-        var bound = volumes.Select(v => new Bound(v, wanted.Only is { } only ? CopyOn(v, only) : CopiesFor(v, serviceId, slot))).Where(b => b.Copies is not null).ToList();
-        if (bound.Find(b => b.Copies!.All(c => c.Held.Length > 0)) is { } held)
-            return ([], Explanation.NoNode($"volume {held.Volume} {held.Copies![0].Held}"));
-        var found = wanted.Only is { } node ? scheduler.PlaceOn(serviceId, spec, node)
-            : bound.Count == 0 ? scheduler.PlaceAtHome(serviceId, spec, homeId, FiltersOf(volumes, serviceId, slot))
-            : PlaceBeside(scheduler, serviceId, spec, bound);
+        var (service, slot) = (wanted.Service, wanted.Replica.Slot);
+        var bound = BoundTo(service, spec, slot, wanted.Only);
+        if (bound.Find(b => b.Copies.All(c => c.Held.Length > 0)) is { } held)
+            return ([], Explanation.NoNode($"volume {held.Volume} {held.Copies[0].Held}"));
+        var avoided = Avoided(service, spec, slot, bound).ToList();
+        var found = wanted.Only is { } node ? PlaceOn(scheduler, service, spec, slot, node)
+            : bound.Count == 0 ? PlaceFirst(scheduler, wanted, spec, homeId, avoided)
+            : PlaceBeside(scheduler, service.Id, spec, bound, avoided);
         foreach (var placed in found.Placed)
-            Take(volumes, placed.Id, serviceId, slot, spec.Mode == ServiceMode.Global);
+            Take(service, spec, slot, placed.Id);
         return found;
     }
 
-    /// <summary>Returns the filters that accept only nodes with a usable copy of these volumes.</summary>
-    public IEnumerable<Filter> FiltersOf(IEnumerable<string> volumes, string serviceId, int slot, Node? only = null)
+    /// <summary>Returns the filters that accept only nodes with a usable copy of the replica's volumes.</summary>
+    public IEnumerable<Filter> FiltersOf(Service service, ServiceSpec spec, int slot, Node? only = null)
     {
-        foreach (var volume in volumes.Where(v => !VolumeNames.IsOfSlot(v)))
-            if ((only is null ? CopiesFor(volume, serviceId, slot) : CopyOn(volume, only)) is { } copies)
-            {
-                yield return new($"without volume {volume}", c => copies.Any(copy => copy.NodeId == c.Node.Id));
-                if (copies.Find(copy => copy.Held.Length > 0) is { } held)
-                    yield return new($"volume {volume} {held.Held}", c => copies.Any(copy => copy.NodeId == c.Node.Id && copy.Held.Length == 0));
-            }
-            else if (Find(volume)?.Copies.Any(c => c.LeftBehind) == true)
-                yield return new($"with old files of volume {volume}", c => Find(volume)?.On(c.Node.Id)?.LeftBehind != true);
+        var bound = BoundTo(service, spec, slot, only);
+        foreach (var (volume, copies) in bound)
+        {
+            yield return new($"without volume {volume}", c => copies.Any(copy => copy.NodeId == c.Node.Id));
+            if (copies.Find(copy => copy.Held.Length > 0) is { } held)
+                yield return new($"volume {volume} {held.Held}", c =>
+                    copies.Any(copy => copy.NodeId == c.Node.Id && copy.Held.Length == 0));
+        }
+        foreach (var filter in Avoided(service, spec, slot, bound))
+            yield return filter;
     }
+
+    private IEnumerable<Filter> Avoided(Service service, ServiceSpec spec, int slot, List<Bound> bound) =>
+        Own(service, spec, slot)
+            .Where(v => bound.TrueForAll(b => b.Volume != v) && Find(v)?.Copies.Any(c => c.LeftBehind) == true)
+            .Select(v => new Filter($"with old files of volume {v}", c => Find(v)?.On(c.Node.Id)?.LeftBehind != true))
+            .Concat(HeldPaths(service, spec, slot)
+                .Select(held => new Filter(
+                    $"volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)));
+
+    // A move or a restore of a directory also concerns the replicas that mount a part or a parent of it.
+    private IEnumerable<(string Path, VolumeCopy Copy)> HeldPaths(Service service, ServiceSpec spec, int slot) =>
+        from path in DataPaths.Used(service.Stack, spec, slot)
+        from held in _heldPaths.Value
+        where DataPaths.Overlap(path, held.Path)
+        select held;
+
+    private static IEnumerable<string> Own(Service service, ServiceSpec spec, int slot) =>
+        VolumeNames.Pinning(service.Stack, spec, slot).Where(volume => !VolumeNames.IsOfSlot(volume));
+
+    private IReadOnlyList<string> Joined(Service service, ServiceSpec spec, int slot) =>
+        DataPaths.Joined(state.Stacks.GetValueOrDefault(service.Stack)?.Spec, spec, slot);
+
+    /// <summary>Returns the volumes beside which the replica must run.</summary>
+    private List<Bound> BoundTo(Service service, ServiceSpec spec, int slot, Node? only)
+    {
+        var bound = (from volume in Own(service, spec, slot)
+                     let copies = only is null ? CopiesFor(volume, service, slot) : CopyOn(volume, only)
+                     where copies is not null
+                     select new Bound(volume, copies)).ToList();
+        if (only is not null)
+            return bound;
+        var others = Joined(service, spec, slot).Concat(NewGroup(service, spec, slot)?.Volumes ?? []);
+        // The volumes of other services count only if the replica can reach them. Otherwise it would wait for ever.
+        foreach (var volume in others.Except(Own(service, spec, slot)).Where(v => !IsShared(v)))
+            if (Current(volume).FindAll(copy => Allows(service, copy)
+                && bound.TrueForAll(b => b.Copies.Exists(c => c.NodeId == copy.NodeId))) is [_, ..] copies)
+                bound.Add(new(volume, copies));
+        return bound;
+    }
+
+    /// <summary>Returns the group of the replica's volumes if one of them does not exist yet.</summary>
+    private VolumeGroup? NewGroup(Service service, ServiceSpec spec, int slot) =>
+        Own(service, spec, slot).Concat(Joined(service, spec, slot)).ToList() is var volumes
+        && volumes.Exists(volume => Current(volume).Count == 0) ? VolumeGroup.Of(state, service, volumes, slot) : null;
+
+    private List<VolumeCopy> Current(string volume) => [.. Find(volume)?.Copies.Where(c => !c.LeftBehind) ?? []];
+
+    private bool IsShared(string volume) => Current(volume).Exists(copy => !copy.IsOnlyHere());
+
+    private bool Allows(Service service, VolumeCopy copy) =>
+        !state.Nodes.TryGetValue(copy.NodeId, out var node) || NodeRules.Allows(service, node, state.Cluster);
 
     /// <summary>Returns the copies of the volume that the slot may use, or null if the slot may begin with an empty
     /// volume on any node.</summary>
-    private List<VolumeCopy>? CopiesFor(string volume, string serviceId, int slot)
+    private List<VolumeCopy>? CopiesFor(string volume, Service service, int slot)
     {
-        if (VolumeNames.IsOfSlot(volume) || Find(volume) is not { Copies.Count: > 0 } known)
-            return null;
-        if (known.Of(serviceId, slot) is { } own)
-            return [own];
-        var free = known.Copies.Where(c => !c.LeftBehind && !c.IsOf(serviceId)).ToList();
-        return free.Count > 0 ? free : null;
+        if (Find(volume)?.Of(service.Id, slot) is { } own)
+            return own.IsOnlyHere() ? [own] : null;
+        // Services that constraints keep on different nodes often use the same path, and mean a directory each.
+        var free = Current(volume)
+            .FindAll(c => !c.IsOf(service.Id) && (!DataPaths.IsPath(volume) || Allows(service, c)));
+        return free.Count > 0 && !IsShared(volume) ? free : null;
     }
+
+    private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceOn(
+        Scheduler scheduler, Service service, ServiceSpec spec, int slot, Node node) =>
+        HeldPaths(service, spec, slot).FirstOrDefault(held => held.Copy.NodeId == node.Id) is ({ } path, var copy)
+            ? ([], Explanation.NoNode($"volume {path} {copy.Held}")) : scheduler.PlaceOn(service.Id, spec, node);
+
+    // The first volume of a group decides the node of all its services, so their needs count as far as possible.
+    private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceFirst(
+        Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Filter> avoided)
+    {
+        var wishes = NewGroup(wanted.Service, spec, wanted.Replica.Slot)?.Wishes(spec, NodesOf).ToList() ?? [];
+        for (var count = wishes.Count; ; count--)
+        {
+            var found = scheduler.PlaceAtHome(wanted.Service.Id, spec, homeId, [.. avoided, .. wishes[..count]]);
+            if (found.Placed.Count > 0 || count == 0)
+                return found;
+        }
+    }
+
+    private IEnumerable<string> NodesOf(Service service) =>
+        state.ReplicasOf(service.Id).All.Where(r => r.IsLive() && r.IsPlaced()).Select(r => r.NodeId)
+            .Concat(_placed.Where(p => p.ServiceId == service.Id).Select(p => p.NodeId));
 
     private List<VolumeCopy>? CopyOn(string volume, Node node) => Find(volume)?.On(node.Id) is { } copy ? [copy] : null;
 
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceBeside(
-        Scheduler scheduler, string serviceId, ServiceSpec spec, List<Bound> bound)
+        Scheduler scheduler, string serviceId, ServiceSpec spec, List<Bound> bound, List<Filter> avoided)
     {
-        var free = bound.Select(b => b.Copies!.Where(c => c.Held.Length == 0).Select(c => c.NodeId));
+        var free = bound.Select(b => b.Copies.Where(c => c.Held.Length == 0).Select(c => c.NodeId));
         var nodes = free.Aggregate((a, b) => a.Intersect(b, StringComparer.Ordinal)).Select(id => state.Nodes.GetValueOrDefault(id)).OfType<Node>().ToList();
         if (nodes.Count == 0)
             return ([], Explanation.NoNode(string.Join(", ", bound.Select(WhereIs))));
-        var (best, refusals) = scheduler.PlaceAmong(serviceId, spec, nodes);
+        var (best, refusals) = scheduler.PlaceAmong(serviceId, spec, nodes, avoided);
         if (best is not null)
             return ([best], null);
         var places = string.Join(" and ", nodes.Zip(refusals, (n, r) => n.Hostname + Why(n, r!)));
-        return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{WayOut(refusals)}"));
+        var shared = DataPaths.IsPath(bound[0].Volume) ? "; if all nodes have these files, add x-orc-shared" : "";
+        return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{WayOut(refusals)}{shared}"));
     }
 
     private string WhereIs(Bound bound)
     {
-        var nodes = string.Join(" and ", bound.Copies!.Select(HostnameOf));
-        return bound.Copies!.Any(c => c.RemovedNode.Length == 0) ? $"volume {bound.Volume} is on {nodes}"
+        var nodes = string.Join(" and ", bound.Copies.Select(HostnameOf));
+        return bound.Copies.Any(c => c.RemovedNode.Length == 0) ? $"volume {bound.Volume} is on {nodes}"
             : $"volume {bound.Volume} was on {nodes}, which was removed from the cluster: `orc volume restore {bound.Volume} FILE --node NODE` brings a backup, "
                 + $"`orc volume rm --force {bound.Volume}` lets its services begin with an empty one";
     }
@@ -94,8 +185,11 @@ internal sealed class VolumePlaces(ClusterState state)
 
     // Remembers which volumes the new replica uses, so that the replicas that are placed next do not take them. The
     // state records the same when the operation is applied.
-    private void Take(IEnumerable<string> volumes, string nodeId, string serviceId, int slot, bool isGlobal)
+    private void Take(Service service, ServiceSpec spec, int slot, string nodeId)
     {
+        var (serviceId, isGlobal) = (service.Id, spec.Mode == ServiceMode.Global);
+        var volumes = VolumeNames.Pinning(service.Stack, spec, slot);
+        _placed.Add((serviceId, nodeId));
         foreach (var volume in volumes.Where(v => Find(v)?.On(nodeId)?.IsOf(serviceId, slot) != true))
         {
             CopiesMade += Find(volume)?.On(nodeId) is null ? 1 : 0;
@@ -109,5 +203,5 @@ internal sealed class VolumePlaces(ClusterState state)
 
     private Volume? Find(string name) => _made.GetValueOrDefault(name) ?? state.Volumes.GetValueOrDefault(name);
 
-    private sealed record Bound(string Volume, List<VolumeCopy>? Copies);
+    private sealed record Bound(string Volume, List<VolumeCopy> Copies);
 }

@@ -2,8 +2,8 @@ using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Validation;
 
-/// <summary>Refuses parts of a spec that servers of the first release do not know. They would drop these parts, and
-/// their state would differ from that of other servers. So all servers must know the second format level
+/// <summary>Refuses parts of a spec that servers of an earlier release do not know. They would drop these parts, and
+/// their state would differ from that of other servers. So all servers must know the format level of a part
 /// first.</summary>
 public static class LevelRules
 {
@@ -24,7 +24,8 @@ public static class LevelRules
     /// <summary>Returns the reason why the cluster's settings cannot be changed in this way yet, or null if they
     /// can.</summary>
     public static string? Error(UpdateCluster update, int level) =>
-        level >= FormatLevel.Second ? null
+        level < FormatLevel.Third && update.HasSubnetPool ? TooEarly("subnet-pool")
+        : level >= FormatLevel.Second ? null
         : update.HasRegistryCopies ? RegistryError
         : update.HasNeededLoginsOnly ? AccessError
         : null;
@@ -41,10 +42,18 @@ public static class LevelRules
 
     /// <summary>Returns an error for each part of a spec that servers of the first release do not know. Such a part
     /// cannot be used while the cluster may still have such a server.</summary>
-    public static IEnumerable<string> Errors(StackSpec spec, int level) => level >= FormatLevel.Second ? []
-        : Parts(spec).Distinct(StringComparer.Ordinal).Select(part =>
-            $"{part} cannot be used yet, because a server of the cluster runs an earlier release; "
-            + "'orc cluster info' names it");
+    public static IEnumerable<string> Errors(StackSpec spec, int level) =>
+        (level < FormatLevel.Second ? Parts(spec) : []).Concat(level < FormatLevel.Third ? ThirdParts(spec) : [])
+            .Distinct(StringComparer.Ordinal).Select(TooEarly);
+
+    public static string TooEarly(string feature) =>
+        $"{feature} cannot be used yet, because a server of the cluster runs an earlier release; "
+        + "'orc cluster info' names it";
+
+    private static IEnumerable<string> ThirdParts(StackSpec spec) =>
+        from service in spec.Services
+        where service.Container?.Mounts.Any(m => m.Shared) == true
+        select $"service {service.Name}: x-orc-shared";
 
     private static IEnumerable<string> Parts(StackSpec spec) =>
     [

@@ -22,5 +22,6 @@ public static class NodeRemoval
         state.Volumes.Values.Where(v => v.On(nodeId) is { LeftBehind: false, RemovedNode.Length: > 0 }).Select(v => v.Name).Order(StringComparer.Ordinal);
 
     private static IEnumerable<Volume> Kept(ClusterState state, Node node, bool force) => state.Volumes.Values.Where(v => !VolumeNames.IsOfSlot(v.Name) && v.On(node.Id) is { } copy
-        && (copy.LeftBehind || (force && !copy.IsOfNodeAlone(id => state.Services.GetValueOrDefault(id)))));
+        && copy.IsOnlyHere()
+            && (copy.LeftBehind || (force && !copy.IsOfNodeAlone(id => state.Services.GetValueOrDefault(id)))));
 }

@@ -30,7 +30,7 @@ public static class SoleUse
         var isSuccessor = isForgotten || before.ServiceRemoved || (next.ServiceId == before.ServiceId && next.Slot == before.Slot);
         return next.ReplicaId == before.ReplicaId || (next.Spec.VolumeOverlap && before.Spec.VolumeOverlap) || !isSuccessor
             ? null
-            : Files(next).FirstOrDefault(file => Files(before).Any(other => IsWithin(file, other) || IsWithin(other, file)));
+            : Files(next).FirstOrDefault(file => Files(before).Any(other => DataPaths.Overlap(file, other)));
     }
 
     // The spec of an assignment already has the names of the slot's own volumes, such as "data.1". So the number of the
@@ -41,13 +41,11 @@ public static class SoleUse
     private static bool IsWritableHere(MountSpec mount) => mount switch
     {
         { ReadOnly: true } or { Ephemeral: true } => false,
-        { Type: MountType.Bind } => !s_systemPaths.Any(p => IsWithin(mount.Source, p)) && !mount.Source.EndsWith(".sock", StringComparison.Ordinal),
+        { Type: MountType.Bind } => !s_systemPaths.Any(p => DataPaths.IsWithin(mount.Source, p))
+            && !mount.Source.EndsWith(".sock", StringComparison.Ordinal),
         { Type: MountType.Volume } => !IsShared(mount.DriverOptions.GetValueOrDefault("type", "")),
         _ => false,
     };
 
     private static bool IsShared(string fileSystem) => s_sharedTypes.Contains(fileSystem) || fileSystem.StartsWith("fuse", StringComparison.Ordinal);
-
-    private static bool IsWithin(string path, string directory) =>
-        path.StartsWith(directory, StringComparison.Ordinal) && (path.Length == directory.Length || path[directory.Length] == '/' || directory.EndsWith('/'));
 }

@@ -41,37 +41,55 @@ public static class VolumeNames
     /// <summary>Returns whether the name is that of a slot's unnamed volume. The next replica of the slot prefers the
     /// node that has this volume. If that node is not available, the replica starts elsewhere.</summary>
     public static bool IsOfSlot(string volume) =>
-        volume.Split('.') is [_, .., var last] parts && parts.Length > 2 && parts[1..^1].Any(slot => slot.All(char.IsAsciiDigit))
+        !DataPaths.IsPath(volume) && volume.Split('.') is [_, .., var last] parts && parts.Length > 2
+            && parts[1..^1].Any(slot => slot.All(char.IsAsciiDigit))
         && last.Length > HashDigits && last[^(HashDigits + 1)] == '-' && last[^HashDigits..].All(char.IsAsciiHexDigitLower);
 
     /// <summary>Returns whether the slots of a service keep their unnamed volumes. Slots of jobs and runs do not,
     /// because no later replica continues their work.</summary>
     public static bool KeepsUnnamed(string service, ServiceSpec spec) => spec.Job is null && !service.Contains('@', StringComparison.Ordinal);
 
-    /// <summary>Returns the volumes of a replica whose data other nodes do not have. Named volumes bind the replica to
-    /// the node that has them. For unnamed volumes, the replica only prefers that node.</summary>
+    /// <summary>Returns the volumes of a replica whose data other nodes do not have. Named volumes and writable bind
+    /// mounts tie the replica to the node that has them. For unnamed volumes, the replica only prefers that
+    /// node.</summary>
     internal static IReadOnlyList<string> Pinning(string stack, ServiceSpec spec, int slot) => spec.Container is not { } container || container.Mounts.Count + container.UnnamedVolumes.Count == 0 ? []
-        : [.. container.Mounts.Where(Pins).Select(m => OfSlot(stack, spec, m, slot)).OfType<string>().Distinct(StringComparer.Ordinal), .. Unnamed(stack, spec, slot)];
+        : [.. Named(stack, spec, slot), .. DataPaths.Written(stack, spec, slot), .. Unnamed(stack, spec, slot)];
 
     /// <summary>Returns the live replicas on a node that use the volume.</summary>
     public static IEnumerable<Replica> Users(NodeReplicas onNode, string volume) =>
-        onNode.All.Values.Where(r => r.IsLive() && Pinning(r.Stack, r.Spec, r.Slot).Contains(volume));
+        onNode.All.Values.Where(r => r.IsLive() && (DataPaths.IsPath(volume)
+            ? DataPaths.Used(r.Stack, r.Spec, r.Slot).Any(path => DataPaths.Overlap(path, volume))
+            : Pinning(r.Stack, r.Spec, r.Slot).Contains(volume)));
 
     /// <summary>Returns the names of the volumes whose data must already be on the replica's node. The replica must not
     /// begin with an empty volume there. Each name comes with the id of the transfer that brought the data to the node.
     /// The id is empty if the data was created there.</summary>
     public static IEnumerable<KeyValuePair<string, string>> FoundBy(ClusterState state, Replica replica) =>
-        from name in Pinning(replica.Stack, replica.Spec, replica.Slot)
+        from name in Pinning(replica.Stack, replica.Spec, replica.Slot).Concat(Joined(state, replica))
         let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
-        where !IsOfSlot(name) && copy?.Users.Any(u => u.ReplicaId == replica.Id && u.Found) == true
-        select KeyValuePair.Create(name, copy!.Arrival);
+        where !IsOfSlot(name) && copy is not null && copy.IsOnlyHere()
+        let user = copy.Users.FirstOrDefault(u => u.ReplicaId == replica.Id)
+        where user?.Found ?? (DataPaths.IsPath(name) && copy is { Filled: true, LeftBehind: false })
+        select KeyValuePair.Create(name, copy.Arrival);
+
+    /// <summary>Returns the paths that the replica's slot had on a network file system or as an unchanged file. The
+    /// node must not create them, because the replica would then begin without its data.</summary>
+    public static IEnumerable<string> SharedBy(ClusterState state, Replica replica) =>
+        DataPaths.Written(replica.Stack, replica.Spec, replica.Slot)
+            .Where(path => state.Volumes.GetValueOrDefault(path)?.On(replica.NodeId)?.IsOnlyHere() == false);
+
+    private static IReadOnlyList<string> Joined(ClusterState state, Replica replica) =>
+        DataPaths.Joined(state.Stacks.GetValueOrDefault(replica.Stack)?.Spec, replica.Spec, replica.Slot);
+
+    private static IEnumerable<string> Named(string stack, ServiceSpec spec, int slot) => spec.Container.Mounts
+        .Where(Pins).Select(m => OfSlot(stack, spec, m, slot)).OfType<string>().Distinct(StringComparer.Ordinal);
 
     private static IEnumerable<string> Unnamed(string stack, ServiceSpec spec, int slot) =>
         KeepsUnnamed(spec.Name, spec) ? spec.Container.UnnamedVolumes.Select(path => OfSlot(stack, spec.Name, slot, path)) : [];
 
     // Returns the name of the slot's volume. Returns null if the name has a placeholder for the id of the node or
     // replica. Such a volume is always new, so the replica can run on any node.
-    private static string? OfSlot(string stack, ServiceSpec spec, MountSpec mount, int slot) =>
+    internal static string? OfSlot(string stack, ServiceSpec spec, MountSpec mount, int slot) =>
         Of(stack, StableIdentity.MountOf(spec, mount, slot)) is not { } name ? null
         : TextTemplate.IsTemplate(name) ? new TemplateValues(stack, spec.Name, spec, slot).Fill(name) : name;
 

@@ -21,6 +21,15 @@ internal static class VolumeRecord
 
     public static bool IsOf(this VolumeCopy copy, string serviceId) => copy.Users.Any(u => u.ServiceId == serviceId);
 
+    /// <summary>Returns whether the copy has data that other nodes lack, so that it ties replicas to its
+    /// node.</summary>
+    public static bool IsOnlyHere(this VolumeCopy copy) => copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile;
+
+    /// <summary>Returns whether a node's report changes the kind of a path. A file stays changed, because the node
+    /// compares it only with the start of the present container.</summary>
+    public static bool WouldChange(this VolumeCopy copy, PathKind reported) => Enum.IsDefined(reported)
+        && reported != copy.Kind && (copy.Kind, reported) != (PathKind.PathChangedFile, PathKind.PathUnchangedFile);
+
     /// <summary>Returns whether only global services wrote to the copy. Their data belongs to the node, and each node
     /// has its own.</summary>
     public static bool IsOfNodeAlone(this VolumeCopy copy, Func<string, Service?> service) =>
@@ -44,9 +53,12 @@ internal static class VolumeRecord
     /// nowhere else. For a global service, the copies on other nodes stay, because each node has its own.</summary>
     public static void Take(this Volume making, string nodeId, string serviceId, int slot, string replicaId, long nowMs, bool isGlobal = false)
     {
+        var shared = isGlobal || making.On(nodeId) is not null ? null
+            : making.Copies.FirstOrDefault(c => !c.LeftBehind && !c.IsOnlyHere());
         if (!isGlobal && making.Of(serviceId, slot) is { } before && before.NodeId != nodeId)
             making.Leave(before, serviceId, slot);
         var copy = making.MakeOn(nodeId, nowMs);
+        copy.Kind = shared?.Kind ?? copy.Kind;
         var user = copy.UserOf(serviceId, slot);
         if (user is null)
             copy.Users.Add(user = new VolumeUser { ServiceId = serviceId, Slot = slot });

@@ -7,7 +7,7 @@ namespace Orchestrator.Oci.Archives;
 /// binary. If a key occurs several times, the last record counts.</summary>
 internal sealed class PaxRecords
 {
-    public const string AttributePrefix = "SCHILY.xattr.";
+    public const string AttributePrefix = "SCHILY.xattr.", EncodedPrefix = "LIBARCHIVE.xattr.";
 
     // An entry can have any number of extended headers, and all their records stay in memory.
     private const int SizeMax = 1 << 20;
@@ -24,6 +24,15 @@ internal sealed class PaxRecords
 
     public IReadOnlyList<(string, byte[])> ExtendedAttributes =>
         _records.Count == 0 ? [] : [.. _records.Where(r => r.Key.StartsWith(AttributePrefix, StringComparison.Ordinal)).Select(r => (r.Key[AttributePrefix.Length..], r.Value))];
+
+    public IReadOnlyList<(string, byte[])> EncodedAttributes => _records.Count == 0 ? [] :
+    [
+        .. from record in _records
+           where record.Key.StartsWith(EncodedPrefix, StringComparison.Ordinal) && !record.Key.Contains('\0')
+           let text = Encoding.ASCII.GetString(record.Value).PadRight((record.Value.Length + 3) / 4 * 4, '=')
+           where System.Buffers.Text.Base64.IsValid(text)
+           select (record.Key[EncodedPrefix.Length..].Replace("%3D", "="), Convert.FromBase64String(text)),
+    ];
 
     public void Read(PaxRecords others)
     {

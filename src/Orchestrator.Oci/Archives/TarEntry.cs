@@ -43,6 +43,10 @@ public sealed class TarEntry
 
     public IReadOnlyList<(string Name, byte[] Value)> ExtendedAttributes { get; init; } = [];
 
+    /// <summary>Extended attributes in the format of libarchive. Copies of volumes use it, because agents of earlier
+    /// releases read no other one without loss.</summary>
+    public IReadOnlyList<(string Name, byte[] Value)> EncodedAttributes { get; init; } = [];
+
     /// <summary>The positions of a sparse file's data in the file, in ascending order; null: the file is not
     /// sparse.</summary>
     public IReadOnlyList<(long Offset, long Length)>? SparseMap { get; init; }

@@ -56,6 +56,10 @@ internal static class TarHeaderWriter
                     $"{entry.DisplayName} has the extended attribute \"{attribute}\"; a tar cannot have a name with =");
             pax.Add(PaxRecords.AttributePrefix + attribute, value);
         }
+        foreach (var (attribute, value) in entry.EncodedAttributes.OrderBy(a => a.Name, StringComparer.Ordinal))
+            pax.Add(
+                PaxRecords.EncodedPrefix + attribute.Replace("=", "%3D"),
+                Encoding.ASCII.GetBytes(Convert.ToBase64String(value)));
         return pax.ToArray();
     }
 

@@ -110,6 +110,7 @@ public sealed class TarReader(Stream stream)
             DeviceMajor = header.DeviceMajor,
             DeviceMinor = header.DeviceMinor,
             ExtendedAttributes = pax.ExtendedAttributes,
+            EncodedAttributes = pax.EncodedAttributes,
             SparseMap = sparse,
         };
     }

@@ -24,7 +24,7 @@ tests:
           - exp_labels: { severity: critical, job: orchestrator-servers, instance: b }
             exp_annotations:
               summary: The server b does not answer
-              description: The cluster accepts changes only while two of three servers work.
+              description: The cluster accepts changes only while a majority of its servers works.
 
   - name: one of ten answers of a service is an error
     interval: 15s

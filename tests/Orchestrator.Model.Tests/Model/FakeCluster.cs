@@ -64,6 +64,16 @@ internal sealed class FakeCluster
         Do(new Operation { PutNode = put }, Status(name, NodeStatus.NodeReady));
     }
 
+    /// <summary>Applies the stack "shop", and waits until nothing changes any more.</summary>
+    public void Apply(params IEnumerable<ServiceSpec> services)
+    {
+        Do(Specs.Put(Specs.Stack("shop", services).WithItsVolumes()));
+        Settle();
+    }
+
+    /// <summary>Returns the replicas of a service of the stack "shop" that have not ended.</summary>
+    public List<Replica> Live(string service) => [.. State.ReplicasOf($"shop/{service}").All.Where(r => r.IsLive())];
+
     /// <summary>Reconciles, and checks that another round finds nothing to do.</summary>
     public void Reconcile()
     {
@@ -147,7 +157,7 @@ internal sealed class FakeCluster
     public void Return(params IReadOnlyList<string> nodes)
     {
         foreach (var node in nodes.Where(_cut.Remove))
-            Do([Status(node, NodeStatus.NodeReady), .. Fenced(node)]);
+            Do([.. Vanished(node), Status(node, NodeStatus.NodeReady), .. Fenced(node)]);
         LookForLife();
     }
 
@@ -284,6 +294,10 @@ internal sealed class FakeCluster
     private IEnumerable<Operation> Fenced(string node) => State.ReplicasOn(node).All.Values
         .Where(r => r.IsLive() && r.Spec.StableIdentity && r.State() >= ReplicaState.Starting && !_containers[node].ContainsKey(r.Id))
         .Select(r => Report(r, ReplicaState.Orphaned, 0));
+
+    private IEnumerable<Operation> Vanished(string node) => State.ReplicasOn(node).All.Values
+        .Where(r => r.LostAs is not null && !_containers[node].ContainsKey(r.Id))
+        .Select(r => Report(r, ReplicaState.Failed, -1));
 
     // Returns whether the operation only changes a message. Messages describe the state before a round, so the next
     // round may correct them.

@@ -66,6 +66,13 @@ internal static class Specs
         return service;
     }
 
+    /// <summary>Mounts a path of the node into the service.</summary>
+    public static ServiceSpec Bind(this ServiceSpec service, string path, bool readOnly = false) => service.With(s =>
+        s.Container.Mounts.Add(new MountSpec
+        {
+            Type = MountType.Bind, Source = path, Target = $"/mount{s.Container.Mounts.Count}", ReadOnly = readOnly,
+        }));
+
     public static NodeDescription With(this NodeDescription description, Action<NodeDescription> change)
     {
         change(description);

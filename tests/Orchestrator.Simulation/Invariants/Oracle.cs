@@ -29,7 +29,8 @@ internal static class Oracle
     /// that the service does not use yet.</summary>
     public static bool HasData(ClusterState state, Service service, ServiceSpec spec, int slot, Node node)
     {
-        var name = spec.StableIdentity ? $"{service.Stack}_data.{slot}" : $"{service.Stack}_data";
+        var path = spec.Container.Mounts.FirstOrDefault(m => m.Type == MountType.Bind)?.Source;
+        var name = path ?? (spec.StableIdentity ? $"{service.Stack}_data.{slot}" : $"{service.Stack}_data");
         if (service.Spec.Mode == ServiceMode.Global || spec.Container.Mounts.Count == 0 || !state.Volumes.TryGetValue(name, out var volume))
             return true;
         var used = volume.Copies.Where(c => c.Users.Any(u => u.ServiceId == service.Id && u.Slot == slot)).ToList();
@@ -38,6 +39,8 @@ internal static class Oracle
         var kept = used.FindAll(c => c.Users.Any(u => u.ServiceId == service.Id && u.Slot == slot && u.OfSlot));
         var own = kept.Count > 0 ? kept : used;
         var free = volume.Copies.Where(c => c.Users.All(u => u.ServiceId != service.Id)).ToList();
+        free.RemoveAll(
+            c => path is not null && state.Nodes.TryGetValue(c.NodeId, out var at) && !Allows(service.Spec, at));
         var wanted = own.Count > 0 ? own : free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }

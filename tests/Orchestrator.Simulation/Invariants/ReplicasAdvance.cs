@@ -5,15 +5,20 @@ using Orchestrator.Simulation.Servers;
 namespace Orchestrator.Simulation.Invariants;
 
 /// <summary>States only advance, ended replicas stay ended, and replicas that must stop are not wanted again. A replica
-/// is placed once and keeps its spec.</summary>
+/// is placed once and keeps its spec. Only a replica that returns with its lost node goes back to an earlier
+/// state.</summary>
 internal sealed class ReplicasAdvance(SimulatedCluster cluster) : Invariant(cluster)
 {
     public override void Applied(ClusterState before, LogEntry entry)
     {
         foreach (var after in ChangedReplicas.Replicas(entry.Change, entry.State))
             if (before.Replicas.TryGetValue(after.Id, out var known) && known != after)
-                Check(known, after);
+                Check(HasReturned(known, after) ? new(known) { Observed = known.LostAs, Desired = default }
+                    : known, after);
     }
+
+    private static bool HasReturned(Replica before, Replica after) =>
+        before.LostAs is not null && after.IsLive() && !before.Spec.StableIdentity;
 
     private void Check(Replica before, Replica after)
     {

@@ -5,13 +5,13 @@ using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Invariants;
 
-/// <summary>A slot never starts without its data while a machine has that data. Wiped disks and global services are
-/// excepted.</summary>
+/// <summary>A slot never starts without its data while a machine has that data, in a volume or in the directory of a
+/// bind mount. Wiped disks and global services are excepted.</summary>
 internal sealed class Volumes(SimulatedCluster cluster) : Invariant(cluster)
 {
     public override void Started(SimulatedMachine machine, Assignment assignment)
     {
-        foreach (var volume in assignment.Spec.Container.Mounts.Select(m => VolumeNames.Of(assignment.Stack, m)).OfType<string>())
+        foreach (var volume in assignment.Spec.Container.Mounts.Select(m => NameOf(assignment, m)).OfType<string>())
         {
             var service = Cluster.Log.Newest.Services.GetValueOrDefault(assignment.ServiceId);
             // The creation time distinguishes a job's run from a run of a removed job with the same name.
@@ -29,4 +29,9 @@ internal sealed class Volumes(SimulatedCluster cluster) : Invariant(cluster)
             machine.Data.Add(data);
         }
     }
+
+    // Servers of earlier releases keep no records of bind mounts.
+    private string? NameOf(Assignment assignment, MountSpec mount) =>
+        mount.Type == MountType.Bind && Cluster.Rules.FirstLevel >= FormatLevel.Third ? mount.Source
+        : VolumeNames.Of(assignment.Stack, mount);
 }

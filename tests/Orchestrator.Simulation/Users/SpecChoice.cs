@@ -17,7 +17,8 @@ internal static class SpecChoice
         // The small subnet of "blog" tests how nodes get addresses only when they need them.
         var spec = new StackSpec { Name = name, Networks = { new NetworkSpec { Name = "default", Subnet = name == "blog" ? "172.28.0.0/24" : "" } } };
         foreach (var service in s_names.Take(dice.Between(1, s_names.Length)))
-            spec.Services.Add(Service(dice, service, spec.Services.Where(s => !s.IsScheduled()).Select(s => s.Name).ToList()));
+            spec.Services.Add(Service(
+                dice, name, service, spec.Services.Where(s => !s.IsScheduled()).Select(s => s.Name).ToList()));
         if (dice.Chance(30))
             AddSecret(spec, dice.Of<ServiceSpec>(spec.Services), $"v{dice.Between(1, 3)}");
         if (spec.Services.Any(s => s.Container.Mounts.Count > 0))
@@ -98,7 +99,7 @@ internal static class SpecChoice
         };
     }
 
-    private static ServiceSpec Service(Dice dice, string name, List<string> before)
+    private static ServiceSpec Service(Dice dice, string stack, string name, List<string> before)
     {
         var spec = new ServiceSpec { Name = name, Replicas = dice.Between(0, 5), Container = new() { Image = Image(dice), StopGracePeriodMs = 3000 } };
         spec.Networks.Add(new NetworkAttachment { Network = "default" });
@@ -118,7 +119,10 @@ internal static class SpecChoice
             spec.Container.Probes = Probes(dice);
         if (dice.Chance(15))
         {
-            spec.Container.Mounts.Add(new MountSpec { Type = MountType.Volume, Source = "data", Target = "/data" });
+            // The choice follows from an earlier one, so that fixed seeds keep their other choices.
+            spec.Container.Mounts.Add(spec.Container.Healthcheck is null && spec.Container.Probes is null
+                ? new MountSpec { Type = MountType.Bind, Source = $"/srv/{stack}", Target = "/data" }
+                : new MountSpec { Type = MountType.Volume, Source = "data", Target = "/data" });
             spec.VolumeOverlap = spec.Replicas == 4;
         }
         if (dice.Chance(15))

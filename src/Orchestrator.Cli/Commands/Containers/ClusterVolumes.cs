@@ -42,6 +42,8 @@ internal static class ClusterVolumes
     public static async Task<int> PruneAsync(Session session, bool removes, CancellationToken cancellation)
     {
         var unused = (await ListAsync(session, [], sizes: true, cancellation)).Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy.Held.Length == 0 && v.Copy.RemovedNode.Length == 0).ToList();
+        // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
+        unused.RemoveAll(v => Model.Volumes.DataPaths.IsPath(v.Name));
         foreach (var volume in unused)
         {
             if (removes)

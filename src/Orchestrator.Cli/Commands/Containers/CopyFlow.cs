@@ -1,7 +1,8 @@
-using System.Formats.Tar;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -42,7 +43,7 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink)
                 await foreach (var chunk in call.ResponseStream.ReadAllAsync(cancellation))
                     await file.WriteAsync(chunk.Data.Memory, cancellation);
             await using var tar = File.OpenRead(temporary);
-            await ExtractAsync(tar, path, target, cancellation);
+            Extract(tar, path, target, cancellation);
         }
         finally
         {
@@ -50,59 +51,48 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink)
         }
     }
 
-    private async Task ExtractAsync(Stream tar, string path, string target, CancellationToken cancellation)
+    private void Extract(Stream tar, string path, string target, CancellationToken cancellation)
     {
-        await using var reader = new TarReader(tar);
         var into = Directory.Exists(target);
-        if (!into && (target.EndsWith('/') || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(target)))))
-            throw new RefusedException($"there is no directory {(target.EndsWith('/') ? target : Path.GetDirectoryName(Path.GetFullPath(target)))}");
+        var parent = into || target.EndsWith('/') ? target : Path.GetDirectoryName(Path.GetFullPath(target))!;
+        if (!Directory.Exists(parent))
+            throw new RefusedException($"there is no directory {parent}");
         var contents = path.EndsWith("/.", StringComparison.Ordinal) || path.Trim('/').Length == 0;
         string? root = null;
-        while (await reader.GetNextEntryAsync(copyData: false, cancellation) is { } entry)
+        using var directory = ByteDirectory.Open(parent + "/.");
+        var options = new UnpackOptions
         {
-            var parts = entry.Name.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(p => p != ".").ToArray();
-            root ??= contents || parts.Length == 0 ? "" : parts[0];
-            var rest = into || root.Length == 0 ? parts : parts[Math.Min(1, parts.Length)..];
-            // Refuse paths that lead out of the target directory, because a malicious container could send them.
-            if (rest.Contains("..") || (root.Length > 0 && parts[0] != root))
-                throw new RefusedException(
-                    $"the agent sent an entry \"{entry.Name}\", which is outside of the requested path");
-            await ExtractAsync(entry, rest.Length == 0 ? target : Path.Combine([target, .. rest]), target, cancellation);
+            Name = into ? null : ByteName.FromText(Path.GetFileName(target)),
+            ModeMask = archive ? 0xfffu : 0x1ffu,
+            FollowsLinks = false,
+            Accepts = entry => Accepts(entry, root ??= contents ? "" : FirstPart(entry)),
+        };
+        try
+        {
+            new TreeUnpacker(directory, options, cancellation).Unpack(tar);
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException)
+        {
+            throw new RefusedException($"{target}: {e.Message}");
         }
     }
 
-    private async Task ExtractAsync(TarEntry entry, string path, string target, CancellationToken cancellation)
+    // A malicious container could send entries that replace other files in the target directory.
+    private bool Accepts(TarEntry entry, string root)
     {
-        // Do not write through links, because an earlier entry may have created a link that leads out of the target
-        // directory.
-        for (var parent = Path.GetDirectoryName(path); parent is not null && parent.Length > target.Length; parent = Path.GetDirectoryName(parent))
-            if (new FileInfo(parent).LinkTarget is not null)
-                throw new RefusedException(
-                    $"{parent} is a symbolic link, and `orc cp` does not write through links; remove it first");
-        switch (entry.EntryType)
-        {
-            case TarEntryType.Directory:
-                Directory.CreateDirectory(path);
-                break;
-            case TarEntryType.HardLink:
-                throw new RefusedException(
-                    $"the agent sent {entry.Name} as a hard link, which `orc cp` does not accept");
-            case TarEntryType.SymbolicLink:
-                File.Delete(path);
-                File.CreateSymbolicLink(path, entry.LinkName);
-                break;
-            case TarEntryType.RegularFile or TarEntryType.V7RegularFile:
-                if (new FileInfo(path).LinkTarget is not null)
-                    File.Delete(path);
-                await entry.ExtractToFileAsync(path, overwrite: true, cancellation);
-                break;
-            default:
-                session.Error.WriteLine($"orc: {entry.Name} is not copied, because it is a {entry.EntryType}");
-                break;
-        }
-        if (archive && entry.EntryType is TarEntryType.Directory or TarEntryType.RegularFile)
-            File.SetUnixFileMode(path, entry.Mode);
+        if (root.Length > 0 && FirstPart(entry) != root)
+            throw new RefusedException(
+                $"the agent sent an entry \"{entry.DisplayName}\", which is outside of the requested path");
+        if (entry.Kind == TarEntryKind.HardLink)
+            throw new RefusedException(
+                $"the agent sent {entry.DisplayName} as a hard link, which `orc cp` does not accept");
+        if (entry.Kind is TarEntryKind.Directory or TarEntryKind.Regular or TarEntryKind.SymbolicLink)
+            return true;
+        session.Error.WriteLine($"orc: {entry.DisplayName} is not copied, because it is a {entry.Kind}");
+        return false;
     }
+
+    private static string FirstPart(TarEntry entry) => TreeUnpacker.PartsOf(entry.Name).FirstOrDefault("");
 
     private async Task InAsync(string source, string container, string path, CancellationToken cancellation)
     {
@@ -124,8 +114,7 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink)
         try
         {
             await using (var file = File.Create(temporary))
-            await using (var writer = new TarWriter(file, TarEntryFormat.Pax, leaveOpen: false))
-                await AddAsync(writer, Real(source), RootName(source), cancellation);
+                Pack(file, Real(source), RootName(source), cancellation);
             await using var tar = File.OpenRead(temporary);
             await SendAsync(stream, tar, cancellation);
         }
@@ -143,14 +132,14 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink)
     private static string RootName(string source) =>
         source.EndsWith("/.", StringComparison.Ordinal) || source == "." ? "." : Path.GetFileName(Path.GetFullPath(source).TrimEnd('/')) is { Length: > 0 } name ? name : ".";
 
-    private static async Task AddAsync(TarWriter writer, string path, string name, CancellationToken cancellation)
+    private static void Pack(Stream output, string path, string name, CancellationToken cancellation)
     {
-        var isLink = new FileInfo(path.TrimEnd('/')).LinkTarget is not null;
-        await writer.WriteEntryAsync(path.Length > 1 ? path.TrimEnd('/') : path, name, cancellation);
-        if (isLink || !Directory.Exists(path))
-            return;
-        foreach (var child in Directory.EnumerateFileSystemEntries(path).Order(StringComparer.Ordinal))
-            await AddAsync(writer, child, $"{name}/{Path.GetFileName(child)}", cancellation);
+        var (tar, full) = (new TarWriter(output), Path.GetFullPath(path).TrimEnd('/'));
+        var isContents = name == "." || full.Length == 0;
+        using var parent = ByteDirectory.Open((isContents ? full : Path.GetDirectoryName(full)) + "/.");
+        var last = isContents ? "." : ByteName.FromText(Path.GetFileName(full));
+        new TreePacker(tar, cancellation).TryAdd(parent, last, ByteName.FromText(name));
+        tar.Finish();
     }
 
     private static async Task SendAsync(IClientStreamWriter<CopyChunk> stream, Stream from, CancellationToken cancellation)

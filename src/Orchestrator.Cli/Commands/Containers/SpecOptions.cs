@@ -222,7 +222,8 @@ internal sealed class SpecOptions
         // Send the content of the seccomp profile and not its path, because the agent may not be able to read the
         // user's file.
         _ when text.StartsWith("seccomp=", StringComparison.Ordinal) => "seccomp=" + string.Join('\n', Lines(text[8..])),
-        _ => throw new FormatException("accepted: no-new-privileges, seccomp=unconfined, seccomp=FILE; AppArmor and SELinux are not supported"),
+        _ => throw new FormatException(
+            "accepted: no-new-privileges, seccomp=unconfined, seccomp=FILE, apparmor=unconfined"),
     };
 
     private LogOptions Log(ParseResult parse)

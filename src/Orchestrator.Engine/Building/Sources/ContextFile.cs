@@ -30,7 +30,7 @@ public sealed record ContextFile(
             Link = ByteName.FromBytes(Link.Span),
             ModifiedSeconds = seconds,
             ModifiedNanoseconds = (uint)(ModifiedNanoseconds - (seconds * 1_000_000_000)),
-            Attributes = [.. Attributes.Where(a => Engine.Copying.FileAttributes.IsContent(a.Name))],
+            Attributes = [.. Attributes.Where(a => ExtendedAttributes.IsContent(a.Name))],
         };
     }
 }

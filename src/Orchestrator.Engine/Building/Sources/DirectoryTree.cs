@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
-using FileAttributes = Orchestrator.Engine.Copying.FileAttributes;
 
 namespace Orchestrator.Engine.Building.Sources;
 
@@ -81,7 +80,7 @@ internal sealed class DirectoryTree(ByteDirectory root) : SourceTree
     {
         List<(string, byte[])>? attributes = null;
         foreach (var attribute in directory.AttributeNames(name))
-            if (FileAttributes.IsContent(attribute) && directory.Attribute(name, attribute) is { } value)
+            if (ExtendedAttributes.IsContent(attribute) && directory.Attribute(name, attribute) is { } value)
                 (attributes ??= []).Add((attribute, value));
         return attributes ?? (IReadOnlyList<(string, byte[])>)[];
     }

@@ -32,7 +32,7 @@ public sealed class BackupScheduleTests : IDisposable
         var record = await api.ScheduleBackupsAsync(Request(_place.FullName), cancellationToken: ServerGroup.Deadline);
 
         Assert.Equal("", record.Done.Error);
-        Assert.Equal(2, _place.GetFiles().Length);
+        Assert.Equal(2, _place.GetFiles().Count(f => f.Name != ".orchestrator-backups"));
         Assert.Contains(_place.GetFiles(), f => f.Name == record.Done.Name && f.Length == record.Done.Bytes);
         Assert.Equal(record, await api.ScheduleBackupsAsync(new(), cancellationToken: ServerGroup.Deadline));
         await RestoreAsync(group, new RestoreOptions(_place.FullName, Password));

@@ -82,7 +82,11 @@ public sealed class DeparturesTests
     public void A_node_that_comes_back_goes_on_until_nobody_sends_to_it()
     {
         See(new Operation { SetNodeStatus = new() { NodeId = "a", Status = NodeStatus.NodeDown } });
-        See(new Operation { OrphanReplica = new() { ReplicaId = "a1" } }, new Operation { SetNodeStatus = new() { NodeId = "a", Status = NodeStatus.NodeReady } });
+        var successor = new Replica { Id = "b2", ServiceId = "shop/web", Slot = 1, NodeId = "b" };
+        successor.SpecRevision = _view.State.Services["shop/web"].SpecRevision;
+        See(new Operation { OrphanReplica = new() { ReplicaId = "a1" } }, new Operation { CreateReplica = successor },
+            Observe("b2", new() { State = ReplicaState.Starting }),
+            new Operation { SetNodeStatus = new() { NodeId = "a", Status = NodeStatus.NodeReady } });
 
         var assignments = new NodeAssignments("a", ["a1"]);
         Assert.Equal(DesiredState.DesiredRunning, assignments.Whole(_view).Put.Single().Desired);

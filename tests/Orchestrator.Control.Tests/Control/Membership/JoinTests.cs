@@ -10,14 +10,14 @@ namespace Orchestrator.Tests.Control.Membership;
 public sealed class JoinTests
 {
     [Fact]
-    public async Task A_fourth_server_is_refused_and_leaves_the_group_as_it_was()
+    public async Task A_sixth_server_is_refused_and_leaves_the_group_as_it_was()
     {
-        await using var group = await ServerGroup.StartAsync(3);
+        await using var group = await ServerGroup.StartAsync(5);
 
         var refusal = await Assert.ThrowsAsync<ServerStartException>(() => group.AddAsync(group.JoinOptions()));
 
-        Assert.Contains("one server or three", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(3, (await group.LeaderAsync()).Store.Members.Count);
+        Assert.Contains("already has 5 servers", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(5, (await group.LeaderAsync()).Store.Members.Count);
     }
 
     [Fact]

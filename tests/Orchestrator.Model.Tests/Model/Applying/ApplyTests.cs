@@ -110,6 +110,7 @@ public sealed class ApplyTests
     public void A_copied_replica_has_every_field()
     {
         var replica = new Replica { Observed = new() { State = ReplicaState.Running }, Spec = Specs.Service("web"), Preparation = new() { NodeId = "a" } };
+        replica.LostAs = new();
         foreach (var field in Replica.Descriptor.Fields.InDeclarationOrder().Where(f => f.FieldType != FieldType.Message))
             field.Accessor.SetValue(replica, field.FieldType switch
             {

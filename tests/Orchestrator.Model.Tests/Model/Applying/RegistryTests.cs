@@ -81,6 +81,19 @@ public sealed class RegistryTests
         Assert.Equal(3, Repository.Manifests.Count);
     }
 
+    [Fact]
+    public void An_image_that_a_service_runs_is_kept_from_removal()
+    {
+        _cluster.Do(Push(Image(1), "a", "1"), Push(Image(2), "a", "2"), Push(Image(3, "other"), "a", "3"));
+        var service = Specs.Service("web").With(s => s.Container.ImageDigest = Digest(2));
+        _cluster.Do(Specs.Put(Specs.Stack("shop", service)));
+
+        Assert.Contains("used by shop/web", NamedImages.WhyKept(_cluster.State, "shop/web", Digest(2))?.Message);
+        Assert.NotNull(NamedImages.WhyKept(_cluster.State, "shop/web", ""));
+        Assert.Null(NamedImages.WhyKept(_cluster.State, "shop/web", Digest(1)));
+        Assert.Null(NamedImages.WhyKept(_cluster.State, "other", ""));
+    }
+
     [Theory]
     [InlineData("Shop", "repository 'Shop'")]
     [InlineData("shop//web", "repository 'shop//web'")]

@@ -151,7 +151,8 @@ public sealed class Ipv6NetworkTests() : HostPair(s_dual, s_other, s_back)
         await A.Networks.DetachAsync("one", TestContext.Current.CancellationToken);
         await A.EnsureAsync(new NetworkPlan(16, A.Address, [s_back], [AsPeer(B, 17)]));
         await _tableA.ApplyAsync(EndpointChange.To([]), TestContext.Current.CancellationToken);
-        Assert.DoesNotContain("orchestrator", A.Run("nft", "list", "tables", "ip6"), StringComparison.Ordinal);
+        // Forwarding stays on, so the table against foreign traffic must stay, too.
+        Assert.Equal("table ip6 orchestrator_forwarding\n", A.Run("nft", "list", "tables", "ip6"));
         Assert.DoesNotContain("proto 79", A.Run("ip", "-6", "route", "show", "table", "all"), StringComparison.Ordinal);
         Assert.DoesNotContain("31000", A.Run("ip", "-6", "rule"), StringComparison.Ordinal);
     }

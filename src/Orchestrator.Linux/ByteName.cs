@@ -1,10 +1,10 @@
 using System.Text;
 
-namespace Orchestrator.Engine.Building.Sources;
+namespace Orchestrator.Linux;
 
-/// <summary>Converts paths of files, which need not be valid UTF-8. The builder keeps them as strings in which each
+/// <summary>Converts paths of files, which need not be valid UTF-8. They are kept as strings in which each
 /// character is one byte, so that different names stay different.</summary>
-internal static class ByteName
+public static class ByteName
 {
     /// <summary>Converts text that a user wrote.</summary>
     public static string FromText(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));

@@ -1,0 +1,91 @@
+using System.Collections.Concurrent;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Agent.Replicas;
+
+/// <summary>Checks that the bind mounts of a replica have their data. It also finds out which of them tie the replica
+/// to this node, because the servers know only their paths.</summary>
+internal sealed class BindPaths(PathStore store)
+{
+    // Other file systems of FUSE and those of virtual machines are missing, because they often show a local disk.
+    private static readonly string[] s_networkFileSystems =
+    [
+        "nfs", "nfs4", "cifs", "smb3", "ceph", "lustre", "beegfs", "gpfs", "gfs2", "ocfs2", "afs", "fuse.glusterfs",
+        "fuse.ceph-fuse", "fuse.sshfs", "fuse.rclone", "fuse.s3fs", "fuse.juicefs", "fuse.mfs", "fuse.seaweedfs",
+    ];
+
+    private readonly ConcurrentDictionary<(string Replica, string Path), (PathKind Kind, long SinceMs)> _seen = [];
+
+    /// <summary>The kinds of all writable paths. Only single local files are read again, so this never waits for a
+    /// file server.</summary>
+    public Dictionary<string, PathKind> Kinds => _seen.GroupBy(s => s.Key.Path).ToDictionary(
+        path => path.Key, path => path.Max(s => KindNow(path.Key, s.Value.Kind, s.Value.SinceMs)));
+
+    /// <exception cref="ContainerException">The replica would begin without its data.</exception>
+    public void Check(Assignment replica)
+    {
+        // A directory comes before those inside it, because they arrive with it.
+        foreach (var (path, arrival) in replica.FoundVolumes.OrderBy(v => v.Key, StringComparer.Ordinal))
+            if (DataPaths.IsPath(path))
+                store.Settle(path, arrival);
+        foreach (var path in replica.SharedPaths)
+            if (!Path.Exists(path) || (KindOf(path) == PathKind.PathLocal && PathArrival.IsEmpty(path)))
+                throw new ContainerException(
+                    $"{path} had the service's files on a network file system or as a single file, but this machine "
+                    + $"lacks them; mount or copy them here, or give them up with `orc volume rm --force {path}`");
+    }
+
+    /// <summary>Examines the writable paths of a replica whose container exists.</summary>
+    public void Note(Assignment replica, long createdMs)
+    {
+        var writable = replica.Spec.Container.Mounts.Where(m => !m.ReadOnly);
+        foreach (var path in writable.Select(DataPaths.Of).OfType<string>())
+            try
+            {
+                var kind = KindOf(path);
+                _seen[(replica.ReplicaId, path)] = (kind, createdMs);
+                if (kind == PathKind.PathLocal)
+                    store.Note(path);
+            }
+            catch (IOException)
+            {
+                // Without a report the path ties its replica, which is the safe side.
+            }
+    }
+
+    public void Forget(string replicaId)
+    {
+        foreach (var key in _seen.Keys.Where(key => key.Replica == replicaId))
+            _seen.TryRemove(key, out _);
+    }
+
+    private static PathKind KindOf(string path)
+    {
+        var real = FileSystem.RealPath(path);
+        return s_networkFileSystems.Contains(Mounts.Containing(real).FileSystem) ? PathKind.PathShared
+            : FileSystem.Status(real)?.Kind switch
+            {
+                FileKind.Directory => PathKind.PathLocal,
+                FileKind.Regular => PathKind.PathUnchangedFile,
+                _ => PathKind.PathShared,
+            };
+    }
+
+    private static PathKind KindNow(string path, PathKind kind, long sinceMs)
+    {
+        try
+        {
+            return kind == PathKind.PathUnchangedFile && FileSystem.Status(FileSystem.RealPath(path)) is { } status
+                && (status.ChangedSeconds * 1000) + (status.ChangedNanoseconds / 1_000_000) > sinceMs
+                ? PathKind.PathChangedFile : kind;
+        }
+        catch (IOException)
+        {
+            return kind;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Orchestrator.Linux;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Notices if the place of a schedule is not the one that has the earlier backups.</summary>
+internal static class PlaceCheck
+{
+    // Tells a directory whose backups somebody has moved away from the empty mount point below it.
+    private const string Mark = ".orchestrator-backups";
+
+    /// <summary>Checks the place before a backup is stored.</summary>
+    /// <param name="record">The schedule with its last backups.</param>
+    /// <param name="names">The files that the place has now.</param>
+    /// <returns>A problem that does not prevent the backup, or null.</returns>
+    /// <exception cref="IOException">The backup would go to another disk than the earlier ones.</exception>
+    public static string? BeforeBackup(BackupRecord record, IReadOnlyList<string> names)
+    {
+        var (place, missing) = (record.Plan.Place, Missing(record, names));
+        if (!Path.IsPathRooted(place))
+            return missing;
+        var mark = Path.Combine(place, Mark);
+        // Another server may have stored the last backup on a disk of its own.
+        if (missing is not null && names.Count == 0 && !File.Exists(mark)
+            && record.Done.Server == Environment.MachineName)
+            throw new IOException(
+                $"the directory no longer has the last backup, {record.Done.Name}; mount its file system, or schedule "
+                + "the backups again to begin anew");
+        if (!File.Exists(mark))
+            DurableFile.Write(mark, "The cluster stores backups in this directory.\n"u8);
+        return missing;
+    }
+
+    /// <summary>Returns a problem if the last good backup is not among the names, or null.</summary>
+    public static string? Missing(BackupRecord record, IReadOnlyList<string> names) =>
+        record.Done is { Name.Length: > 0 } done && !names.Contains(done.Name)
+            ? $"{record.Plan.Place} no longer has the backup {done.Name}"
+                + (done.Server == Environment.MachineName ? "" : $", which server {done.Server} has stored")
+            : null;
+
+    /// <exception cref="IOException">systemd deletes the directory when the server stops.</exception>
+    public static void RefusePrivate(string directory, MountPoint mount)
+    {
+        if (mount.Root.Contains("/systemd-private-", StringComparison.Ordinal))
+            throw new IOException(
+                $"the server has a private {mount.Path}, which is deleted when it stops, so {directory} would lose the "
+                + "backups; choose a directory such as /var/backups");
+    }
+}

@@ -1,0 +1,60 @@
+using System.Diagnostics;
+
+namespace Orchestrator.Engine.Containers;
+
+/// <summary>Loads the AppArmor profile of containers. Without a profile, the kernel would attach those of the machine's
+/// programs to programs that have the same path in a container.</summary>
+internal static class AppArmor
+{
+    private const string Name = "orc-default", Loaded = "/sys/kernel/security/apparmor/profiles";
+
+    // Capabilities and seccomp decide about mounts and other processes, so the profile closes only files of the kernel.
+    private const string Profile = $$"""
+        profile {{Name}} flags=(attach_disconnected,mediate_deleted) {
+          file, network, capability, signal, ptrace, unix, dbus, mount, umount, pivot_root,
+          deny /proc/{sysrq-trigger,kcore} rwklx,
+          deny /proc/sys/kernel/{core_pattern,modprobe,hotplug} w,
+          deny /sys/kernel/uevent_helper w,
+          deny /sys/{firmware,kernel/security}/** rwklx,
+        }
+
+        """;
+
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly string[] s_parsers = ["/usr/sbin/apparmor_parser", "/sbin/apparmor_parser"];
+    private static readonly Lock s_lock = new();
+    private static bool s_hasFailed;
+
+    /// <summary>Returns the name of the profile, or null if the machine cannot load one. It is loaded again if another
+    /// program has removed it.</summary>
+    public static string? EnsureProfile()
+    {
+        if (!File.Exists(Loaded) || s_parsers.FirstOrDefault(File.Exists) is not { } parser)
+            return null;
+        lock (s_lock)
+            try
+            {
+                s_hasFailed = s_hasFailed
+                    || !(File.ReadLines(Loaded).Any(l => l.StartsWith(Name + " ", StringComparison.Ordinal))
+                        || Load(parser));
+                return s_hasFailed ? null : Name;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // An agent in a container may see the profiles, but must not manage them.
+                return null;
+            }
+    }
+
+    private static bool Load(string parser)
+    {
+        using var process = Process.Start(
+            new ProcessStartInfo(parser, ["--replace", "--skip-cache"]) { RedirectStandardInput = true })!;
+        process.StandardInput.Write(Profile);
+        process.StandardInput.Close();
+        if (process.WaitForExit(s_patience))
+            return process.ExitCode == 0;
+        process.Kill();
+        return false;
+    }
+}

@@ -1,0 +1,92 @@
+using System.Text;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Copying;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Engine.Volumes;
+
+/// <summary>New files for the directory of a bind mount. They are stored inside it and not beside it, because the
+/// directory may be a mount point.</summary>
+/// <param name="path">The directory.</param>
+/// <param name="id">Identifies the move or the restore.</param>
+public sealed class PathArrival(string path, string id)
+{
+    private const string Prefix = ".orc-arrival.", Unfinished = ".unfinished", Complete = ".complete";
+    private const string New = "new", Old = "old", Emptied = "emptied";
+
+    // Marks the arrivals of this process, so that a clean-up after a crash leaves them alone.
+    private static readonly string s_process = "." + Guid.NewGuid().ToString("N")[..8];
+
+    internal bool IsComplete => Directory.Exists(Place);
+
+    private string Place => Path.Combine(path, Prefix + id + Complete);
+
+    /// <summary>Returns whether the path is a directory without files of a user.</summary>
+    public static bool IsEmpty(string path) => Directory.Exists(path)
+        && Directory.EnumerateFileSystemEntries(path).Select(Path.GetFileName).All(name => IsNoData(name!));
+
+    public void Delete() => FileTree.Delete(Place);
+
+    internal static void DeleteUnfinished(string path)
+    {
+        if (!Directory.Exists(path))
+            return;
+        using var directory = WholeTree.Open(path);
+        foreach (var name in Directory.GetDirectories(path, $"{Prefix}*{Unfinished}").Select(Path.GetFileName))
+            if (!name!.Contains(s_process, StringComparison.Ordinal))
+                directory.Remove(Encoding.UTF8.GetBytes(name));
+    }
+
+    internal async Task<T> FillAsync<T>(Func<string, Task<T>> fill)
+    {
+        Directory.CreateDirectory(path);
+        var real = FileSystem.RealPath(path);
+        if (Mounts.Read().FirstOrDefault(m => m.Path.StartsWith(real + "/", StringComparison.Ordinal)) is { } inner)
+            throw new ContainerException($"the files of {path} cannot be replaced, because {inner.Path} is a mount");
+        var unfinished = Path.Combine(path, Prefix + id + s_process + Unfinished);
+        try
+        {
+            FileSystem.MakeDirectory(unfinished, 0x1c0);
+            var result = await fill(Directory.CreateDirectory(Path.Combine(unfinished, New)).FullName);
+            DurableFile.FlushFileSystem(unfinished);
+            DurableFile.Rename(unfinished, Place);
+            return result;
+        }
+        finally
+        {
+            FileTree.Delete(unfinished);
+        }
+    }
+
+    /// <summary>Puts the new files in the place of the present ones. It can be repeated after a crash.</summary>
+    internal void Replace()
+    {
+        using var target = WholeTree.Open(path);
+        using var fresh = ByteDirectory.Open(Path.Combine(Place, New));
+        if (!File.Exists(Path.Combine(Place, Emptied)))
+        {
+            using var old = ByteDirectory.Open(Directory.CreateDirectory(Path.Combine(Place, Old)).FullName);
+            foreach (var name in target.List().Where(name => !IsArrival(ByteName.FromBytes(name))))
+                target.Move(name, old);
+            target.SyncFileSystem();
+            DurableFile.Write(Path.Combine(Place, Emptied), []);
+        }
+        foreach (var name in fresh.List())
+            fresh.Move(name, target);
+        CopyAttributes(fresh, target);
+        target.SyncFileSystem();
+    }
+
+    private static void CopyAttributes(ByteDirectory from, ByteDirectory to)
+    {
+        var status = from.Status("."u8)!.Value;
+        to.SetOwner("."u8, status.Uid, status.Gid);
+        to.SetMode("."u8, status.Permissions & 0xfff);
+        foreach (var name in from.AttributeNames("."u8).Where(ExtendedAttributes.IsContent))
+            to.SetAttribute("."u8, name, from.Attribute("."u8, name));
+    }
+
+    private static bool IsArrival(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
+
+    private static bool IsNoData(string name) => IsArrival(name) || name == "lost+found";
+}

@@ -1,0 +1,89 @@
+using System.Security.Cryptography;
+using System.Text;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Engine.Volumes;
+
+/// <summary>Manages the directories that replicas mount by their paths. They belong to the user, so only a restore or a
+/// move to this machine deletes files in them.</summary>
+/// <param name="records">The directory for the records.</param>
+public sealed class PathStore(string records)
+{
+    private readonly Lock _lock = new();
+
+    public IReadOnlyList<PathRecord> All => !Directory.Exists(records) ? []
+        : [.. Directory.EnumerateFiles(records, "*.json").Select(PathRecord.Load).OfType<PathRecord>()];
+
+    public static bool IsPath(string name) => name.StartsWith('/');
+
+    /// <summary>Records that a container has got the directory as it is now.</summary>
+    public void Note(string path)
+    {
+        var inode = InodeOf(path);
+        lock (_lock)
+            if (inode != 0 && Find(path) is var known && known?.Inode != inode)
+                Save(known is null ? new(path, inode, Now) : known with { Inode = inode });
+    }
+
+    /// <summary>Completes an arrival, and checks that the data is there.</summary>
+    /// <exception cref="ContainerException">The data is missing.</exception>
+    public void Settle(string path, string arrival)
+    {
+        lock (_lock)
+            if (arrival.Length > 0 && new PathArrival(path, arrival) is { IsComplete: true } arrived)
+            {
+                if (Find(path)?.Arrival != arrival)
+                    arrived.Replace();
+                Save(new(path, InodeOf(path), Find(path)?.CreatedAtUnixMs ?? Now, arrival));
+                arrived.Delete();
+            }
+        if (!Path.Exists(path) || (PathArrival.IsEmpty(path) && !IsKnown(path)))
+            throw new ContainerException(
+                $"the data of {path} should be on this machine, but it is missing, perhaps because a disk is not "
+                + $"mounted; bring it back, restore a backup with `orc volume restore {path}`, or give it up with "
+                + $"`orc volume rm --force {path}`");
+    }
+
+    /// <summary>Receives files beside the present ones. <see cref="Settle"/> later replaces these.</summary>
+    internal Task<T> TakeAsync<T>(string path, string arrival, Func<string, Task<T>> fill)
+    {
+        lock (_lock)
+            if (Find(path) is null)
+                Save(new(path, 0, Now));
+        return new PathArrival(path, arrival).FillAsync(fill);
+    }
+
+    internal void RemoveLeftovers()
+    {
+        foreach (var record in All)
+            PathArrival.DeleteUnfinished(record.Path);
+    }
+
+    internal void Forget(string path)
+    {
+        if (File.Exists(FileOf(path)))
+            DurableFile.Delete(FileOf(path));
+    }
+
+    // A directory may be empty for a good reason if a container had it before, or if it arrived within its parent.
+    private bool IsKnown(string path) => Find(path)?.Inode == InodeOf(path)
+        || All.Any(r => r.Arrival is not null && path.StartsWith(r.Path + "/", StringComparison.Ordinal)
+            && r.Inode == InodeOf(r.Path));
+
+    private static ulong InodeOf(string path) =>
+        Directory.Exists(path) ? FileSystem.Status(path + "/.")?.Inode ?? 0 : 0;
+
+    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    private PathRecord? Find(string path) => PathRecord.Load(FileOf(path));
+
+    private void Save(PathRecord record)
+    {
+        DurableFile.MakeDirectory(records);
+        record.Save(FileOf(record.Path));
+    }
+
+    private string FileOf(string path) =>
+        Path.Combine(records, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path))) + ".json");
+}

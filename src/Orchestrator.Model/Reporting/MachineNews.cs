@@ -1,0 +1,21 @@
+using Orchestrator.Model.Applying;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Reporting;
+
+/// <summary>Finds the parts of a machine's report that belong into the state and are not there yet.</summary>
+public static class MachineNews
+{
+    public static IEnumerable<Operation> Of(ClusterState state, string nodeId, MachineReport report)
+    {
+        if (state.FormatLevel < FormatLevel.Third || !state.Nodes.TryGetValue(nodeId, out var node))
+            yield break;
+        if (report.Surroundings is { } around && !around.Equals(node.Surroundings))
+            yield return new() { SetSurroundings = new() { NodeId = nodeId, Surroundings = around } };
+        foreach (var inherit in InheritedVolumes.Find(state, node, report))
+            yield return new() { InheritVolume = inherit };
+        foreach (var (path, kind) in report.Paths)
+            if (DataPaths.IsPath(path) && state.Volumes.GetValueOrDefault(path)?.On(nodeId)?.WouldChange(kind) == true)
+                yield return new() { SetPathKind = new() { Name = path, NodeId = nodeId, Kind = kind } };
+    }
+}

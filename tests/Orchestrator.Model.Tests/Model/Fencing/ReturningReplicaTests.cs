@@ -1,0 +1,110 @@
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.Fencing;
+
+/// <summary>A node that returns keeps each replica whose successor has not started.</summary>
+public sealed class ReturningReplicaTests
+{
+    private readonly FakeCluster _cluster = new();
+
+    public ReturningReplicaTests() => _cluster.AddNode("a");
+
+    [Theory]
+    [InlineData(ServiceMode.Replicated)]
+    [InlineData(ServiceMode.Global)]
+    public void Replicas_that_can_run_nowhere_else_stay_through_several_cuts(ServiceMode mode)
+    {
+        _cluster.Apply(Specs.Service("web", replicas: 2).Mount("data").With(s => s.Mode = mode));
+        var before = Ids();
+
+        for (var cut = 0; cut < 3; cut++)
+            CutAndReturn(_cluster.Settle);
+
+        Assert.Equal(before, Ids());
+        Assert.Equal(before.Count, _cluster.Running("shop/web"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_successor_wins_only_if_it_has_started(bool hasStarted)
+    {
+        _cluster.Apply(Specs.Service("web"));
+        _cluster.AddNode("b");
+
+        CutAndReturn(hasStarted ? _cluster.Settle : _ => _cluster.Reconcile());
+
+        Assert.Equal(hasStarted ? "b" : "a", _cluster.Live("web").Single().NodeId);
+        Assert.Equal(1, _cluster.Containers());
+    }
+
+    [Fact]
+    public void A_returned_replica_is_judged_by_its_restart_policy()
+    {
+        _cluster.Apply(Specs.Service("web").With(s => s.Restart = new() { Condition = RestartCondition.None }));
+        _cluster.AddNode("b");
+        CutAndReturn(_ => _cluster.Reconcile());
+
+        _cluster.End(_cluster.Live("web").Single(), exitCode: 0);
+        _cluster.Settle();
+
+        Assert.Empty(_cluster.Live("web"));
+    }
+
+    [Fact]
+    public void A_replica_that_ended_with_its_machine_is_replaced_whatever_its_policy()
+    {
+        _cluster.Apply(Specs.Service("web").With(s => s.Restart = new() { Condition = RestartCondition.None }));
+        var before = Ids();
+
+        CutAndReturn(_ =>
+        {
+            _cluster.PowerOff("a");
+            _cluster.Settle();
+        });
+
+        Assert.NotEqual(before, Ids());
+        Assert.Equal(1, _cluster.Running("shop/web"));
+    }
+
+    [Fact]
+    public void A_replica_does_not_return_after_its_data_was_given_up()
+    {
+        _cluster.Apply(Specs.Service("web").Mount("data"));
+        var before = Ids();
+
+        CutAndReturn(_ =>
+        {
+            _cluster.Settle();
+            _cluster.Do(new Operation
+            {
+                ForgetVolume = new() { Name = "shop_data", NodeId = "a", Force = true, LeavesFiles = true },
+            });
+        });
+
+        Assert.NotEqual(before, Ids());
+    }
+
+    [Fact]
+    public void Nothing_returns_while_a_server_of_an_earlier_release_may_apply_the_log()
+    {
+        _cluster.Do(new Operation { PutCluster = new() { Id = "old", FormatLevel = FormatLevel.Second } });
+        _cluster.Apply(Specs.Service("web"));
+        var before = Ids();
+
+        CutAndReturn(_cluster.Settle);
+
+        Assert.NotEqual(before, Ids());
+    }
+
+    private List<string> Ids() => _cluster.Live("web").ConvertAll(r => r.Id);
+
+    private void CutAndReturn(Action<long> meanwhile)
+    {
+        _cluster.Cut("a");
+        meanwhile(0);
+        _cluster.Return("a");
+        _cluster.Settle();
+    }
+}

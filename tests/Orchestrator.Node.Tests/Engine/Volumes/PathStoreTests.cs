@@ -1,0 +1,101 @@
+using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Engine.Volumes;
+
+/// <summary>The directory of a bind mount is replaced whole or not at all, and its loss is noticed.</summary>
+public sealed class PathStoreTests : IDisposable
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("orc-paths-").FullName;
+    private readonly PathStore _store;
+    private readonly string _data;
+
+    public PathStoreTests()
+    {
+        _store = new(Path.Combine(_directory, "records"));
+        _data = Directory.CreateDirectory(Path.Combine(_directory, "data")).FullName;
+    }
+
+    public void Dispose() => FileTree.Delete(_directory);
+
+    [Fact]
+    public async Task New_files_replace_the_old_ones_only_when_the_cluster_has_decided()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_data, "old"), "", TestContext.Current.CancellationToken);
+        await ArriveAsync("first", "declined");
+        await ArriveAsync("second", "new");
+        new PathArrival(_data, "first").Delete();
+        Assert.Contains("old", Names());
+
+        _store.Settle(_data, "second");
+        _store.Settle(_data, "second");
+
+        Assert.Equal(["new"], Names());
+    }
+
+    [Fact]
+    public async Task A_failed_transfer_leaves_nothing()
+    {
+        await Assert.ThrowsAsync<IOException>(() => _store.TakeAsync<int>(_data, "id", _ => throw new IOException()));
+
+        Assert.Empty(Names());
+    }
+
+    [Fact]
+    public void An_empty_directory_is_accepted_only_if_the_service_has_left_it_so()
+    {
+        Assert.Throws<ContainerException>(() => _store.Settle(_data, ""));
+        _store.Note(_data);
+        _store.Settle(_data, "");
+
+        Directory.Move(_data, _data + ".unmounted");
+        Assert.Throws<ContainerException>(() => _store.Settle(_data, ""));
+        Directory.CreateDirectory(_data);
+        Assert.Throws<ContainerException>(() => _store.Settle(_data, ""));
+    }
+
+    [Fact]
+    public async Task A_single_file_ties_its_replica_once_it_has_changed()
+    {
+        var (paths, file) = (new BindPaths(_store), Path.Combine(_data, "app.conf"));
+        await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
+        paths.Note(Replica(file, _data), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        Assert.Equal((PathKind.PathUnchangedFile, PathKind.PathLocal), (paths.Kinds[file], paths.Kinds[_data]));
+
+        await Wait.UntilAsync(() =>
+        {
+            File.AppendAllText(file, "a row");
+            return paths.Kinds[file] == PathKind.PathChangedFile;
+        });
+    }
+
+    [Fact]
+    public void The_empty_mount_point_of_a_shared_path_is_refused()
+    {
+        var replica = Replica(_data);
+        replica.SharedPaths.Add(_data);
+
+        var refused = Assert.Throws<ContainerException>(() => new BindPaths(_store).Check(replica));
+
+        Assert.Contains("mount or copy them here", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static Assignment Replica(params string[] paths) => new()
+    {
+        Spec = new()
+        {
+            Container = new() { Mounts = { paths.Select(p => new MountSpec { Type = MountType.Bind, Source = p }) } },
+        },
+    };
+
+    private IEnumerable<string?> Names() => Directory.GetFileSystemEntries(_data).Select(Path.GetFileName);
+
+    private Task<int> ArriveAsync(string id, string file) => _store.TakeAsync(_data, id, async directory =>
+    {
+        await File.WriteAllTextAsync(Path.Combine(directory, file), "");
+        return 0;
+    });
+}
