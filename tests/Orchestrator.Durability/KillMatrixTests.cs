@@ -63,7 +63,7 @@ public sealed class KillMatrixTests(ITestOutputHelper output)
     private static async Task KillAsync(HostGroup group, Victims victims, Writers clients)
     {
         var leader = await group.LeaderAsync();
-        // As many servers fail as the group can do without.
+        // The test kills the largest minority, because the group must still commit without those servers.
         var followers = group.Hosts.Where(h => h != leader).Take(group.Hosts.Count / 2).ToList();
         var hosts = victims switch
         {
