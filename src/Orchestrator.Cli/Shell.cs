@@ -46,7 +46,7 @@ internal sealed class Shell(
 
     private async Task<int> ParseAndRunAsync(string[] arguments)
     {
-        var parse = Build(arguments.FirstOrDefault()).Parse(arguments.Length == 0 ? ["--help"] : arguments);
+        var parse = CommandWords.Parse(Build(arguments.FirstOrDefault()), arguments is [] ? ["--help"] : arguments);
         if (parse.Errors.Count > 0)
         {
             // Print only one error. For an unknown command, the parser first reports that a command is missing, and

@@ -280,6 +280,16 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Equal((0, "rebalance=on rebalance-after=600 s\n"), (exitCode, output));
     }
 
+    [Theory]
+    [InlineData("subnet-pool=10.0.0.0/30", "subnet-pool=SUBNET from /8 to /22")]
+    [InlineData("node-logins=some", "node-logins=all|needed")]
+    public async Task A_wrong_value_of_a_setting_is_answered_with_the_values_of_this_setting(string given, string right)
+    {
+        var (exitCode, _, error) = await _cluster.OrcAsync(["cluster", "set", given]);
+        Assert.Equal(2, exitCode);
+        Assert.Contains($"got \"{given}\"; expected {right} (try", error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Log_lines_keep_their_bytes_and_their_stream_and_a_broken_source_shows()
     {
@@ -310,6 +320,18 @@ public sealed class CommandTests : IAsyncLifetime
         var start = _cluster.Requests.OfType<ExecStart>().Single();
         Assert.Equal(["cat", "-n", "--help", "-i"], start.Command);
         Assert.Equal(("web.1", "www", "b", true, false), (start.Replica, start.User, start.Environment["A"], start.Interactive, start.Tty));
+    }
+
+    [Theory]
+    [InlineData("web.1", "sh -ec ls")]
+    [InlineData("-u web.1 web.1", "ls -it --env=A -uroot -o:json")]
+    [InlineData("web.1 --", "echo -- -ec")]
+    [InlineData("-- web.1", "echo -ec")]
+    [InlineData("web.1", "curl -d @no-such-file")]
+    public async Task Exec_passes_words_unchanged_that_look_like_its_own_options(string before, string command)
+    {
+        await _cluster.OrcAsync(["exec", .. before.Split(' '), .. command.Split(' ')]);
+        Assert.Equal(command.Split(' '), _cluster.Requests.OfType<ExecStart>().Single().Command);
     }
 
     [Fact]
