@@ -8,10 +8,14 @@ namespace Orchestrator.Cli.Commands;
 /// <summary>Implements <c>orc cluster set</c>, which changes the settings of the whole cluster.</summary>
 internal static class ClusterSettings
 {
-    private const string Accepted =
-        "rebalance=on, rebalance=off, rebalance-after=DURATION such as 10m, acme-directory=URL, "
-        + "acme-email=ADDRESS, acme-root=FILE, acme-eab=KEYID:FILE, "
-        + "registry-copies=1 to 7, node-logins=all|needed or subnet-pool=SUBNET from /8 to /22";
+    private static readonly string[] s_forms =
+    [
+        "rebalance=on, rebalance=off", "rebalance-after=DURATION such as 10m", "acme-directory=URL",
+        "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "registry-copies=1 to 7", "node-logins=all|needed",
+        "subnet-pool=SUBNET from /8 to /22",
+    ];
+
+    private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";
 
     // Some certificate authorities require a customer key (ACME external account binding). These are the names of its
     // setting and of its secret. The server uses the same names in Control/Ordering/AcmeSettings.
@@ -32,7 +36,7 @@ internal static class ClusterSettings
         {
             foreach (var token in result.Tokens.Where(t =>
                 !Read(t.Value, new UpdateCluster()) && Binding(t.Value) is null))
-                result.AddError($"got \"{token.Value}\"; expected {Accepted}");
+                result.AddError($"got \"{token.Value}\"; expected {FormOf(token.Value) ?? Accepted}");
         });
         return shell.On(new Command("set", "Change settings of the cluster") { settings }, async (session, parse, cancellation) =>
         {
@@ -90,6 +94,9 @@ internal static class ClusterSettings
         };
         await session.Api.CreateSecretAsync(request, cancellationToken: cancellation);
     }
+
+    private static string? FormOf(string setting) =>
+        Array.Find(s_forms, form => form.Split('=')[0] == setting.Split('=')[0]);
 
     private static string Said(string name, string value) => value.Length > 0 ? $" acme-{name}={value}" : "";
 
