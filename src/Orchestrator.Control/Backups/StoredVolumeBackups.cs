@@ -35,17 +35,11 @@ internal sealed class StoredVolumeBackups(
         };
     }
 
-    public async Task RestoreAsync(
+    // The file is opened before replicas are stopped, so that a wrong password stops nothing.
+    public Task RestoreAsync(
         RestoreVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
-        CancellationToken cancellation)
+        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (schedule, name, file) =>
     {
-        await store.ReadBarrierAsync(cancellation);
-        var schedule = VolumeScheduling.Find(store.State, request.Schedule?.Volume ?? "", request.Schedule?.Node ?? "");
-        using var place = await OpenAsync(schedule, cancellation);
-        var name = Choose(await NamesAsync(schedule, place, cancellation), request.Backup, schedule);
-        // The file is opened before replicas are stopped, so that a wrong password stops nothing.
-        await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
-        using var file = await DecryptAsync(schedule, name, input, cancellation);
         await responses.WriteAsync(new() { Step = $"gets the files of {name}" }, cancellation);
         var target = new SnapshotVolumeRequest
         {
@@ -54,24 +48,32 @@ internal sealed class StoredVolumeBackups(
             Stop = request.Stop,
         };
         await transfers.RestoreAsync(target, ReadAsync(name, file, cancellation), responses, caller, cancellation);
-    }
+    }, cancellation);
 
     /// <summary>Reads a backup to its end, so that damage and a wrong password show before a restore needs
     /// it.</summary>
-    public async Task VerifyAsync(
+    public Task VerifyAsync(
         VerifyVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses,
-            CancellationToken cancellation)
+        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (_, name, file) =>
     {
-        await store.ReadBarrierAsync(cancellation);
-        var schedule = VolumeScheduling.Find(store.State, request.Schedule?.Volume ?? "", request.Schedule?.Node ?? "");
-        using var place = await OpenAsync(schedule, cancellation);
-        var name = Choose(await NamesAsync(schedule, place, cancellation), request.Backup, schedule);
-        await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
-        using var file = await DecryptAsync(schedule, name, input, cancellation);
         var check = new TarCheck(file.Tar);
         while (await WithinAsync(name, _ => Task.FromResult(check.ReadOn()), cancellation))
             await responses.WriteAsync(new() { Step = $"reads {name}", Bytes = check.Sum.Bytes }, cancellation);
         await responses.WriteAsync(new() { Step = $"can be restored from {name}", Sum = check.Sum }, cancellation);
+    }, cancellation);
+
+    /// <summary>Opens the wanted or the newest backup of a volume while <paramref name="use"/> runs.</summary>
+    private async Task UseAsync(
+        VolumeScheduleName? volume, string wanted, Func<VolumeSchedule, string, VolumeBackupFile, Task> use,
+        CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var schedule = VolumeScheduling.Find(store.State, volume?.Volume ?? "", volume?.Node ?? "");
+        using var place = await OpenAsync(schedule, cancellation);
+        var name = Choose(await NamesAsync(schedule, place, cancellation), wanted, schedule);
+        await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
+        using var file = await DecryptAsync(schedule, name, input, cancellation);
+        await use(schedule, name, file);
     }
 
     private Task<VolumeBackupFile> DecryptAsync(
