@@ -11,8 +11,8 @@ internal static class ClusterSettings
     private static readonly string[] s_forms =
     [
         "rebalance=on, rebalance=off", "rebalance-after=DURATION such as 10m", "acme-directory=URL",
-        "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "registry-copies=1 to 7", "node-logins=all|needed",
-        "subnet-pool=SUBNET from /8 to /22",
+        "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "registry-copies=1 to 7",
+        "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
     ];
 
     private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";

@@ -330,7 +330,7 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("web.1", "curl -d @no-such-file")]
     public async Task Exec_passes_words_unchanged_that_look_like_its_own_options(string before, string command)
     {
-        await _cluster.OrcAsync(["exec", .. before.Split(' '), .. command.Split(' ')]);
+        await _cluster.OrcAsync(["exec", "-i", .. before.Split(' '), .. command.Split(' ')]);
         Assert.Equal(command.Split(' '), _cluster.Requests.OfType<ExecStart>().Single().Command);
     }
 
