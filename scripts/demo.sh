@@ -20,7 +20,7 @@ wait $images
 dir=${DEMO_DIR:-/tmp/orc-demo}
 lab=integration/lab.sh
 orc() { $lab orc "$dir" "$@"; }
-# Runs orc on the machine of a worker, which builds images.
+# Runs orc on the machine of a worker, which stores images.
 on_worker() {
   ORC_CONTEXT=admin.json ORC_ENGINE=$dir/agent1/run/engine.sock \
     $lab run "$dir" agent1 env -C "$dir/agent1" "$ORC_BIN/orc" "$@"
@@ -35,13 +35,15 @@ $lab up "$dir" 3 3
 orc cluster info
 orc node ls
 
-say "The first worker gets the project and two images as files"
-cp -rL "$dir/admin.json" manifests .cache/images/{flask,redis}.tar "$dir/agent1/"
+say "The first worker gets two images as files"
+cp -L "$dir/admin.json" .cache/images/{flask,redis}.tar "$dir/agent1/"
 on_worker import flask.tar flask:1
 on_worker import redis.tar demo/redis:8
 
-say "orc apply -f manifests/hits/compose.yaml builds the third one, and the other workers copy them"
-BASE=flask:1 REGISTRY=demo on_worker apply -f manifests/hits/compose.yaml
+say "orc apply on a laptop without root and agent builds the third one there, and the other workers copy them"
+orc node label agent1 orc.build=true
+cp -r manifests "$dir/laptop/"
+BASE=flask:1 REGISTRY=demo orc apply -f manifests/hits/compose.yaml
 orc ps
 
 say "Every node answers on the published port"

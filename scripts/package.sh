@@ -46,7 +46,13 @@ build() { # PACKAGE
 }
 
 make_command_line() {
+  local place
   install -D -m 755 "$programs/orc" "$work/orchestrator-cli/usr/bin/orc"
+  for place in bash:bash-completion/completions/orc zsh:zsh/vendor-completions/_orc \
+    fish:fish/vendor_completions.d/orc.fish; do
+    "$programs/orc" completion "${place%%:*}" |
+      install -D -m 644 /dev/stdin "$work/orchestrator-cli/usr/share/${place#*:}"
+  done
   control orchestrator-cli "$libraries" "command line of the container orchestrator" \
     "orc deploys compose files to a cluster of Orchestrator, and shows what runs there. This package is enough for a \
 machine outside the cluster." "Recommends: ca-certificates"

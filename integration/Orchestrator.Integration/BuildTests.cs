@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Orchestrator.Integration;
 
-/// <summary>A build needs an agent, so the user copies the project to a worker.</summary>
+/// <summary>Builds on a machine that has an agent.</summary>
 public sealed class BuildTests(Lab lab) : LabTest
 {
     [Fact]

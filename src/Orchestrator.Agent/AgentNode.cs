@@ -91,8 +91,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
         await using var socket = await EngineSocket.StartAsync(
-            options.RunDirectory, new MachineUseCases(local, registries, options.Time, () => kept.Blobs), builder,
-            listed, loggers);
+            options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, () => kept.Blobs),
+            builder, listed, loggers);
         var pulls = new ImagePulls(
             (container, stop) => around.PullAsync(container, _ => { }, stop), reports, options.Time, logger,
             cancellationToken);
@@ -139,10 +139,12 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas, logger);
         var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks);
         using var upgrade = UpgradeOf(engine, servers);
+        using var relay = new EngineRelay(Path.Combine(options.RunDirectory, EngineSocket.FileName));
         var streams = new StreamServer(
             new Dispatcher.DispatcherClient(servers), replicas, engine, examiner, dataPlane, logger, cancellationToken)
         {
             Upgrade = upgrade,
+            Relay = relay,
         };
         var node = new SessionNode(options, membership, servers, dataPlane, streams, meter, disks, images, logger)
         {

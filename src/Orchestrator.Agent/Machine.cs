@@ -29,6 +29,7 @@ internal static class Machine
             Ipv6 = Engine.Networks.Ipv6.IsHere,
             TakesChanges = true,
             PullsAhead = true,
+            RelaysCalls = true,
             OwnAddresses = { NodeAddress.All().Select(a => a.ToString()).Order(StringComparer.Ordinal) },
             NanoCpus = nanoCpus - reservedNanoCpus,
             MemoryBytes = memory - reservedMemory,

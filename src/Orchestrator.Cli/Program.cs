@@ -1,4 +1,5 @@
 using Orchestrator.Cli;
+using Orchestrator.Cli.Contexts;
 using Orchestrator.Transport;
 
 // Hide values in this program's own command line, such as that of `orc exec -e PASSWORD=...`. Every user of the machine
@@ -6,12 +7,13 @@ using Orchestrator.Transport;
 if (args.Any(a => a.Contains('=', StringComparison.Ordinal)))
     HiddenArguments.Hide((_, argument) => HiddenArguments.AfterName(argument));
 
-return await new Shell(Streams.OfProcess(), path =>
+return await new Shell(Streams.OfProcess(), named =>
 {
-    var context = AdminContext.Load(AdminContext.Find(path));
+    var path = SavedContexts.OfUser().Find(named);
+    var context = AdminContext.Load(path);
     var credentials = context.ToCredentials();
     SystemCertificates.LeaveOut(credentials.Trusted.All[0]);
     // The context in a server's data directory must also work after the machine has got another address.
-    var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(AdminContext.Find(path))!, "server/settings.json"));
+    var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "server/settings.json"));
     return new ServerChannel(isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers, credentials);
 }).RunAsync(args);

@@ -1,4 +1,6 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -8,7 +10,7 @@ namespace Orchestrator.Cli;
 /// <summary>The streams, common options and connections of a running command. The connections are opened on first
 /// use.</summary>
 internal sealed class Session(
-    Streams streams, Func<CallInvoker> connect, bool json, string? contextPath, Func<CallInvoker>? connectEngine,
+    Streams streams, Func<CallInvoker> connect, bool json, string? context, Func<CallInvoker>? connectEngine,
     TimeProvider time) : IDisposable
 {
     private CallInvoker? _invoker;
@@ -26,14 +28,19 @@ internal sealed class Session(
     /// <summary>The clock that measures how long a command waits.</summary>
     public TimeProvider Time => time;
 
-    /// <summary>The path of the context file that the user named, or null for the default one. A context has the
-    /// addresses and credentials of a cluster.</summary>
-    public string? ContextPath => contextPath;
+    /// <summary>The clusters that this user has saved.</summary>
+    public SavedContexts Contexts { get; } = SavedContexts.OfUser();
 
-    /// <summary>True if the user chose a cluster by an option or by the environment variable.</summary>
-    public bool NamesContext =>
-        contextPath is not null
-        || Environment.GetEnvironmentVariable(AdminContext.EnvironmentVariable) is { Length: > 0 };
+    /// <summary>The path of the context file, which has the addresses and credentials of a cluster.</summary>
+    public string ContextPath => Contexts.Find(context);
+
+    /// <summary>True if the user chose a cluster by an option, the environment or <c>orc context use</c>.</summary>
+    public bool NamesContext => Contexts.FindChosen(context) is not null;
+
+    /// <summary>True if the command line has the option <c>--context</c>.</summary>
+    public bool NamesContextFlag => context is not null;
+
+    public bool HasContext => NamesContext || File.Exists(ContextPath);
 
     public CallInvoker Servers => _invoker ??= Connect();
 
@@ -69,6 +76,15 @@ internal sealed class Session(
             return refused.Message;
         }
     }
+
+    /// <summary>Sends the calls that are meant for this machine's agent to the servers, which pass them on.</summary>
+    public void UseClusterAsEngine(Metadata.Entry? header = null) =>
+        _engine = header is null ? Servers : Servers.Intercept(headers => [.. headers, header]);
+
+    /// <summary>Returns whether a call failed because the other side is of an earlier release.</summary>
+    public static bool IsUnknownMethod(RpcException e) => e.StatusCode == StatusCode.Unimplemented
+        || (e.StatusCode == StatusCode.PermissionDenied
+            && e.Status.Detail.StartsWith("unknown call ", StringComparison.Ordinal));
 
     /// <summary>Creates an id for a request. It lets the server recognise a request that is sent again.</summary>
     public static string NewRequestId() => Guid.NewGuid().ToString("N");
@@ -122,7 +138,7 @@ internal sealed class Session(
         {
             throw new RefusedException(
                 $"no file says where the servers of the cluster are ({e.Message}); name such a file with --context or "
-                + $"${AdminContext.EnvironmentVariable}",
+                + $"${AdminContext.EnvironmentVariable}, or make a cluster with `orc cluster init`",
                 ExitCode.Unreachable);
         }
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Containers;
+using Orchestrator.Cli.Completion;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli;
@@ -19,8 +20,9 @@ internal sealed class Shell(
 {
     private readonly Option<string?> _context = new("--context")
     {
-        Description = $"file that says where the servers are, with the certificate for them [${AdminContext.EnvironmentVariable}, else {AdminContext.DefaultPath}]",
-        HelpName = "FILE",
+        Description = "name of a saved cluster, or a file with its servers and a certificate "
+            + $"[${AdminContext.EnvironmentVariable}, else that of `orc context use`, else {AdminContext.DefaultPath}]",
+        HelpName = "NAME|FILE",
         Recursive = true,
     };
 
@@ -46,6 +48,8 @@ internal sealed class Shell(
 
     private async Task<int> ParseAndRunAsync(string[] arguments)
     {
+        if (arguments is [CompletionCommand.Question, .. var words])
+            return await CompleteAsync(words);
         var parse = CommandWords.Parse(Build(arguments.FirstOrDefault()), arguments is [] ? ["--help"] : arguments);
         if (parse.Errors.Count > 0)
         {
@@ -64,6 +68,17 @@ internal sealed class Shell(
             // to it.
             ProcessTerminationTimeout = Foreground.Owns(parse) ? null : TimeSpan.FromSeconds(5),
         });
+    }
+
+    private async Task<int> CompleteAsync(string[] words)
+    {
+        var root = Build(words.Length > 1 ? words[0] : null);
+        var context = words.SkipLast(1).SkipWhile(word => word != _context.Name).ElementAtOrDefault(1);
+        using var session = new Session(
+            streams, () => connect(context), json: false, context, connectEngine, time ?? TimeProvider.System);
+        foreach (var word in await new Completions(session).FindAsync(root, words))
+            await streams.Out.WriteLineAsync(word);
+        return ExitCode.Done;
     }
 
     /// <summary>Sets the code that the command runs. It gets a session that is closed afterwards.</summary>
@@ -93,7 +108,7 @@ internal sealed class Shell(
         IEnumerable<Command> commands = groups.FirstOrDefault(g => g.Name == first).Create is { } named ? [named(this)]
             :
             [
-                .. groups.Select(g => g.Create(this)), .. ContainerCommands.Verbs(this),
+                .. groups.Select(g => g.Create(this)), .. ContainerCommands.Verbs(this, withReplicas: true),
                 .. LocalImageCommands.Verbs(this), .. LoginCommands.All(this),
             ];
         foreach (var command in commands)
@@ -110,6 +125,7 @@ internal sealed class Shell(
         ("why", WhyCommand.Create),
         ("logs", LogsCommand.Create),
         ("exec", ExecCommand.Create),
+        ("port-forward", PortForwardCommand.Create),
         ("service", ServiceCommands.Create),
         ("rollout", RolloutCommands.Create),
         ("stack", StackCommands.Create),
@@ -119,6 +135,7 @@ internal sealed class Shell(
         ("secret", shell => SecretCommands.Create(shell, Model.SecretKind.Secret)),
         ("config", shell => SecretCommands.Create(shell, Model.SecretKind.Config)),
         ("cluster", ClusterCommands.Create),
+        ("context", SavedContextCommands.Create),
         ("registry", RegistryCommands.Create),
         ("image", ImageCommands.Create),
         ("build", BuildCommand.Create),
@@ -128,6 +145,7 @@ internal sealed class Shell(
         ("system", SystemCommands.Create),
         ("doctor", DoctorCommand.Create),
         ("upgrade", UpgradeCommand.Create),
+        ("completion", CompletionCommand.Create),
         ("version", VersionCommand.Create),
     ];
 
@@ -149,7 +167,7 @@ internal sealed class Shell(
         {
             return Say($"no server could be reached: {e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}", ExitCode.Unreachable);
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        catch (RpcException e) when (Session.IsUnknownMethod(e))
         {
             return Say(
                 "this command needs a newer release on the other side; upgrade the servers and the agent of this "

@@ -12,6 +12,7 @@ using Orchestrator.Control.Examining;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Metrics;
+using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
@@ -104,7 +105,7 @@ public sealed class ControlServer : IAsyncDisposable
             new StoredVolumeBackups(store, transfers, Key, time));
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store,
-            new Api.Authorization(identity, refusals, revocations, calls, _admission), refusals, loggers, api,
+            new Api.Authorization(identity, refusals, revocations, calls, _admission), refusals, loggers, [api,
             new AccessEndpoint(store, _proposals, _servers, identity, time),
             new DispatcherEndpoint(
                 _leader, new ReplicaSecrets(store, Key), logins,
@@ -113,7 +114,8 @@ public sealed class ControlServer : IAsyncDisposable
             new RegistryEndpoint(store, _proposals, time),
             new MembershipEndpoint(store, _proposals, _servers, directory.DataKey, look, info, time),
             new SharingEndpoint(_leader), new ReleasesEndpoint(_upgrade),
-            new UpgradesEndpoint(_upgrade, new MachineCalls(store, _leader, _upgrade, identity)));
+            new UpgradesEndpoint(_upgrade, new MachineCalls(store, _leader, _upgrade, identity)),
+            .. RelayedServices.Create(store, _leader)]);
     }
 
     public string Id => _identity.Current.Id;

@@ -13,13 +13,6 @@ public sealed record AdminContext(IReadOnlyList<string> Servers, string Ca, stri
     public const string DefaultPath = "/var/lib/orchestrator/admin.json";
     public const string EnvironmentVariable = "ORC_CONTEXT";
 
-    /// <summary>
-    /// Returns the path of the context file. The option <c>--context</c> comes first, then the environment variable,
-    /// and then the default path.
-    /// </summary>
-    public static string Find(string? named) =>
-        named ?? (Environment.GetEnvironmentVariable(EnvironmentVariable) is { Length: > 0 } path ? path : DefaultPath);
-
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="InvalidDataException">The file is not a valid context file.</exception>
     public static AdminContext Load(string path)

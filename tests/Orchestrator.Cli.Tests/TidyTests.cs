@@ -27,10 +27,14 @@ public sealed class TidyTests
         ["Http"] = ["Linux", "Model"],
         ["Agent"] = ["Display", "Engine", "Http", "Oci", "Linux", "Model", "Transport", "Upgrading"],
         ["Runtime"] = ["Oci", "Linux", "Keeping"],
-        ["Cli"] = ["Backups", "Compose", "Display", "Dockerfiles", "Linux", "Model", "Oci", "Transport"],
+        ["BuildContexts"] = ["Display", "Dockerfiles"],
+        ["Setup"] = ["Transport", "Upgrading"],
+        ["Cli"] =
+            ["Backups", "BuildContexts", "Compose", "Display", "Dockerfiles", "Linux", "Model", "Oci", "Transport"],
         ["Daemon"] =
         [
-            "Control", "Agent", "Engine", "Http", "Oci", "Linux", "Model", "Registry", "Transport", "Upgrading",
+            "Control", "Agent", "Engine", "Http", "Oci", "Linux", "Model", "Registry", "Setup", "Transport",
+            "Upgrading",
         ],
     };
 

@@ -19,6 +19,8 @@ internal sealed class StreamServer(
     /// <summary>Answers the calls of <c>orc upgrade</c> for this machine.</summary>
     public required MachineUpgrade Upgrade { get; init; }
 
+    public required EngineRelay Relay { get; init; }
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     public void Serve(OpenStream open) => _ = Task.Run(() => ServeAsync(open));
@@ -41,6 +43,8 @@ internal sealed class StreamServer(
                 await ServeConnectionsAsync(call, open.Connections);
             else if (open.Upgrade is not null)
                 await ServeUpgradeAsync(call, open.Upgrade);
+            else if (open.HasEngineMethod)
+                await Relay.RunAsync(open.EngineMethod, call, stopping);
         }
 #pragma warning disable CA1031 // The failure of one stream must not end the agent.
         catch (Exception e)

@@ -2,11 +2,12 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.BuildContexts;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Building;
 
-/// <summary>Runs a build at this machine's agent, and sends the parts of the context that it asks for.</summary>
+/// <summary>Runs a build at an agent, and sends the parts of the context that it asks for.</summary>
 internal sealed class BuildCall : IDisposable
 {
     private const int FilesInMessage = 2000;

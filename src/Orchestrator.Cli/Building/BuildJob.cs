@@ -1,3 +1,4 @@
+using Orchestrator.BuildContexts;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Building;

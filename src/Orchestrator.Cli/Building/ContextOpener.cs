@@ -1,3 +1,4 @@
+using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
 
 namespace Orchestrator.Cli.Building;
@@ -81,7 +82,7 @@ internal sealed class ContextOpener(Stream input, string? cacheDirectory, TimePr
                 : throw new RefusedException($"{name} is no tar, so it cannot be the build context", ExitCode.Usage);
         var tar = TarContext.Read(content);
         return new OpenedContext(
-            needsDockerfile ? DockerfileSource.Find(tar, dockerfile) : null, tar.ReadText(".dockerignore"), tar.Source,
-            tar.Dispose);
+            needsDockerfile ? DockerfileSource.Find(tar, dockerfile) : null,
+            tar.ReadText(".dockerignore", DockerfileSource.BytesMax + 1), tar.Source, tar.Dispose);
     }
 }

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Linux;
 using Orchestrator.Model;

@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.BuildContexts;
 
 namespace Orchestrator.Cli.Building;
 
@@ -35,9 +36,10 @@ internal sealed record DockerfileSource(string Name, string Text, string? Ignore
     /// <exception cref="RefusedException">It does not exist.</exception>
     public static DockerfileSource Find(TarContext tar, string? named)
     {
-        var name = (named is null ? s_standardNames : [named]).FirstOrDefault(n => tar.ReadText(n) is not null)
+        string? Text(string path) => tar.ReadText(path, BytesMax + 1);
+        var name = (named is null ? s_standardNames : [named]).FirstOrDefault(n => Text(n) is not null)
             ?? throw new RefusedException($"the build context has no {named ?? "Dockerfile"}", ExitCode.Usage);
-        return new DockerfileSource(name, tar.ReadText(name)!, tar.ReadText(name + ".dockerignore"));
+        return new DockerfileSource(name, Text(name)!, Text(name + ".dockerignore"));
     }
 
     /// <exception cref="RefusedException">The text is too long.</exception>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Linux;

@@ -1,3 +1,4 @@
+using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles.Ignoring;
 
 namespace Orchestrator.Cli.Building;

@@ -1,3 +1,4 @@
+using Orchestrator.BuildContexts;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;

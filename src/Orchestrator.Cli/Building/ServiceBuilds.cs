@@ -18,15 +18,13 @@ internal static class ServiceBuilds
     /// <returns>The digests of the built images.</returns>
     /// <exception cref="RefusedException">A build failed.</exception>
     public static async Task<IReadOnlyList<string>> BuildAsync(
-        Session session, ComposeResult result, bool isForced, string progress, CancellationToken cancellation)
+        Session session, ComposeResult result, bool isForced, BuildPlace place, CancellationToken cancellation)
     {
         var digests = new List<string>();
-        var obstacle = isForced || result.Builds.Count == 0 ? null : session.FindEngineObstacle();
+        var obstacle = await ChooseAsync(session, result.Builds, isForced, place, cancellation);
         foreach (var build in InOrder(result.Builds))
         {
-            // If this machine has no agent to build with, skip an image that has a name, and warn. Earlier releases
-            // never built images, and such files must still work.
-            if (obstacle is not null && build.IsNamed)
+            if (obstacle is not null)
             {
                 WarnOfSkipped(session, build, obstacle);
                 continue;
@@ -41,7 +39,7 @@ internal static class ServiceBuilds
             }
             try
             {
-                var built = await RunAsync(session, build, result.Builds, new BuildOptions(), progress, cancellation);
+                var built = await RunAsync(session, build, result.Builds, new(), place.Progress, cancellation);
                 result.Spec!.Services.First(s => s.Name == build.Service).Container.ImageDigest = built.Digest;
                 digests.Add(built.Digest);
             }
@@ -51,6 +49,24 @@ internal static class ServiceBuilds
             }
         }
         return digests;
+    }
+
+    // If no machine can build, images with a name are skipped. Earlier releases never built images, and such files
+    // must still work.
+    private static async Task<string?> ChooseAsync(
+        Session session, IReadOnlyList<ServiceBuild> builds, bool isForced, BuildPlace place,
+        CancellationToken cancellation)
+    {
+        try
+        {
+            if (builds.Any(b => isForced || b.PullPolicy is not ("never" or "always")))
+                await place.ChooseAsync(session, builds.Select(b => b.Image), cancellation);
+            return null;
+        }
+        catch (RefusedException e) when (!isForced && place.Node is null && builds.All(b => b.IsNamed))
+        {
+            return e.Message;
+        }
     }
 
     private static void WarnOfSkipped(Session session, ServiceBuild build, string reason) =>
@@ -64,7 +80,8 @@ internal static class ServiceBuilds
     {
         try
         {
-            return await BuildCommand.RunAsync(session, Request(build, all, options), progress, cancellation);
+            return await BuildCommand.RunAsync(
+                session, Request(build, all, options), progress, Task.CompletedTask, cancellation);
         }
         catch (RefusedException failed)
         {
@@ -97,7 +114,7 @@ internal static class ServiceBuilds
     }
 
     /// <summary>Tells whether a pull policy asks for a build.</summary>
-    /// <param name="age">The age of this machine's image with the name; null: there is none.</param>
+    /// <param name="age">The age of the builder's image with the name; null: there is none.</param>
     public static bool IsNeeded(string policy, TimeSpan? age) => policy switch
     {
         "" or "build" => true,

@@ -18,16 +18,19 @@ internal static class ApplyCommand
         var build = Flag.Switch("--build", "build all services with build:, also if pull_policy says otherwise");
         var noBuild = Flag.Switch("--no-build", "use the images that exist under the names of the services");
         var progress = BuildCommand.Progress();
+        var node = BuildPlace.Option();
         command.Add(build);
         command.Add(noBuild);
         command.Add(progress);
+        command.Add(node);
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var files = compose.Read(session, parse);
             var built = parse.GetValue(noBuild) ? []
                 : await ServiceBuilds.BuildAsync(
-                    session, files, parse.GetValue(build), parse.GetValue(progress)!, cancellation);
+                    session, files, parse.GetValue(build), new(parse.GetValue(node), parse.GetValue(progress)!),
+                    cancellation);
             var spec = files.Spec!;
             var request = new ApplyStackRequest
             {

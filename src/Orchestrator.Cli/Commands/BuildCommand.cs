@@ -16,11 +16,12 @@ internal static class BuildCommand
         var quiet = Flag.Switch("--quiet", "print only the digest of the image", "-q");
         var idFile = Flag.Text("--iidfile", "FILE", "write the digest of the image to a file");
         var metadata = Flag.Text("--metadata-file", "FILE", "write the digests and names as JSON to a file");
-        var load = Flag.Switch("--load", "ignored: this machine always keeps the image");
+        var load = Flag.Switch("--load", "ignored: the building machine always keeps the image");
         var push = Push();
-        var command = new Command("build", "Build an image from a Dockerfile on this machine")
+        var node = BuildPlace.Option();
+        var command = new Command("build", "Build an image from a Dockerfile, here or on a node of the cluster")
         {
-            progress, quiet, idFile, metadata, load, push,
+            progress, quiet, idFile, metadata, load, push, node,
         };
         options.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
@@ -30,8 +31,11 @@ internal static class BuildCommand
             if (parse.GetValue(push) && request.Options.Tags.Count == 0)
                 throw new RefusedException(
                     "--push needs a name for the image; add -t REGISTRY/REPOSITORY:TAG", ExitCode.Usage);
-            var built = await RunAsync(
-                session, request, isQuiet ? "quiet" : parse.GetValue(progress)!, cancellation);
+            var kind = isQuiet ? "quiet" : parse.GetValue(progress)!;
+            var place = new BuildPlace(parse.GetValue(node), kind);
+            // The connection is opened while the context is read, because both take much of an unchanged build.
+            var choosing = Task.Run(() => place.ChooseAsync(session, request.Options.Tags, cancellation), cancellation);
+            var built = await RunAsync(session, request, kind, choosing, cancellation);
             if (parse.GetValue(push))
                 await PushAsync(session, request.Options.Tags, !isQuiet && !session.Json, cancellation);
             if (parse.GetValue(idFile) is { } path)
@@ -76,12 +80,11 @@ internal static class BuildCommand
         }
     }
 
+    /// <param name="connecting">Completes when the session knows where it builds.</param>
     /// <exception cref="RefusedException">The build failed.</exception>
     public static async Task<BuiltImage> RunAsync(
-        Session session, BuildRequest request, string progress, CancellationToken cancellation)
+        Session session, BuildRequest request, string progress, Task connecting, CancellationToken cancellation)
     {
-        // The connection is opened while the context is read, because both take much of an unchanged build.
-        var connecting = Task.Run(session.FindEngineObstacle, CancellationToken.None);
         using var build = await PreparedBuild.ReadAsync(session, request, cancellation);
         await connecting;
         session.Warn(build.UnusedArguments.Select(a => $"no ARG declares the build argument {a}"));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Cli.Building;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Model;
 
@@ -16,8 +17,9 @@ internal static class BuilderCommands
         var unused = Flag.Milliseconds("--unused", "only results that no build has used for this time");
         var keep = Flag.Size("--keep-storage", "keep so much of the cache");
         var force = Flag.Switch("--force", "ignored: the command asks no question", "-f");
+        var node = Flag.Text("--node", "NODE", "prune the cache of this node instead");
         return shell.On(
-            new Command("prune", "Remove results of earlier builds") { all, unused, keep, force },
+            new Command("prune", "Remove results of earlier builds") { all, unused, keep, force, node },
             async (session, parse, cancellation) =>
         {
             var request = new PruneBuildCacheRequest
@@ -26,6 +28,8 @@ internal static class BuilderCommands
                 UnusedMs = parse.GetValue(unused) ?? 0,
                 KeepBytes = parse.GetValue(keep) ?? 0,
             };
+            if (parse.GetValue(node) is { } name)
+                await new BuildPlace(name, "quiet").ChooseAsync(session, [], cancellation);
             var answer = await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation);
             session.Out.WriteLine($"{answer.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
             return ExitCode.Done;

@@ -5,7 +5,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Commands;
 
-/// <summary>Implements `orc compose build`, which builds the images of a compose file on this machine.</summary>
+/// <summary>Implements `orc compose build`, which builds the images of a compose file.</summary>
 internal static class ComposeBuildCommand
 {
     public static Command Create(Shell shell)
@@ -22,9 +22,10 @@ internal static class ComposeBuildCommand
         var quiet = Flag.Switch("--quiet", "no progress", "-q");
         var progress = BuildCommand.Progress();
         var push = BuildCommand.Push();
+        var node = BuildPlace.Option();
         var command = new Command("build", "Build the images of the services with build:")
         {
-            services, noCache, pull, arguments, quiet, progress, push,
+            services, noCache, pull, arguments, quiet, progress, push, node,
         };
         compose.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
@@ -40,6 +41,9 @@ internal static class ComposeBuildCommand
                 a => FlagValues.Variable(a, Environment.GetEnvironmentVariable)).OfType<(string, string)>())
                 options.BuildArgs[name] = value;
             var kind = parse.GetValue(quiet) ? "quiet" : parse.GetValue(progress)!;
+            if (builds.Count > 0)
+                await new BuildPlace(parse.GetValue(node), kind)
+                    .ChooseAsync(session, builds.Select(b => b.Image), cancellation);
             foreach (var build in ServiceBuilds.InOrder(builds, names))
             {
                 var built = await ServiceBuilds.RunAsync(session, build, builds, options, kind, cancellation);

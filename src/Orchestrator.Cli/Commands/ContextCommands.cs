@@ -13,7 +13,7 @@ namespace Orchestrator.Cli.Commands;
 /// </summary>
 internal static class ContextCommands
 {
-    private const long DefaultMs = 90L * 86_400_000;
+    public const long DefaultMs = 90L * 86_400_000;
 
     public static Command Create(Shell shell) =>
         new("context", "The files through which this program finds the cluster")
@@ -25,7 +25,7 @@ internal static class ContextCommands
     /// of the CA.</summary>
     public static async Task FollowAuthorityAsync(Session session, int step, CancellationToken cancellation)
     {
-        var path = AdminContext.Find(session.ContextPath);
+        var path = session.ContextPath;
         var context = step == 0 ? null : AdminContext.Load(path);
         if (context is null)
             return;
@@ -94,7 +94,7 @@ internal static class ContextCommands
     {
         var info = await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation);
         await FollowAuthorityAsync(session, info.AuthorityStep, cancellation);
-        var path = AdminContext.Find(session.ContextPath);
+        var path = session.ContextPath;
         (AdminContext.Load(path) with { Servers = [.. info.Servers.Select(s => s.ApiAddress)] }).Save(path);
         session.Out.WriteLine($"{path}: {string.Join(", ", info.Servers.Select(s => s.ApiAddress))}");
         return ExitCode.Done;

@@ -35,7 +35,7 @@ internal static class DoctorCommand
         {
             return await session.Api.ExamineAsync(new ExamineRequest(), cancellationToken: cancellation);
         }
-        catch (RefusedException) when (session.ContextPath is null && !File.Exists(AdminContext.Find(null)))
+        catch (RefusedException) when (!session.NamesContextFlag && !File.Exists(session.ContextPath))
         {
             return null;
         }

@@ -66,7 +66,7 @@ internal static class RegistryCommands
     private static Command Authority(Shell shell) => shell.On(
         new Command("ca", "Print the certificate with which Docker trusts the cluster's registry"), (session, _, _) =>
     {
-        var pem = AdminContext.Load(AdminContext.Find(session.ContextPath)).Ca;
+        var pem = AdminContext.Load(session.ContextPath).Ca;
         session.Out.WriteLine(pem[Math.Max(0, pem.IndexOf("-----", StringComparison.Ordinal))..].TrimEnd());
         return Task.FromResult(ExitCode.Done);
     });

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 
@@ -18,9 +19,7 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
             throw Refusals.Invalid("exec: the command is empty");
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
-        var replica = Lookup.Replica(store.State, start.Replica, Lookup.IsRunning);
-        if (!Lookup.IsRunning(replica))
-            throw Refusals.Precondition($"replica {replica.Service}.{replica.Slot} ({replica.Id}) is not running: it is {replica.State().ToString().ToLowerInvariant()}");
+        var replica = RunningReplicas.FindOne(store.State, start.Replica);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         using var stream = await OpenAsync(work, replica, start, stop.Token);
         await Together.RunAsync(stop.Token, ended => OutputAsync(stream, responses, ended), ended => InputAsync(requests, stream, ended));

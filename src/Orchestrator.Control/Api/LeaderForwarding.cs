@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Yarp.ReverseProxy.Forwarder;
@@ -69,6 +70,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
         { } path when path.StartsWith("/orchestrator.v1.ImageSharing/", StringComparison.Ordinal) => true,
         { } path when path.StartsWith("/orchestrator.v1.Upgrades/", StringComparison.Ordinal) => true,
         { } path when path.StartsWith("/orchestrator.v1.Api/", StringComparison.Ordinal) => request.Headers[ConsistencyHeader] != "stale",
+        { } path when Permissions.IsRelayed(path) => true,
         _ => false,
     };
 

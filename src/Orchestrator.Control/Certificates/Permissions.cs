@@ -33,8 +33,16 @@ public static class Permissions
         _ when path.StartsWith(s_releases, StringComparison.Ordinal) => Need(Role.Server, role.Value),
         _ when path.StartsWith(s_access, StringComparison.Ordinal) => Need(Role.Admin, role.Value),
         _ when path.StartsWith(s_api, StringComparison.Ordinal) => Need(Role.Admin, role.Value),
+        _ when IsRelayed(path) => Need(Role.Admin, role.Value),
         _ => $"unknown call {path}",
     };
+
+    /// <summary>Returns whether a method belongs to the services by which clients work on nodes.</summary>
+    public static bool IsRelayed(string path) => path.Split('/') is
+    [
+        "", "orchestrator.v1.Builders" or "orchestrator.v1.LocalBuilds" or "orchestrator.v1.LocalImages"
+            or "orchestrator.v1.LocalContainers", _,
+    ];
 
     private static string? Need(Role needed, Role role) =>
         role == needed ? null

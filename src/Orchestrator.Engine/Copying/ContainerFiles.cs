@@ -25,6 +25,9 @@ public sealed class ContainerFiles : IDisposable
         return new ContainerFiles(ContainerRoot.Open(container, image), runs ? [] : [.. mounts.OrderByDescending(m => m.Target.Length)]);
     }
 
+    /// <exception cref="ContainerException">The container has ended.</exception>
+    public static ContainerFiles OpenRunning(Container container) => new(ContainerRoot.Open(container, null), []);
+
     /// <summary>Writes a tar of the file or directory at the path. The first entry has the name of that file or
     /// directory. If the path ends with "/.", the first entry is ".", so that the content of a directory is copied
     /// without its name. If <paramref name="followLink"/> is true and the path is a link, its target is

@@ -10,13 +10,15 @@ namespace Orchestrator.Engine.Copying;
 /// them again.</summary>
 internal static class ContainerRoot
 {
+    /// <param name="image">The image, or null if the container must run.</param>
     /// <exception cref="ContainerException">The directory cannot be opened.</exception>
-    public static SafeFileHandle Open(Container container, StoredImage image)
+    public static SafeFileHandle Open(Container container, StoredImage? image)
     {
         try
         {
             return container is { State: ContainerState.Running, Record.Process: { } process } && !container.Ended.IsCompleted
                 ? OpenRootOf(container, process)
+                : image is null ? throw new ContainerException($"container {container.Id} has just ended")
                 : OpenOverlay(Path.GetDirectoryName(container.LogPath)!, image);
         }
         catch (LinuxException e)

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Logs;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Local.Serving;
 
@@ -110,6 +111,20 @@ internal sealed class ContainersEndpoint(MachineUseCases machine, ReplicaList re
         await using var input = CopyChunks.Read(requests, stop);
         await machine.Copies.CopyInAsync(start.Name, start.Path, input, start.Archive, stop);
         return new CopyInResponse { Path = start.Path };
+    }
+
+    public override async Task ForwardPort(
+        IAsyncStreamReader<PortData> requests, IServerStreamWriter<PortData> responses, ServerCallContext context)
+    {
+        using var stop = StopOf(context);
+        if (!await requests.MoveNext(stop.Token))
+            throw LocalRefusal.Invalid("the first message of a forwarded connection must name the container");
+        using var socket = await machine.Ports.ConnectAsync(requests.Current.Name, requests.Current.Port, stop.Token);
+        await responses.WriteAsync(new(), stop.Token);
+        var sending = PortStreams.ToSocketAsync(requests, socket, stop.Token);
+        await PortStreams.FromSocketAsync(socket, responses, stop.Token);
+        await stop.CancelAsync();
+        await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public override async Task Logs(

@@ -6,14 +6,14 @@ namespace Orchestrator.Agent.Local.UseCases;
 
 /// <summary>Copies files out of containers and into them, and lists changed files. The containers need not
 /// run.</summary>
-internal sealed class ContainerFileCopies(LocalTable table)
+internal sealed class ContainerFileCopies(LocalTable table, ContainerNames names)
 {
     /// <summary>Writes a tar. Its first entry is the file or directory at the path. The entry has only the last part of
     /// the path as its name.</summary>
     public async Task CopyOutAsync(
         string name, string path, bool followLink, Stream output, CancellationToken cancellation)
     {
-        using var files = Open(table.Find(name));
+        using var files = Open(name);
         await files.PackAsync(path, followLink, output, cancellation);
     }
 
@@ -35,7 +35,7 @@ internal sealed class ContainerFileCopies(LocalTable table)
     public async Task CopyInAsync(
         string name, string path, Stream input, bool keepOwners, CancellationToken cancellation)
     {
-        using var files = Open(table.Find(name));
+        using var files = Open(name);
         await files.UnpackAsync(path, input, keepOwners, cancellation);
     }
 
@@ -46,6 +46,9 @@ internal sealed class ContainerFileCopies(LocalTable table)
         var image = ImageOf(runner);
         return Task.Run(() => ContainerChanges.Of(Path.GetDirectoryName(runner.Container!.LogPath)!, image));
     }
+
+    private ContainerFiles Open(string name) =>
+        names.FindReplica(name) is { } replica ? ContainerFiles.OpenRunning(replica.Running) : Open(table.Find(name));
 
     private ContainerFiles Open(LocalRunner runner)
     {

@@ -5,16 +5,13 @@ using Orchestrator.Model;
 namespace Orchestrator.Agent.Local.UseCases;
 
 /// <summary>Lists the processes of a container, as `ps -ef` does.</summary>
-internal sealed class ContainerProcesses(LocalTable table)
+internal sealed class ContainerProcesses(LocalTable table, ContainerNames names)
 {
     private static readonly string[] s_titles = ["UID", "PID", "PPID", "STIME", "TTY", "TIME", "CMD"];
 
     public TopResponse Get(string name)
     {
-        var runner = table.Find(name);
-        if (!runner.IsRunning)
-            throw LocalRefusal.Conflict($"container {runner.Name} does not run");
-        var pids = table.Around.Engine.CgroupOf(runner.Run!.Container).Processes;
+        var pids = table.Around.Engine.CgroupOf(names.Find(name).Running).Processes;
         return Show(ProcessTable.Of(pids), TimeZoneInfo.Local);
     }
 

@@ -5,7 +5,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Agent.Local.UseCases;
 
 /// <summary>Measures the resources that containers use.</summary>
-internal sealed class ContainerStats(LocalTable table, TimeProvider clock)
+internal sealed class ContainerStats(LocalTable table, ContainerNames known, TimeProvider clock)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1), s_firstPause = TimeSpan.FromMilliseconds(250);
 
@@ -17,7 +17,7 @@ internal sealed class ContainerStats(LocalTable table, TimeProvider clock)
     public async IAsyncEnumerable<StatsResponse> MeasureAsync(
         IEnumerable<string> names, bool all, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var named = names.Select(table.Find).ToList();
+        var named = names.Select(known.Find).ToList();
         var meter = new CpuMeter(clock);
         _ = Measure(named, all, meter);
         await Task.Delay(s_firstPause, clock, cancellation);
@@ -47,20 +47,19 @@ internal sealed class ContainerStats(LocalTable table, TimeProvider clock)
             (container.NetworkReceivedBytes, container.NetworkSentBytes) = (usage.ReceivedBytes, usage.SentBytes);
     }
 
-    private StatsResponse Measure(List<LocalRunner> named, bool all, CpuMeter meter)
+    private StatsResponse Measure(List<NamedContainer> named, bool all, CpuMeter meter)
     {
-        var chosen = named.Count > 0 ? named : table.All.Where(r => all || r.IsRunning);
+        var chosen = named.Count > 0 ? named : table.All.Where(r => all || r.IsRunning).Select(NamedContainer.Of);
         return new StatsResponse { Containers = { chosen.Select(r => Measure(r, meter)) } };
     }
 
-    private LocalStats Measure(LocalRunner runner, CpuMeter meter)
+    private LocalStats Measure(NamedContainer named, CpuMeter meter)
     {
-        var stats = new LocalStats { Id = runner.Id, Name = runner.Name };
-        if (!runner.IsRunning || runner.Run!.Container.Record.Process is not { } process)
+        var stats = new LocalStats { Id = named.Id, Name = named.Name };
+        if (named.FindRunning() is not { Record.Process: { } process } container)
             return stats;
-        var usage = table.Around.Engine.CgroupOf(runner.Run.Container).Usage(process.Pid);
-        var ownNetwork = runner.Record.Spec.Network != "host";
-        Add(stats, usage, meter.Percent(runner.Id, usage.CpuNs), Machine.MemoryBytes(), ownNetwork);
+        var usage = table.Around.Engine.CgroupOf(container).Usage(process.Pid);
+        Add(stats, usage, meter.Percent(named.Id, usage.CpuNs), Machine.MemoryBytes(), named.HasOwnNetwork);
         return stats;
     }
 }

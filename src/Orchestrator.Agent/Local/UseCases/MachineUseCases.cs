@@ -1,3 +1,4 @@
+using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Model;
@@ -9,23 +10,27 @@ namespace Orchestrator.Agent.Local.UseCases;
 /// endpoints, read a request, call one of these methods and write its result. If a method refuses a request, it throws
 /// a <see cref="LocalRefusal"/>.</summary>
 /// <param name="table">The containers.</param>
+/// <param name="replicas">The replicas, for which some operations work, too.</param>
 /// <param name="registries">The settings for pulls.</param>
 /// <param name="clock">The clock.</param>
 /// <param name="keptBlobs">Returns the blobs that this machine keeps for the cluster's registry.</param>
 internal sealed class MachineUseCases(
-    LocalTable table, RegistryOptions registries, TimeProvider clock, Func<IEnumerable<NeededBlob>> keptBlobs)
+    LocalTable table, ReplicaTable replicas, RegistryOptions registries, TimeProvider clock,
+    Func<IEnumerable<NeededBlob>> keptBlobs)
 {
     public ContainerLifecycle Lifecycle { get; } = new(table);
 
     public ContainerList List { get; } = new(table, clock);
 
-    public ContainerFileCopies Copies { get; } = new(table);
+    public ContainerFileCopies Copies { get; } = new(table, new(table, replicas));
 
     public ContainerCommits Commits { get; } = new(table, clock);
 
-    public ContainerProcesses Processes { get; } = new(table);
+    public ContainerProcesses Processes { get; } = new(table, new(table, replicas));
 
-    public ContainerStats Stats { get; } = new(table, clock);
+    public ContainerStats Stats { get; } = new(table, new(table, replicas), clock);
+
+    public ContainerPorts Ports { get; } = new(table, new(table, replicas));
 
     public ContainerLogs Logs { get; } = new(table);
 

@@ -15,14 +15,15 @@ internal static class ContainerCommands
             LocalStreams.Logs(shell),
             LocalStreams.Exec(shell),
         };
-        foreach (var verb in Verbs(shell))
+        foreach (var verb in Verbs(shell, withReplicas: false))
             group.Add(verb);
         return group;
     }
 
     /// <summary>Returns the commands that are only for containers of this machine, such as `orc run`. Commands such as
     /// `orc logs` are missing here, because they also accept services of the cluster.</summary>
-    public static IEnumerable<Command> Verbs(Shell shell) =>
+    /// <param name="withReplicas">True if `top`, `stats` and `cp` also accept replicas of the cluster.</param>
+    public static IEnumerable<Command> Verbs(Shell shell, bool withReplicas) =>
     [
         RunCommands.Run(shell),
         RunCommands.Create(shell),
@@ -38,11 +39,11 @@ internal static class ContainerCommands
         LifeCommands.Update(shell),
         LifeCommands.Remove(shell),
         InspectCommands.Inspect(shell),
-        InspectCommands.Top(shell),
+        InspectCommands.Top(shell, withReplicas),
         InspectCommands.Port(shell),
         InspectCommands.Changes(shell),
-        StatsCommand.Create(shell),
-        CopyCommand.Create(shell),
+        StatsCommand.Create(shell, withReplicas),
+        CopyCommand.Create(shell, withReplicas),
         CommitCommand.Create(shell),
         ArchiveCommands.Export(shell),
         EventsCommand.Create(shell),

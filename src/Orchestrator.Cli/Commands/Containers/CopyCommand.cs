@@ -2,10 +2,10 @@ using System.CommandLine;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
-/// <summary>Implements `orc cp`, which copies files between this machine and one of its containers.</summary>
+/// <summary>Implements `orc cp`, which copies files between this machine and a container or replica.</summary>
 internal static class CopyCommand
 {
-    public static Command Create(Shell shell)
+    public static Command Create(Shell shell, bool withReplicas)
     {
         var source = new Argument<string>("SOURCE")
         {
@@ -19,8 +19,9 @@ internal static class CopyCommand
         var follow = Flag.Switch("--follow-link", "follow symbolic links in SOURCE", "-L");
         var quiet = Flag.Switch("--quiet", "ignored: the command prints no progress", "-q");
         return shell.On(
-            new Command("cp", "Copy files between this machine and a container")
+            new Command("cp", $"Copy files between this machine and a container{(withReplicas ? " or replica" : "")}")
             { source, target, archive, follow, quiet }, (session, parse, cancellation) =>
-            new CopyFlow(session, parse.GetValue(archive), parse.GetValue(follow)).RunAsync(parse.GetRequiredValue(source), parse.GetRequiredValue(target), cancellation));
+            new CopyFlow(session, parse.GetValue(archive), parse.GetValue(follow), withReplicas)
+                .RunAsync(parse.GetRequiredValue(source), parse.GetRequiredValue(target), cancellation));
     }
 }

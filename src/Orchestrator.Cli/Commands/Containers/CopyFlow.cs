@@ -8,13 +8,19 @@ namespace Orchestrator.Cli.Commands.Containers;
 
 /// <summary>Copies files for `orc cp`. This works like `cp -r`: files are copied into the target if it is an existing
 /// directory. Otherwise they get the target's name.</summary>
-internal sealed class CopyFlow(Session session, bool archive, bool followLink)
+internal sealed class CopyFlow(Session session, bool archive, bool followLink, bool withReplicas)
 {
     private const int ChunkBytes = 256 * 1024;
 
     public async Task<int> RunAsync(string source, string target, CancellationToken cancellation)
     {
-        switch (Split(source), Split(target))
+        var (from, to) = (Split(source, hasStack: false), Split(target, hasStack: false));
+        // STACK/SERVICE:PATH can also be a local path, so it means a replica only if nothing else names a container.
+        if (withReplicas && from.Container is null && to.Container is null)
+            (from, to) = (Split(source, hasStack: true), Split(target, hasStack: true));
+        if (withReplicas && (from.Container ?? to.Container) is { } name)
+            await LocalStreams.ChooseEngineAsync(session, name, cancellation);
+        switch (from, to)
         {
             case (({ } container, var path), (null, var here)):
                 await OutAsync(container, path, here, cancellation);
@@ -152,9 +158,7 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink)
 
     /// <summary>Splits an argument such as "web:/etc" into the container and the path. A path without a container, or
     /// one that begins with . or /, is on this machine.</summary>
-    private static (string? Container, string Path) Split(string text)
-    {
-        var colon = text.IndexOf(':', StringComparison.Ordinal);
-        return text[0] is '/' or '.' || colon < 1 || text[..colon].Contains('/', StringComparison.Ordinal) ? (null, text) : (text[..colon], text[(colon + 1)..]);
-    }
+    private static (string? Container, string Path) Split(string text, bool hasStack) =>
+        text.Split(':', 2) is [[not ('/' or '.'), ..] name, var path] && name.Count('/') <= (hasStack ? 1 : 0)
+            ? (name, path) : (null, text);
 }

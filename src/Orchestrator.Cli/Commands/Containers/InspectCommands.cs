@@ -30,11 +30,15 @@ internal static class InspectCommands
         });
     }
 
-    public static Command Top(Shell shell)
+    public static Command Top(Shell shell, bool withReplicas)
     {
         var name = ContainerCommands.Name();
-        return shell.On(new Command("top", "List the processes of a container") { name }, async (session, parse, cancellation) =>
+        var command = new Command("top", $"List the processes of a container{(withReplicas ? " or replica" : "")}");
+        command.Add(name);
+        return shell.On(command, async (session, parse, cancellation) =>
         {
+            if (withReplicas)
+                await LocalStreams.ChooseEngineAsync(session, parse.GetRequiredValue(name), cancellation);
             var answer = await session.Containers.TopAsync(new LocalName { Name = parse.GetRequiredValue(name) }, cancellationToken: cancellation);
             return session.Show(() => JsonOutput.Of(answer), () =>
             {

@@ -52,6 +52,14 @@ internal static class LocalStreams
         }
     }
 
+    /// <summary>Makes the session's calls about containers go to the cluster, unless this machine has a container with
+    /// the name. Without a context they stay here, and fail with this machine's reason.</summary>
+    public static async Task ChooseEngineAsync(Session session, string name, CancellationToken cancellation)
+    {
+        if (session.HasContext && await FindAsync(session, name, cancellation) is null)
+            session.UseClusterAsEngine();
+    }
+
     /// <summary>Creates the error for a name that neither this machine nor the cluster knows.</summary>
     public static RefusedException Nowhere(string name, RpcException fromCluster) => new(
         $"this machine has no container \"{name}\" (`orc ps -a`), and the cluster: {fromCluster.Status.Detail}");

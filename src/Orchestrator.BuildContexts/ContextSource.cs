@@ -2,25 +2,25 @@ using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Model;
 
-namespace Orchestrator.Cli.Building;
+namespace Orchestrator.BuildContexts;
 
 /// <summary>The files of a build context, and their content.</summary>
 /// <param name="open">Opens the file at a place.</param>
-internal sealed class ContextSource(
+public sealed class ContextSource(
     IReadOnlyList<ContextFile> files, IReadOnlyDictionary<ByteString, ContentPlace> contents,
     Func<ContentPlace, SafeFileHandle> open)
 {
     private const int ChunkBytes = 256 << 10;
 
     public static ContextSource Empty { get; } = new([], new Dictionary<ByteString, ContentPlace>(),
-        _ => throw new RefusedException("an empty build context has no files"));
+        _ => throw new IOException("an empty build context has no files"));
 
     public IReadOnlyList<ContextFile> Files => files;
 
     public bool Has(ByteString digest) => contents.ContainsKey(digest);
 
     /// <summary>Returns the content in parts. The last part can be empty.</summary>
-    /// <exception cref="RefusedException">The file has become shorter since its digest was computed.</exception>
+    /// <exception cref="IOException">The file has become shorter since its digest was computed.</exception>
     public IEnumerable<ContextData> Read(ByteString digest)
     {
         var place = contents[digest];
@@ -31,7 +31,7 @@ internal sealed class ContextSource(
             var buffer = new byte[Math.Min(ChunkBytes, left)];
             var read = left == 0 ? 0 : RandomAccess.Read(file, buffer, place.Offset + place.Length - left);
             if (read == 0 && left > 0)
-                throw new RefusedException(
+                throw new IOException(
                     $"{ContextPaths.Shown(place.Path)} became shorter during the build; build again");
             left -= read;
             yield return new ContextData

@@ -1,8 +1,9 @@
 using System.Text;
+using Orchestrator.Display;
 
-namespace Orchestrator.Cli.Building;
+namespace Orchestrator.BuildContexts;
 
-internal static class ContextPaths
+public static class ContextPaths
 {
     /// <summary>Returns a path for messages. Its bytes need not be text.</summary>
     public static string Shown(byte[] path) => Text.OneLine(Encoding.UTF8.GetString(path));

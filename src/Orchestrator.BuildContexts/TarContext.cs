@@ -6,10 +6,10 @@ using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
 
-namespace Orchestrator.Cli.Building;
+namespace Orchestrator.BuildContexts;
 
 /// <summary>Lists the files of a tar that is the build context. The tar is never unpacked.</summary>
-internal sealed class TarContext : IDisposable
+public sealed class TarContext : IDisposable
 {
     private const int FilesMax = 2_000_000;
     private const long BytesMax = 64L << 30;
@@ -45,13 +45,13 @@ internal sealed class TarContext : IDisposable
         }
     }
 
-    /// <summary>Returns the text of a file, or null if the context does not have it.</summary>
-    public string? ReadText(string path)
+    /// <summary>Returns the first bytes of a file as text, or null if the context does not have it.</summary>
+    public string? ReadText(string path, int bytesMax)
     {
         if (!_files.TryGetValue(Key(Clean(Encoding.UTF8.GetBytes(path))), out var file) || file.Digest.Length == 0)
             return null;
         var place = _contents[file.Digest];
-        var bytes = new byte[Math.Min(place.Length, DockerfileSource.BytesMax + 1)];
+        var bytes = new byte[Math.Min(place.Length, bytesMax)];
         var length = RandomAccess.Read(_spool, bytes, place.Offset);
         return Encoding.UTF8.GetString(bytes, 0, length);
     }
