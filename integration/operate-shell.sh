@@ -58,8 +58,6 @@ orcd() {
   end_program $pid
 }
 
-# The administrator's machine reaches the server as root.
-ssh() { cat "$LAB/server1/lib/admin.json"; }
 apt-get() { :; }
 # `orc doctor` may report only what is true here: no name server answers, no backup is made yet, and the limit on
 # open files is that of the test.

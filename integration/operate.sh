@@ -10,7 +10,7 @@ export ORC_BIN=${ORC_BIN:-$root/out/bin}
 mkdir -p "$1/ns"
 LAB=$(cd "$1" && pwd)
 export LAB
-start=docs/getting-started.md install=docs/operating/install.md backup=docs/operating/backup.md
+start=docs/operating/by-hand.md install=docs/operating/install.md backup=docs/operating/backup.md
 upgrade=docs/operating/upgrade.md
 failures=docs/operating/failures.md doctor=docs/operating/doctor.md access=docs/operating/access.md
 
@@ -89,13 +89,12 @@ await "server" server1 "orc cluster info"
 for host in agent1 agent2; do follow $host $start 4 "$(token server1 agent)"; done
 await "workers" server1 'test "$(orc node ls -o json | grep -c NODE_READY)" = 2'
 
-# Three servers, and an administrator's machine.
+# Three servers.
 follow server1 $install 1
 for number in 2 3; do
   follow server$number $install 2 "$(token server1 server)"
   await "server $number" server1 "test \"\$(orc cluster info -o json | grep -c '\"raftAddress\"')\" = $number"
 done
-follow agent1 $install 3
 follow server2 $upgrade 4
 await "upgraded server" server1 "! orc cluster info | grep unreachable"
 follow server1 $doctor 1

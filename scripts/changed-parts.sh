@@ -14,6 +14,7 @@ parts_of() { # FILE
     src/*.csproj) echo shipped release ;;
     src/Protos/* | src/Daemon/*) echo shipped cluster release ;;
     src/Cli/Upgrading/* | src/Control/Upgrading/* | src/Upgrading/* | deploy/* | tests/cgroup-v2/*) echo release ;;
+    src/Cli/Setup/* | src/Cli/Commands/SetupCommands.cs | src/Setup/*) echo release ;;
     src/Cli/* | src/Compose/* | src/Display/*) echo shipped cluster ;;
     src/Control/Store/* | src/Backups/*) echo store cluster release ;;
     src/Control/Backups/* | src/Http/*) echo cluster peers ;;

@@ -8,6 +8,9 @@ internal static class DaemonCommands
     public static RootCommand Create() =>
         new("orcd: the daemon of Orchestrator. A machine runs a server (control plane), an agent (worker), or both.")
         {
+            SetupCommands.Init(),
+            SetupCommands.Join(),
+            SetupCommands.ForSsh(),
             ServerCommand.Create(),
             AgentCommand.Create(),
             DevCommand.Create(),

@@ -4,7 +4,7 @@ namespace Orchestrator.Upgrading;
 
 /// <summary>Restarts the daemons of this machine after their programs were replaced.</summary>
 /// <param name="restartProgram">A program that restarts the daemons, or null if systemd runs them.</param>
-internal sealed class Daemons(string? restartProgram)
+public sealed class Daemons(string? restartProgram)
 {
     private const int RestartsMost = 3;
     private static readonly string[] s_units = ["orcd-server.service", "orcd-agent.service"];
@@ -52,10 +52,10 @@ internal sealed class Daemons(string? restartProgram)
         return null;
     }
 
-    private static async Task<string> PropertyAsync(string unit, string name) =>
+    public static async Task<string> PropertyAsync(string unit, string name) =>
         (await OtherProgram.RunAsync(s_limit, "systemctl", ["show", "--value", $"--property={name}", unit])).Trim();
 
-    private static async Task<string> LastMessageAsync(string unit)
+    public static async Task<string> LastMessageAsync(string unit)
     {
         try
         {

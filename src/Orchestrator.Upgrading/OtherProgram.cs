@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace Orchestrator.Upgrading;
 
 /// <summary>Runs short programs of this machine, such as systemctl.</summary>
-internal static class OtherProgram
+public static class OtherProgram
 {
     /// <summary>Runs a program until it ends, and returns its output.</summary>
     /// <exception cref="UpgradeException">The program does not start, fails, or does not end in time.</exception>

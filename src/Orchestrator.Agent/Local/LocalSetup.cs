@@ -47,7 +47,7 @@ internal static class LocalSetup
     private static ContainerMount Mount(MountSpec mount) => mount.Type switch
     {
         MountType.Bind => new BindMount(mount.Source, mount.Target, mount.ReadOnly, mount.CreateHostPath),
-        MountType.Tmpfs => new TemporaryMount(mount.Target, mount.TmpfsSizeBytes, mount.TmpfsMode, mount.ReadOnly),
+        MountType.Tmpfs => SpecMeaning.Tmpfs(mount),
         _ => new VolumeMount(mount.Source.Length == 0 ? null : mount.Source, mount.Target, mount.ReadOnly, mount.Subpath),
     };
 }

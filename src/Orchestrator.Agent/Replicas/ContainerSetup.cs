@@ -73,7 +73,7 @@ public static class ContainerSetup
         {
             Propagation = mount.Propagation,
         },
-        MountType.Tmpfs => new TemporaryMount(mount.Target, mount.TmpfsSizeBytes, mount.TmpfsMode, mount.ReadOnly),
+        MountType.Tmpfs => SpecMeaning.Tmpfs(mount),
         _ => Volume(VolumeNames.Of(replica.Stack, mount) ?? UnnamedVolume(replica, mount.Target), replica, mount),
     };
 

@@ -9,9 +9,10 @@ internal static class ClusterCommands
 {
     public static Command Create(Shell shell) => new(
         "cluster",
-        "Show the servers of the cluster and how to join, change its settings, lock its secrets, decide who has access")
+        "Make a cluster, show its servers, change its settings, lock its secrets, decide who has access")
     {
-        Info(shell), ClusterSettings.Create(shell), LockCommands.Lock(shell), LockCommands.Unlock(shell),
+        SetupCommands.Init(shell), Info(shell), ClusterSettings.Create(shell),
+        LockCommands.Lock(shell), LockCommands.Unlock(shell),
         BackupCommand.Create(shell), TokenCommands.Create(shell), ContextCommands.Create(shell),
         RevokeCommands.Revoke(shell), RevokeCommands.List(shell), AuthorityCommands.Create(shell),
     };

@@ -7,9 +7,9 @@ namespace Orchestrator.Cli.Commands;
 
 internal static class NodeCommands
 {
-    public static Command Create(Shell shell) => new("node", "List, inspect, drain, label and remove nodes")
+    public static Command Create(Shell shell) => new("node", "Add, list, drain, label and remove nodes")
     {
-        List(shell), Inspect(shell), Label(shell), Remove(shell),
+        SetupCommands.Add(shell), List(shell), Inspect(shell), Label(shell), Remove(shell),
         DrainCommand.Create(shell), Activate(shell),
     };
 

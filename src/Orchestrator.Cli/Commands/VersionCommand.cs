@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Reflection;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Output;
 
@@ -7,12 +6,10 @@ namespace Orchestrator.Cli.Commands;
 
 internal static class VersionCommand
 {
-    private static string Version { get; } =
-        typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
-
     public static Command Create(Shell shell) => shell.On(new Command("version", "Show the version of this program"), (session, _, _) =>
     {
-        session.Out.Write(session.Json ? JsonOutput.Text(new JsonObject { ["version"] = Version }) : $"orc {Version}\n");
+        var json = new JsonObject { ["version"] = Release.Version };
+        session.Out.Write(session.Json ? JsonOutput.Text(json) : $"orc {Release.Version}\n");
         return Task.FromResult(ExitCode.Done);
     });
 }

@@ -1,0 +1,117 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace Orchestrator.Cli.Setup;
+
+/// <summary>
+/// Runs scripts on another machine through the user's <c>ssh</c>, so that its keys, aliases and jump hosts work.
+/// Scripts are texts of this program, and get the user's values only on their standard input.
+/// </summary>
+/// <param name="destination">USER@HOST, or anything else that ssh accepts.</param>
+/// <param name="progress">Receives the standard error, except for the errors of orcd and ssh.</param>
+internal sealed class SshMachine(string destination, Action<string> progress)
+{
+    private const int SshFailed = 255, OutputMost = 1 << 20;
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(30);
+
+    public string Destination => destination;
+
+    /// <summary>True if scripts need sudo, because the user is not root.</summary>
+    public bool UsesSudo { get; set; }
+
+    /// <summary>Returns the host name or address to which ssh connects.</summary>
+    public async Task<string?> FindHostAsync(CancellationToken cancellation) =>
+        (await RunAsync(["-G", "--", destination], [], cancellation)).Split('\n')
+        .Select(line => line.Trim().Split(' ')).FirstOrDefault(words => words is ["hostname", _])?[1];
+
+    /// <summary>Returns the standard output of a script.</summary>
+    /// <param name="script">Has no ', ! or \, because the login shell reads it first and may be of any kind.</param>
+    /// <param name="input">The parts of the standard input.</param>
+    /// <exception cref="RefusedException">The machine cannot be reached, or the script has failed.</exception>
+    public Task<string> RunScriptAsync(string script, IReadOnlyList<Stream> input, CancellationToken cancellation) =>
+        RunAsync(
+        [
+            "-T", "-o", "ConnectTimeout=15", "-o", "ServerAliveInterval=10", "--", destination,
+            $"{(UsesSudo ? "sudo -n " : "")}sh -c '{script.ReplaceLineEndings(" ")}'",
+        ], input, cancellation);
+
+    private async Task<string> RunAsync(string[] arguments, IReadOnlyList<Stream> input, CancellationToken cancellation)
+    {
+        using var ssh = Start(arguments);
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        late.CancelAfter(s_limit);
+        try
+        {
+            var (output, error) = (ReadOutputAsync(ssh.StandardOutput), ReadErrorsAsync(ssh.StandardError));
+            await SendAsync(input, ssh.StandardInput.BaseStream, late.Token);
+            await ssh.WaitForExitAsync(late.Token);
+            var reason = await error.WaitAsync(late.Token);
+            return ssh.ExitCode == 0 ? await output.WaitAsync(late.Token) : throw Failure(ssh.ExitCode, reason);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new RefusedException($"{destination} has not finished within {s_limit.TotalMinutes:0} minutes");
+        }
+        finally
+        {
+            if (!ssh.HasExited)
+                ssh.Kill();
+        }
+    }
+
+    private RefusedException Failure(int exitCode, string? reason) => exitCode == SshFailed
+        ? new($"ssh cannot reach {destination}: {reason ?? "try ssh itself"}", ExitCode.Unreachable)
+        : new($"{destination}: {reason ?? $"a command there has failed with exit code {exitCode}"}");
+
+    private static Process Start(string[] arguments)
+    {
+        try
+        {
+            return Process.Start(new ProcessStartInfo("ssh", arguments)
+            {
+                RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            })!;
+        }
+        catch (Win32Exception)
+        {
+            throw new RefusedException("this command needs the program ssh; install OpenSSH's client");
+        }
+    }
+
+    private static async Task SendAsync(IReadOnlyList<Stream> input, Stream ssh, CancellationToken cancellation)
+    {
+        try
+        {
+            await using (ssh)
+                foreach (var part in input)
+                    await part.CopyToAsync(ssh, cancellation);
+        }
+        catch (IOException)
+        {
+            // The exit code of ssh says why it has stopped reading.
+        }
+    }
+
+    private static async Task<string> ReadOutputAsync(StreamReader output)
+    {
+        var text = new char[OutputMost];
+        var length = await output.ReadBlockAsync(text);
+        await output.BaseStream.CopyToAsync(Stream.Null);
+        return new(text, 0, length);
+    }
+
+    /// <returns>The error of orcd or ssh, or null.</returns>
+    private async Task<string?> ReadErrorsAsync(StreamReader errors)
+    {
+        string? last = null;
+        while (await errors.ReadLineAsync() is { } line)
+        {
+            var text = Text.OneLine(line.Trim());
+            if (text.Split(": ", 2) is ["orcd" or "ssh", var error])
+                last = error;
+            else if (text.Length > 0)
+                progress(text);
+        }
+        return last;
+    }
+}
