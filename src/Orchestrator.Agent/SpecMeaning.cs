@@ -82,6 +82,12 @@ internal static class SpecMeaning
         BlkioWeight = limits.BlkioWeight,
     };
 
+    public static TemporaryMount Tmpfs(MountSpec mount) =>
+        new(mount.Target, mount.TmpfsSizeBytes, mount.TmpfsMode, mount.ReadOnly)
+        {
+            Options = string.Join(',', mount.TmpfsOptions),
+        };
+
     /// <exception cref="ContainerException">The text is not an IP address.</exception>
     public static IPAddress NameServer(string text) =>
         IPAddress.TryParse(text, out var address) ? address : throw new ContainerException($"dns server \"{text}\": expected an IP address");

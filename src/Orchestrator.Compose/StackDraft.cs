@@ -40,6 +40,9 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     /// </summary>
     public List<NetworkSpec> MachineNetworks { get; } = [];
 
+    /// <summary>The services whose file says how they are restarted.</summary>
+    public HashSet<string> WithRestart { get; } = new(StringComparer.Ordinal);
+
     public HashSet<string> ContainerNames { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     public Func<string, Stream?> Open => open;

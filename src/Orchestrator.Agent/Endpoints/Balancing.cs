@@ -69,7 +69,7 @@ public static class Balancing
         var rules = new Builder();
         var known = endpoint.Networks.Where(n => node.Networks.ContainsKey(n.NetworkId)).ToArray();
         foreach (var network in known)
-            AddVirtualIp(rules, network, BackendsOf(endpoint, network, node, turns));
+            AddVirtualIp(rules, network, BackendsOf(endpoint, ForContainers(network), node, turns));
         if (known.OrderByDescending(n => n.Outward).ThenBy(n => node.Networks[n.NetworkId].Network.Internal).ThenByDescending(n => n.Backends.Count).FirstOrDefault() is { } outward)
         {
             AddPorts(rules, endpoint, BackendsOf(endpoint, outward, node, turns), node);
@@ -78,6 +78,10 @@ public static class Balancing
         }
         return rules.ToRules();
     }
+
+    // Services that need each other to become healthy would otherwise wait for ever.
+    private static EndpointNetwork ForContainers(EndpointNetwork network) => network.Backends.Count > 0 ? network
+        : new() { NetworkId = network.NetworkId, Backends = { network.Starting } };
 
     private static void AddVirtualIp(Builder rules, EndpointNetwork network, Turns backends)
     {

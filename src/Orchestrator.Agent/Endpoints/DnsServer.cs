@@ -27,6 +27,7 @@ public sealed class DnsServer : IAsyncDisposable
     private readonly Dictionary<string, DnsListener> _inside = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<IPAddress, IReadOnlyList<IPAddress>> _servers = [];
     private readonly ConcurrentDictionary<IPAddress, string> _stacks = [];
+    private readonly ConcurrentDictionary<IPAddress, AskingReplica> _replicas = [];
     private readonly SemaphoreSlim _updating = new(1);
     private readonly DnsZone _zone = new([]);
 
@@ -104,8 +105,12 @@ public sealed class DnsServer : IAsyncDisposable
     /// </summary>
     public void SetStack(IPAddress asker, string stack) => _stacks[asker] = stack;
 
+    /// <summary>Sets the replica with this address, so that the name of its own service can lead to itself.</summary>
+    public void SetReplica(IPAddress asker, AskingReplica replica) => _replicas[asker] = replica;
+
     public void Forget(IPAddress asker)
     {
+        _replicas.TryRemove(asker, out _);
         _servers.TryRemove(asker, out _);
         _stacks.TryRemove(asker, out _);
     }
@@ -189,6 +194,10 @@ public sealed class DnsServer : IAsyncDisposable
     {
         var networks = _networks.Networks;
         var ids = _networks.NetworksOf(asker) ?? [.. networks.Where(n => n.Gateway.Equals(gateway)).Select(n => n.Network.Id)];
-        return new DnsAsker(ids, networks.Any(n => !n.Network.Internal && ids.Contains(n.Network.Id)), _stacks.GetValueOrDefault(asker, "")) { Ipv6 = _networks.Ipv6 };
+        var mayLeave = networks.Any(n => !n.Network.Internal && ids.Contains(n.Network.Id));
+        return new DnsAsker(ids, mayLeave, _stacks.GetValueOrDefault(asker, ""))
+        {
+            Ipv6 = _networks.Ipv6, Replica = _replicas.GetValueOrDefault(asker),
+        };
     }
 }

@@ -44,11 +44,25 @@ public sealed class DnsZone
     /// <param name="lasting">True if clients may cache the addresses, because they are virtual IPs, which belong to a
     /// service. False if some belong to replicas, which may end at any time.</param>
     /// <param name="stack">The stack of the client.</param>
-    public IReadOnlyList<IPAddress>? Find(string name, IEnumerable<string> networks, out bool lasting, string stack = "")
+    /// <param name="self">The client, if it is a replica.</param>
+    public IReadOnlyList<IPAddress>? Find(
+        string name, IEnumerable<string> networks, out bool lasting, string stack = "", AskingReplica? self = null)
     {
-        var found = Find(name, networks, stack);
+        var found = Find(name, networks, stack)
+            .ConvertAll(a => self is not null && a.Owner == self.ServiceId ? ForOwnReplica(a, self) : a);
         lasting = found.TrueForAll(a => a.IsVirtual);
         return found.Count == 0 ? null : [.. found.SelectMany(a => a.Addresses).Distinct()];
+    }
+
+    // A program can listen only on its own address, and its health check must reach itself and no other replica.
+    private static Answer ForOwnReplica(Answer answer, AskingReplica self)
+    {
+        if (!answer.IsOfService || self.Addresses.GetValueOrDefault(answer.Network.NetworkId) is not { } own)
+            return answer;
+        if (!answer.IsVirtual)
+            return answer with { Addresses = [.. answer.Addresses, .. Parse(answer.Network.Starting), own] };
+        var isBalanced = answer.Network.Backends.Count > 1 && answer.Network.Backends.Any(b => b.ReplicaId == self.Id);
+        return isBalanced ? answer : answer with { Addresses = [own], IsVirtual = false };
     }
 
     /// <summary>Returns the hosts and ports of a service's replicas for an SRV name such as _http._tcp.web or
@@ -79,15 +93,43 @@ public sealed class DnsZone
     public string? Find(IPAddress address, IEnumerable<string> networks) =>
         networks.Select(n => _names.GetValueOrDefault((n, address))?[0].Name).FirstOrDefault(name => name is not null);
 
-    private sealed record Answer(string Owner, string Name, IPAddress[] Addresses, ServiceEndpoint Endpoint, EndpointNetwork Network, bool IsVirtual = false);
+    private sealed record Answer(
+        string Owner, string Name, IPAddress[] Addresses, ServiceEndpoint Endpoint, EndpointNetwork Network,
+        bool IsVirtual = false)
+    {
+        /// <summary>False for the name of a single replica.</summary>
+        public bool IsOfService { get; init; }
+
+        /// <summary>True for a name that counts only if no service or alias has it.</summary>
+        public bool IsSecondary { get; init; }
+    }
 
     // On a shared network, services of several stacks may have the same name. A client in one of these stacks gets the
     // service of its own stack.
     private List<Answer> Find(string name, IEnumerable<string> networks, string stack)
     {
-        List<Answer> found = [.. networks.SelectMany(n => _answers.GetValueOrDefault((n, name)) ?? [])];
+        List<Answer> found = [.. networks.SelectMany(network => FindOn(network, name))];
+        if (found.Exists(a => !a.IsSecondary))
+            found.RemoveAll(a => a.IsSecondary);
         return found.FindAll(a => a.Endpoint.Stack == stack) is { Count: > 0 } own ? own : found;
     }
+
+    // Docker's names of single containers are not stored, because each change of a large service would renew them all.
+    private IEnumerable<Answer> FindOn(string network, string name)
+    {
+        if (_answers.GetValueOrDefault((network, name)) is { } answers)
+            return answers;
+        if (DockerNames.WithoutNetwork(name, network) is { } bare)
+            return FindOn(network, bare).Select(a => a with { IsSecondary = true });
+        return DockerNames.ParseContainer(name) is not var (key, slot) ? []
+            : from answer in _answers.GetValueOrDefault((network, key)) ?? []
+              let addresses = Parse(Running(answer.Network).Where(b => b.Slot == slot))
+              where addresses.Length > 0
+              select answer with { Addresses = addresses };
+    }
+
+    private static IEnumerable<Backend> Running(EndpointNetwork network) =>
+        network.Backends.Concat(network.Slots).Concat(network.Starting);
 
     private static IEnumerable<int> PortsOf(ServiceEndpoint endpoint, string port, Protocol protocol) =>
         from candidate in endpoint.Ports.Concat(endpoint.InnerPorts)
@@ -117,12 +159,22 @@ public sealed class DnsZone
         {
             var own = new[] { endpoint!.Name, $"{endpoint.Name}.{endpoint.Stack}" }.Concat(network.Aliases).Select(n => n.ToLowerInvariant()).ToList();
             Answer Of(IEnumerable<string> addresses, bool isVirtual = false) => new(endpoint.ServiceId, "", Parse(addresses), endpoint, network, isVirtual);
-            var (replicas, byName) = (Of(network.Backends.Select(b => b.Address)), Of([network.VirtualIp], isVirtual: true));
+            var reached = network.Backends.Count > 0 ? network.Backends : network.Starting;
+            var replicas = Of(reached.Select(b => b.Address)) with { IsOfService = true };
+            var byName = endpoint.DnsRoundRobin ? replicas : Of([network.VirtualIp], true) with { IsOfService = true };
             foreach (var name in own)
-                (all[(network.NetworkId, name)], all[(network.NetworkId, $"tasks.{name}")]) = (endpoint.DnsRoundRobin ? replicas : byName, replicas);
-            foreach (var slot in network.Backends.Concat(network.Slots).Where(b => b.Slot > 0).GroupBy(b => b.Slot))
+                (all[(network.NetworkId, name)], all[(network.NetworkId, $"tasks.{name}")]) = (byName, replicas);
+            foreach (var slot in Running(network).Where(b => b.Slot > 0).GroupBy(b => b.Slot))
                 foreach (var name in NamesOf(endpoint, slot.Key, isStable: network.Slots.Count > 0))
                     all.TryAdd((network.NetworkId, name.ToLowerInvariant()), Of(slot.Select(b => b.Address).Distinct()));
+            (string Name, Answer Answer)[] secondary =
+            [
+                (DockerNames.OfService(endpoint), byName), ($"tasks.{DockerNames.OfService(endpoint)}", replicas),
+                .. DockerNames.KeysOfContainers(endpoint).Select(key => (key, Of([]))),
+                .. Running(network).GroupBy(DockerNames.HostnameOf, b => b.Address).Select(g => (g.Key, Of(g))),
+            ];
+            foreach (var (name, answer) in secondary)
+                all.TryAdd((network.NetworkId, name.ToLowerInvariant()), answer with { IsSecondary = true });
         }
         return all;
     }
@@ -154,6 +206,8 @@ public sealed class DnsZone
         }
         return all;
     }
+
+    private static IPAddress[] Parse(IEnumerable<Backend> backends) => Parse(backends.Select(b => b.Address));
 
     private static IPAddress[] Parse(IEnumerable<string> texts) =>
         [.. texts.Select(t => IPAddress.TryParse(t, out var address) ? address : null).OfType<IPAddress>()];

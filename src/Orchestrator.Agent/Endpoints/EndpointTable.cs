@@ -247,7 +247,8 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
     }
 
     private static IEnumerable<IPAddress> Backends(ServiceEndpoint? service) =>
-        (service?.Networks ?? []).SelectMany(n => n.Backends).Select(b => IPAddress.TryParse(b.Address, out var address) ? address : null).OfType<IPAddress>();
+        (service?.Networks ?? []).SelectMany(n => n.Backends.Concat(n.Starting))
+            .Select(b => IPAddress.TryParse(b.Address, out var address) ? address : null).OfType<IPAddress>();
 
     private void Commit()
     {

@@ -205,6 +205,7 @@ internal sealed class DataPlane : IDisposable
         foreach (var address in attachment.Addresses.Values)
         {
             _dns.SetStack(address, replica.Stack);
+            _dns.SetReplica(address, new(replica.ReplicaId, replica.ServiceId, attachment.Addresses));
             if (servers.Count > 0)
                 _dns.SetServers(address, servers);
         }

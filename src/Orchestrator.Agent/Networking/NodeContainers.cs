@@ -46,10 +46,10 @@ internal sealed class NodeContainers
     /// </summary>
     public ServiceEndpoint WithoutEnded(ServiceEndpoint endpoint)
     {
-        if (_ended.IsEmpty || !endpoint.Networks.Any(n => n.Backends.Concat(n.Slots).Any(IsEnded)))
+        if (_ended.IsEmpty || !endpoint.Networks.Any(n => n.Backends.Concat(n.Slots).Concat(n.Starting).Any(IsEnded)))
             return endpoint;
         var rest = endpoint.Clone();
-        foreach (var backends in rest.Networks.SelectMany(n => new[] { n.Backends, n.Slots }))
+        foreach (var backends in rest.Networks.SelectMany(n => new[] { n.Backends, n.Slots, n.Starting }))
             foreach (var ended in backends.Where(IsEnded).ToArray())
                 backends.Remove(ended);
         return rest;

@@ -31,6 +31,8 @@ internal static class DependencyReader
         service.Spec.DependsOn.Add(dependency);
         service.Stack.Afterwards(() =>
         {
+            if (dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully)
+                MakeStep(item, dependency.Service, service.Stack);
             if (service.Stack.HasService(dependency.Service))
                 return;
             if (dependency.Required && service.Stack.Inactive.Contains(dependency.Service))
@@ -42,6 +44,17 @@ internal static class DependencyReader
             else
                 service.Spec.DependsOn.Remove(dependency);
         });
+    }
+
+    // A service that is restarted after its success would run again and again, and would never count as complete.
+    private static void MakeStep(Field item, string name, StackDraft stack)
+    {
+        var step = stack.Spec.Services.FirstOrDefault(s => s.Name == name);
+        if (step?.Restart.Condition != RestartCondition.Any)
+            return;
+        var isWritten = stack.WithRestart.Contains(name);
+        step.Restart.Condition = isWritten ? RestartCondition.OnFailure : RestartCondition.None;
+        item.WarnIf(isWritten, $"waits for the end of {name}, so {name} is restarted only after a failure");
     }
 
     private static DependencyCondition ReadCondition(Field field) =>

@@ -23,7 +23,8 @@ internal static class EnvironmentReader
             if (char.IsWhiteSpace(key[^1]))
                 at.RefuseKey($"got \"{key}\" as the name of a variable; remove the space before =");
             if ((value ?? at.Lookup(key)) is { } known)
-                service.Container.Environment[key] = TemplateReader.Check(at, known, at.Key.Length > 0 ? "" : key);
+                service.Container.Environment[key] =
+                    TemplateReader.CheckVariable(at, known, at.Key.Length > 0 ? "" : key);
             else if (service.UnsetVariables.TryAdd(key, at))
                 service.Container.Environment.Remove(key);
         }
@@ -69,7 +70,7 @@ internal static class EnvironmentReader
         var report = item.Report with { File = path };
         string? Known(string name) => item.Lookup(name) ?? service.Container.Environment.GetValueOrDefault(name);
         foreach (var (name, value) in EnvironmentFile.Read(text ?? "", Known, report, values, file.Raw))
-            values[name] = TemplateReader.Check(item, value, $"{path}: {name}");
+            values[name] = TemplateReader.CheckVariable(item, value, $"{path}: {name}");
     }
 
     private sealed class EnvFile

@@ -1,6 +1,7 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Compose.Services;
 
@@ -183,13 +184,13 @@ internal static class MountReader
         var path = Path.GetFullPath(item.PathOf(source));
         item.Report.Warn(
             item.Node.At, item.Path,
-            $"uses the directory {path} of the node, which must exist on every node on which the service may run");
+            $"uses the path {path} of the node; files of this machine are not copied there");
         return path;
     }
 
     private static void ReadTmpfsOptions(Field item, string options, MountSpec mount)
     {
-        foreach (var option in options.Split(','))
+        foreach (var option in options.Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
             var (key, value) = option.Split('=', 2) is [var k, var v] ? (k, v) : (option, "");
             if (key == "size" && ByteSize.TryParse(value, out var bytes))
@@ -198,8 +199,10 @@ internal static class MountReader
                 mount.TmpfsMode = ReadMode(item, value);
             else if (option is "ro" or "rw")
                 mount.ReadOnly = option == "ro";
-            else
-                item.Refuse($"got the option \"{option}\"; expected size=BYTES, mode=OCTAL, ro or rw");
+            else if (!TmpfsOptions.IsKnown(option))
+                item.Refuse($"got the option \"{option}\"; expected {TmpfsOptions.Accepted}");
+            else if (!TmpfsOptions.IsDefault(option))
+                mount.TmpfsOptions.Add(option);
         }
     }
 

@@ -17,7 +17,7 @@ internal static class NetworkReader
     {
         { "name", (f, n) => n.Id = ReadName(f) },
         { "external", ReadExternal },
-        { "driver", (f, _) => f.OneOf("overlay", "bridge") },
+        { "driver", (_, _) => { } },
         { "driver_opts", ReadDriverOptions },
         { "internal", (f, n) => n.Internal = f.Flag() ?? false },
         { "attachable", (f, n) => n.Attachable = f.Flag() ?? false },
@@ -49,17 +49,18 @@ internal static class NetworkReader
     {
         var network = new NetworkSpec { Name = field.Key };
         s_keys.Read(field, network);
-        if (network is { Ipv6: false, Ipv6Subnet.Length: > 0 })
+        foreach (var driver in field.Entries().Where(e => e is { Key: "driver", IsNull: false } && !network.External))
+            driver.OneOf("overlay", "bridge");
+        if (network is { External: false, Ipv6: false, Ipv6Subnet.Length: > 0 })
             field.Refuse($"has the IPv6 subnet {network.Ipv6Subnet}, but IPv6 is off; add `enable_ipv6: true`");
         if (network.External)
         {
             network.Id = network.Id.Length > 0 ? network.Id : network.Name;
+            network = new() { Name = network.Name, Id = network.Id, External = true };
             if (MachineNetworks.Contains(network.Id))
                 draft.MachineNetworks.Add(network);
             foreach (var other in field.Entries().Where(e => !e.IsNull && !s_ofExternal.Contains(e.Key) && !e.Key.StartsWith("x-", StringComparison.Ordinal)))
-                other.RefuseKey(
-                    "this key cannot be set for an external network, which exists outside of this stack; keep only "
-                    + "`external` and `name`");
+                other.Warn("has no effect for an external network, which exists outside of this stack");
         }
         // `docker compose config` also writes the name of a network that has the default name, STACK_NETWORK. Ignore
         // this name, as if the key `name` were missing.
@@ -136,9 +137,21 @@ internal static class NetworkReader
             field.Expected(Ipv6Subnet.Accepted);
         else if (isIpv6)
             network.Ipv6Subnet = text;
-        else if (text.Length > 0 && !Subnet.TryParse(text, out _))
+        else if (text.Length > 0)
+            network.Subnet = ReadIpv4Subnet(field, text);
+    }
+
+    private static string ReadIpv4Subnet(Field field, string text)
+    {
+        if (Subnet.FindNearest(text) is not { } subnet)
+        {
             field.Expected(Subnet.Accepted);
-        else
-            network.Subnet = text;
+            return "";
+        }
+        field.WarnIf(
+            subnet.ToString() != text,
+            $"becomes {subnet}, because a network of the cluster needs a size from /{Subnet.Widest} to "
+            + $"/{Subnet.Narrowest}; use this range where programs list trusted addresses");
+        return subnet.ToString();
     }
 }

@@ -114,6 +114,8 @@ internal static partial class ServiceReader
         if (draft.Spec.Networks.Count == 0 && draft.Spec.NetworkMode.Length == 0)
             draft.Spec.Networks.Add(new NetworkAttachment { Network = NetworkReader.Default });
         draft.Finish();
+        if (draft.HasRestart)
+            stack.WithRestart.Add(draft.Spec.Name);
         if (draft.LimitField is { } limit)
             DeployReader.CheckReservations(limit, draft.Spec);
         return draft.Spec;
@@ -187,7 +189,7 @@ internal static partial class ServiceReader
         var hostname = field.Text("a host name") ?? "a";
         var text = isTemplate ? SpecTemplates.Sample(TemplateReader.Check(field, hostname)) ?? "a" : hostname;
         if (text.Length > 63 || !Hostname().IsMatch(text))
-            field.Expected("a host name: letters, digits, - and ., at most 63 characters");
+            field.Expected("a host name: letters, digits, -, _ and ., at most 63 characters");
         return hostname;
     }
 
@@ -227,7 +229,7 @@ internal static partial class ServiceReader
         return platform;
     }
 
-    [GeneratedRegex(@"^[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?(\.[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?)*\z", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^(?:(?!-)[a-zA-Z0-9_-]+(?<!-)(?:\.(?!\z)|\z))+\z", RegexOptions.CultureInvariant)]
     private static partial Regex Hostname();
 
     [GeneratedRegex(@"^linux/[a-z0-9_]+(/[a-z0-9.]+)?\z", RegexOptions.CultureInvariant)]

@@ -7,12 +7,23 @@ namespace Orchestrator.Compose.Services;
 /// them.</summary>
 internal static class TemplateReader
 {
+    private static readonly string[] s_ours = [".Task.", ".Service.", ".Node."];
+
     /// <summary>Checks the templates in a text, such as {{.Task.Slot}}.</summary>
     /// <returns>The unchanged text. An agent replaces the templates when it starts a replica.</returns>
-    public static string Check(Field field, string text, string name = "")
+    public static string Check(Field field, string text)
     {
         if (SpecTemplates.ErrorOf(text) is { } error)
-            field.Refuse(name.Length > 0 ? $"{name}: {error}" : error);
+            field.Refuse(error);
+        return text;
+    }
+
+    /// <summary>Checks the value of a variable. Many programs have templates of their own, so an unknown one stays as
+    /// it is. It gets a warning only if it looks like a misspelt one of ours.</summary>
+    public static string CheckVariable(Field field, string text, string name)
+    {
+        if (SpecTemplates.ErrorOf(text) is { } error && Array.Exists(s_ours, text.Contains))
+            field.Warn($"{(name.Length > 0 ? $"{name}: " : "")}the value stays as it is written, because {error}");
         return text;
     }
 }

@@ -14,6 +14,8 @@ internal sealed class YamlReader
     public const int MaxDepth = 64;
     private const int MaxDocuments = 32;
 
+    private static readonly string[] s_plainTags = ["int", "float", "bool", "null", "merge", "timestamp"];
+
     private readonly Scanner _scanner;
     private readonly Parser _parser;
     private readonly Report _report;
@@ -110,7 +112,7 @@ internal sealed class YamlReader
         // A value without quotes keeps its type even if it has a tag such as !reset. So "!reset null" is null, and not
         // the text "null".
         var plain = scalar.Style is ScalarStyle.Plain && !IsTag(scalar, "str");
-        if (!plain || !(IsTag(scalar, "int") || IsTag(scalar, "float") || IsTag(scalar, "bool") || IsTag(scalar, "null")))
+        if (!plain || !Array.Exists(s_plainTags, tag => IsTag(scalar, tag)))
             RefuseOtherTags(scalar, "str");
         Advance();
         return new YamlScalar(At(scalar.Start), scalar.Value, plain) { Mark = MarkOf(scalar) };

@@ -20,7 +20,8 @@ internal static class EndpointDifference
         foreach (var (old, next) in before.Networks.Zip(now.Networks))
         {
             if (old.NetworkId != next.NetworkId || old.VirtualIp != next.VirtualIp || !old.Aliases.Equals(next.Aliases) || old.Outward != next.Outward
-                || !old.Slots.Equals(next.Slots) || !old.Callers.Equals(next.Callers))
+                || !old.Slots.Equals(next.Slots) || !old.Callers.Equals(next.Callers)
+                || !old.Starting.Equals(next.Starting))
                 return null;
             if (!old.Backends.Equals(next.Backends))
                 changes.Add(Change(now.ServiceId, old, next));

@@ -251,7 +251,11 @@ public sealed record FoundVolume(string Arrival);
 
 /// <summary>A tmpfs mount. A size of 0 means half of the machine's memory, which is the kernel's default. A mode of 0
 /// means 1777.</summary>
-public sealed record TemporaryMount(string Target, long SizeBytes = 0, int Mode = 0, bool ReadOnly = false) : ContainerMount(Target, ReadOnly);
+public sealed record TemporaryMount(string Target, long SizeBytes = 0, int Mode = 0, bool ReadOnly = false) : ContainerMount(Target, ReadOnly)
+{
+    /// <summary>Further options, such as "noexec,uid=1000". They have priority over the usual ones.</summary>
+    public string Options { get; init; } = "";
+}
 
 /// <summary>Thrown when a container cannot be created, started or changed as requested. The message names the
 /// reason.</summary>

@@ -41,7 +41,7 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
     private static PlannedMount Bind(string target, string source, bool readOnly, string propagation = "") =>
         new(target, "bind", source, ["rbind", readOnly ? "ro" : "rw", propagation.Length > 0 ? propagation : "rprivate"]);
 
-    private static string BindSource(BindMount bind)
+    private string BindSource(BindMount bind)
     {
         if (!bind.Source.StartsWith('/'))
             throw new ContainerException($"bind mount on {bind.Target}: source \"{bind.Source}\" is not absolute");
@@ -51,9 +51,17 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
             throw new ContainerException(
                 $"bind mount on {bind.Target}: source \"{bind.Source}\" does not exist on this machine; create it "
                 + "first, or use a volume");
+        if (FindFileKind(bind) is { } kind)
+            throw new ContainerException(
+                $"bind mount on {bind.Target}: the {kind} {bind.Source} does not exist on this machine");
         Directory.CreateDirectory(bind.Source);
         return bind.Source;
     }
+
+    // A directory in place of a socket or file would also keep its real owner from creating it later.
+    private string? FindFileKind(BindMount bind) =>
+        Path.GetExtension(bind.Source) is ".sock" or ".socket" ? "socket"
+        : File.Exists(image.Find(bind.Target)) ? "file" : null;
 
     private PlannedMount Volume(VolumeMount mount, string target)
     {
@@ -89,7 +97,7 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
         options.Add("mode=" + Convert.ToString(mount.Mode == 0 ? 0x3ff : mount.Mode, 8));
         if (mount.SizeBytes > 0)
             options.Add("size=" + mount.SizeBytes.ToString(CultureInfo.InvariantCulture));
-        return options;
+        return [.. options, .. mount.Options.Split(',', StringSplitOptions.RemoveEmptyEntries)];
     }
 
     private static string Normalize(string path) => "/" + string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(p => p != "."));

@@ -56,6 +56,16 @@ public readonly record struct Subnet(uint Start, int PrefixLength = Subnet.Wides
 
     public static bool TryParse(string text, out Subnet subnet) => TryRead(text, Widest, Narrowest, out subnet);
 
+    /// <summary>Returns the subnet of an accepted size that contains the first address of the given one. Returns null
+    /// if the text is no subnet from /8 to /30.</summary>
+    public static Subnet? FindNearest(string text)
+    {
+        if (!TryRead(text, 8, 30, out var given))
+            return null;
+        var length = Math.Clamp(given.PrefixLength, Widest, Narrowest);
+        return new(given.Start & (uint.MaxValue << (32 - length)), length);
+    }
+
     internal static bool TryRead(string text, int widest, int narrowest, out Subnet subnet)
     {
         subnet = default;

@@ -1,11 +1,15 @@
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Rules;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Endpoints;
 
 /// <summary>Finds the virtual IPs of each service, and the replicas that get the connections to them.</summary>
 public static class EndpointView
 {
+    // Each change of the starting replicas sends the whole endpoint to all nodes, and groups of peers are small.
+    private const int PeersMost = 32;
+
     /// <summary>Returns the endpoints of all services that are on a network and are not being removed, sorted by
     /// id.</summary>
     public static IReadOnlyList<ServiceEndpoint> Compute(ClusterState state) =>
@@ -100,22 +104,34 @@ public static class EndpointView
         network.Aliases.AddRange(spec.Networks.Where(a => NetworkNames.IdOf(stack, a) == networkId).SelectMany(a => a.Aliases));
         int WeightOf(Replica replica) => NodeWeight.Of(state.Nodes.GetValueOrDefault(replica.NodeId)) is > 1 and var weight ? weight : 0;
         var here = running.Where(r => r.Observed.Addresses.ContainsKey(networkId)).ToList();
-        network.Backends.AddRange(here.Where(r => r.IsServing()).Select(r => Backend(r, networkId, WeightOf(r))));
+        network.Backends.AddRange(here.Where(r => r.IsServing())
+            .Select(r => Backend(state, r, networkId, WeightOf(r))));
+        if (here.Count <= PeersMost)
+            network.Starting.AddRange(here.Where(IsStarting).Select(r => Backend(state, r, networkId)));
         // Clients reach only healthy replicas (backends). But replicas with a stable identity, such as those of a
         // database cluster, must often find each other before they become healthy. So all of them are listed by slot.
         if (spec.StableIdentity)
-            network.Slots.AddRange(here.Select(r => Backend(r, networkId)));
+            network.Slots.AddRange(here.Select(r => Backend(state, r, networkId)));
         return network;
     }
 
-    private static Backend Backend(Replica replica, string networkId, int weight = 0) => new()
+    private static Backend Backend(ClusterState state, Replica replica, string networkId, int weight = 0) => new()
     {
         ReplicaId = replica.Id,
         Address = replica.Observed.Addresses[networkId],
         NodeId = replica.NodeId,
         Slot = replica.Slot,
         Weight = weight,
+        Hostname = replica.Spec is { Container.Hostname: { Length: > 0 } hostname } spec
+            ? new TemplateValues(
+                replica.Stack, replica.Service, spec, replica.Slot, replica.Id,
+                state.Nodes.GetValueOrDefault(replica.NodeId)).Fill(hostname) ?? ""
+            : "",
     };
+
+    // Probes are left out, because their users have said exactly when a replica may get traffic.
+    private static bool IsStarting(Replica replica) =>
+        replica.Observed.Health == Health.Starting && replica.Spec?.Container?.Probes is null;
 
     private static bool IsReachable(ClusterState state, Replica replica) =>
         replica.Desired == DesiredState.DesiredRunning && replica.State() == ReplicaState.Running

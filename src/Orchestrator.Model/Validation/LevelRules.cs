@@ -52,8 +52,9 @@ public static class LevelRules
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>
         from service in spec.Services
-        where service.Container?.Mounts.Any(m => m.Shared) == true
-        select $"service {service.Name}: x-orc-shared";
+        from mount in service.Container?.Mounts ?? []
+        where mount.Shared || mount.TmpfsOptions.Count > 0
+        select $"service {service.Name}: {(mount.Shared ? "x-orc-shared" : $"tmpfs option {mount.TmpfsOptions[0]}")}";
 
     private static IEnumerable<string> Parts(StackSpec spec) =>
     [

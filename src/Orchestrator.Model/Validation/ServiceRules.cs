@@ -102,6 +102,8 @@ internal sealed class ServiceRules(StackSpec stack, ServiceSpec service, List<st
                 Error($"bind mount source is '{mount.Source}'; it must be an absolute path on the node");
             if (mount.TmpfsSizeBytes < 0)
                 Error($"tmpfs size is {mount.TmpfsSizeBytes}; it must be 0 (no limit) or more");
+            foreach (var option in mount.TmpfsOptions.Where(o => !TmpfsOptions.IsKnown(o)))
+                Error($"tmpfs option is '{option}'; it must be {TmpfsOptions.Accepted}");
         }
         foreach (var twice in _container.Mounts.CountBy(m => m.Target).Where(c => c.Value > 1))
             Error($"{twice.Value} mounts have the target {twice.Key}; each needs its own");

@@ -15,14 +15,10 @@ public static class TemplateCheck
         where error is not null
         select $"service {service.Name}: {text.Field}: {error}";
 
-    // Returns the texts that may contain templates, with the names of their fields for error messages. The value of a
-    // variable may be secret, so its message contains only its name.
+    // Returns the texts that may contain templates, with the names of their fields for error messages. Variables
+    // are left out, because they may have templates for the program itself.
     private static IEnumerable<(string Field, string Value)> Texts(ContainerSpec container) =>
-    [
-        ("hostname", container.Hostname),
-        .. Sorted(container.Environment).Select(e => ($"environment {e.Key}", e.Value)),
-        .. container.Mounts.SelectMany(Texts),
-    ];
+        [("hostname", container.Hostname), .. container.Mounts.SelectMany(Texts)];
 
     private static IEnumerable<(string Field, string Value)> Texts(MountSpec mount) =>
     [

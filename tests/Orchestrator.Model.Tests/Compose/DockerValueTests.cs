@@ -13,6 +13,10 @@ public sealed class DockerValueTests
     /// <param name="value">The value as JSON; empty if it is not set.</param>
     [Theory]
     [InlineData("tty: y, init: n", "container.tty", "true")]
+    [InlineData("hostname: wiki_db", "container.hostname", "\"wiki_db\"")]
+    [InlineData("!!merge <<: { tty: true }", "container.tty", "true")]
+    [InlineData("tmpfs: '/t:noexec,nodev,uid=7'", "container.mounts[0].tmpfsOptions", """["noexec","uid=7"]""")]
+    [InlineData("environment: { T: 'a/{{ .Id }}' }", "container.environment.T", "\"a/{{ .Id }}\"")]
     [InlineData("mem_limit: 0, cpus: 0", "limits", "")]
     [InlineData(
         "mem_limit: 0, deploy: { resources: { limits: { memory: 64M, pids: 0 } } }", "limits",

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -90,11 +91,15 @@ internal static class FlagValues
             var pair = option.Split('=', 2);
             switch (pair)
             {
+                case [_, ..] when TmpfsOptions.IsKnown(option) && !TmpfsOptions.IsDefault(option):
+                    mount.TmpfsOptions.Add(option);
+                    break;
                 case ["size", var size]: mount.TmpfsSizeBytes = Bytes(size); break;
                 case ["mode", var mode]: mount.TmpfsMode = Octal(mode); break;
                 case ["ro"]: mount.ReadOnly = true; break;
-                case ["rw" or "noexec" or "exec" or "nosuid" or "suid" or "nodev" or "dev"] when pair[0] is "rw" or "nosuid" or "nodev" or "exec": break;
-                default: throw new FormatException($"option \"{option}\" is not known; accepted: size=, mode=, ro, rw");
+                case [var flag] when flag == "rw" || TmpfsOptions.IsDefault(flag): break;
+                default:
+                    throw new FormatException($"option \"{option}\" is not known; accepted: {TmpfsOptions.Accepted}");
             }
         }
         return mount;

@@ -1,10 +1,10 @@
 services:
   web:
     image: example/web:1
-    hostname: "web_{{.Task.Slot}}"
+    hostname: "web/{{.Task.Slot}}"
     domainname: "{{.Node.Hostname}}.example"
     environment:
-      STATUS: "{{.Status}}"
+      STATUS: "{{.Task.Status}}"
       OPEN: "a{{b"
     volumes:
       - "/srv/{{.Node.Name}}:/data"

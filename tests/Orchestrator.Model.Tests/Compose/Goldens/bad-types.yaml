@@ -5,7 +5,7 @@ services:
     command: { a: b }
     ports: 80
     read_only: maybe
-    hostname: a_b
+    hostname: a b
     stop_signal: SIGNOTHING
     stop_grace_period: 30
     cap_add: [NET_ADMIN, FLY]

@@ -15,7 +15,7 @@ services:
       - { type: tmpfs, source: a, target: /t3, bind: { create_host_path: true } }
       - { type: volume, source: data, target: /t4, volume: { subpath: ../up } }
       - { type: tmpfs, target: /t5, tmpfs: { mode: 999, size: 0 } }
-    tmpfs: ["/run:noexec", run]
+    tmpfs: ["/run:huge", run]
 volumes:
   data:
   far1: { driver_opts: { device: /srv/data } }
