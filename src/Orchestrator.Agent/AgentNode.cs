@@ -80,10 +80,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var secrets = new SecretFiles(
             Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
             options.Time);
-        using var around = new ReplicaSurroundings(
-            Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, reports, logger)
-        { Lease = lease, Hostname = options.Hostname };
+        using var around = SurroundingsOf(engine, images, dataPlane, secrets, reports, lease, logger);
         var replicas = new ReplicaTable(around, options.Time, cancellationToken);
+        around.Owners.Replicas = () => replicas.All;
         using var local = new LocalTable(new LocalSurroundings(
             Path.Combine(options.DataDirectory, "local"), engine, images, dataPlane, host, loggers.CreateLogger<LocalTable>(), cancellationToken));
         local.Load();
@@ -105,6 +104,16 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
                 reports, lease, around.Paths, kept, logger, cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
+
+    private ReplicaSurroundings SurroundingsOf(
+        ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, ObservedReports reports,
+        NodeLease lease, ILogger logger) =>
+        new(Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, reports, logger)
+        {
+            Lease = lease,
+            Hostname = options.Hostname,
+            Owners = new(engine, new(Path.Combine(options.RunDirectory, "shm")), options.Time),
+        };
 
     // If this process cannot lower its own score, the containers get a higher one. The kernel then also kills them
     // first.

@@ -23,6 +23,8 @@ internal sealed class StackDraft(Func<string, Stream?> open)
 
     public List<LinkReader.Link> Links { get; } = [];
 
+    public List<SidecarReader.Link> Sidecars { get; } = [];
+
     public List<ServiceBuild> Builds { get; } = [];
 
     /// <summary>The services with `pull_policy: always`.</summary>
@@ -43,7 +45,8 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     /// <summary>The services whose file says how they are restarted.</summary>
     public HashSet<string> WithRestart { get; } = new(StringComparer.Ordinal);
 
-    public HashSet<string> ContainerNames { get; } = new(StringComparer.OrdinalIgnoreCase);
+    /// <summary>The services by their <c>container_name</c>.</summary>
+    public Dictionary<string, string> ContainerNames { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     public Func<string, Stream?> Open => open;
 
@@ -60,6 +63,7 @@ internal sealed class StackDraft(Func<string, Stream?> open)
         _checks.ForEach(check => check());
         PublishedPorts.Check();
         MachineNetworks.ForEach(network => Spec.Networks.Remove(network));
+        SidecarReader.Apply(this);
         LinkReader.Apply(this);
         RemoveBuildSecrets();
     }

@@ -44,6 +44,5 @@ internal static class UnsupportedKeys
         ["provider"] = "run it as a service with an image",
         ["storage_opt"] = "containers share the disk of their node; leave it out",
         ["use_api_socket"] = "mount the socket that the program needs, by `type: bind` under `volumes`",
-        ["volumes_from"] = "list the volume under `volumes` of both services",
     };
 }

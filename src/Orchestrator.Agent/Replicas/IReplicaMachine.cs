@@ -46,6 +46,10 @@ internal interface IReplicaMachine
     /// <returns>Completes when the process runs.</returns>
     Task StartAsync(Assignment replica, ContainerLease? lease, CancellationToken cancellationToken);
 
+    /// <summary>Returns a task that completes when a replica ends that this sidecar has joined. Returns null for other
+    /// replicas.</summary>
+    Task? FindEndOfOwner(string replicaId) => null;
+
     /// <returns>Null if the container has no health check and no probes.</returns>
     ProbePlan? ProbesOf(ContainerSpec spec);
 

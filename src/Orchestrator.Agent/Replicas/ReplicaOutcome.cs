@@ -46,6 +46,14 @@ public static class ReplicaOutcome
         return final;
     }
 
+    /// <summary>Marks a sidecar that ended with the replica which it had joined. This is not its own failure, so it is
+    /// replaced at once, whatever its restart policy says.</summary>
+    public static Observed AsWithoutOwner(this Observed final)
+    {
+        (final.State, final.Message) = (ReplicaState.Orphaned, "stopped, because the service that it joins has ended");
+        return final;
+    }
+
     private static (ReplicaState, string) Judge(ReplicaState state, ReplicaGoal goal, ContainerExit? exit,
         string? unhealthy)
     {

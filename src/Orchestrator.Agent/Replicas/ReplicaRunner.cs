@@ -14,6 +14,7 @@ internal sealed class ReplicaRunner : IDisposable
     private static readonly TimeSpan s_shortestRetry = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_longestRetry = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_leasePause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_ownerEnd = TimeSpan.FromSeconds(1);
 
     private readonly IReplicaMachine _machine;
     private readonly TimeProvider _time;
@@ -27,6 +28,7 @@ internal sealed class ReplicaRunner : IDisposable
     private readonly CancellationTokenSource _preparing = new();
     private volatile ReplicaRecord _record;
     private Task? _waiting;
+    private Task? _endOfOwner;
     private volatile ReplicaGoal _goal;
     private volatile string? _unhealthy;
     private volatile bool _fenced;
@@ -167,7 +169,7 @@ internal sealed class ReplicaRunner : IDisposable
             {
                 _machine.Logger.LogWarning("replica {Id}: {Step} failed: {Message}", Id, step, e.Message);
                 if (step is ReplicaStep.Prepare or ReplicaStep.Start)
-                    Observe(ReplicaOutcome.OfError(Observed, e.Message, Container?.Record.Exit, Now));
+                    Fail(e);
                 else
                     await Task.Delay(retry, _time, cancellationToken);
                 retry = retry * 2 < s_longestRetry ? retry * 2 : s_longestRetry;
@@ -181,7 +183,18 @@ internal sealed class ReplicaRunner : IDisposable
 
     private ReplicaFacts Facts => new(Observed.State, _goal, Container?.State, MustEnd, _released);
 
-    private bool MustEnd => _unhealthy is not null || _fenced || _stopsForSuccessor || _deadline.IsPassed;
+    private bool MustEnd => _unhealthy is not null || _fenced || _stopsForSuccessor || _deadline.IsPassed
+        || HasLostOwner;
+
+    private bool HasLostOwner => EndOfOwner?.IsCompleted == true;
+
+    private Task? EndOfOwner => _endOfOwner ??= _machine.FindEndOfOwner(Id);
+
+    private void Fail(Exception error)
+    {
+        var outcome = ReplicaOutcome.OfError(Observed, error.Message, Container?.Record.Exit, Now);
+        Observe(error is OwnerGoneException || HasLostOwner ? outcome.AsWithoutOwner() : outcome);
+    }
 
     // Kills the container at once, even if it already got its stop signal, because the cluster may have started the
     // replica's successor.
@@ -242,7 +255,7 @@ internal sealed class ReplicaRunner : IDisposable
         {
             Monitor(container, cancellationToken);
             _deadline.Keep(Assignment.Spec.Job, container, Wake, cancellationToken);
-            return container.Ended;
+            return EndOfOwner is { } owner ? Task.WhenAny(container.Ended, owner) : container.Ended;
         }
         return state == ContainerState.Starting ? container.AwaitStartAsync(cancellationToken) : null;
     }
@@ -322,10 +335,12 @@ internal sealed class ReplicaRunner : IDisposable
         await container.StopAsync(ContainerSetup.Grace(Assignment.Spec.Container), cancellationToken);
     }
 
-    private Task FinishAsync()
+    private async Task FinishAsync()
     {
+        // If a sidecar shares its owner's processes, the kernel kills it before that one has ended.
+        if (EndOfOwner is { } owner && Container?.Record.Exit?.Signal == Signals.Kill && !MustEnd)
+            await Task.WhenAny(owner, Task.Delay(s_ownerEnd, _time));
         Finish();
-        return Task.CompletedTask;
     }
 
     private void Finish()
@@ -336,7 +351,8 @@ internal sealed class ReplicaRunner : IDisposable
         // the container before this agent could stop it. In this case, too, the replica is reported as stopped by its
         // node.
         Observe(_fenced || _machine.Lease.IsOver(Assignment.Spec) ? outcome.AsFenced()
-            : _stopsForSuccessor && _goal == ReplicaGoal.Run ? outcome.AsGivenWay() : outcome);
+            : _stopsForSuccessor && _goal == ReplicaGoal.Run ? outcome.AsGivenWay()
+            : HasLostOwner && _goal == ReplicaGoal.Run ? outcome.AsWithoutOwner() : outcome);
     }
 
     private async Task ReleaseAsync()

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Digest = Orchestrator.Oci.Digest;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Networking;
@@ -8,9 +9,9 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
+using Orchestrator.Model.Sidecars;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Runtime;
-using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Agent.Replicas;
 
@@ -35,6 +36,7 @@ internal sealed class ReplicaSurroundings(
     public BindPaths Paths { get; } = new(engine.Volumes.Paths);
     public ILogger Logger { get; } = logger;
     public required NodeLease Lease { get; init; }
+    public required SidecarOwners Owners { get; init; }
 
     /// <summary>The hostname of this node.</summary>
     public required string Hostname { get; init; }
@@ -166,11 +168,28 @@ internal sealed class ReplicaSurroundings(
     {
         var image = await PullAsync(replica.Spec.Container, report, cancellationToken);
         var files = await Secrets.MakeAsync(replica, report, cancellationToken);
-        var attachment = await AttachAsync(replica, report, cancellationToken);
+        var owners = await Owners.AwaitAsync(replica, report, cancellationToken);
+        var joined = Owners.FindNetworkOwner(replica, owners);
+        var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
+        var options = joined is null ? ContainerSetup.Of(replica, image, attachment, files)
+            : ContainerSetup.Of(InNetworkOf(joined.Assignment, replica), image, AttachmentOf(joined), files);
         using var turn = await TakeTurnAsync(cancellationToken);
-        await Task.Run(() => Create(replica, ContainerSetup.Of(replica, image, attachment, files)), cancellationToken);
+        await Task.Run(() => Create(replica, Owners.Join(replica, owners, options)), cancellationToken);
         return attachment;
     }
+
+    public Task? FindEndOfOwner(string replicaId) => Owners.FindEndOfOwner(replicaId);
+
+    private static Assignment InNetworkOf(Assignment owner, Assignment sidecar)
+    {
+        var joined = sidecar.Clone();
+        joined.Spec.NetworkMode = owner.Spec.NetworkMode;
+        joined.Spec.Container.ExtraHosts.Add(owner.Spec.Container.ExtraHosts);
+        return joined;
+    }
+
+    private Attachment? AttachmentOf(ReplicaRunner owner) => owner.Assignment.Spec.NetworkMode == "host" ? null
+        : Networks.Find(owner.Id) ?? throw new OwnerGoneException($"{owner.Assignment.Service} has ended");
 
     private void Create(Assignment replica, ContainerOptions options)
     {
@@ -263,6 +282,7 @@ internal sealed class ReplicaSurroundings(
         }
         await dataPlane.DetachAsync(replica.ReplicaId);
         Secrets.Remove(replica.ReplicaId);
+        Owners.Memory.Remove(replica.ReplicaId);
     }
 
     public ProbePlan? ProbesOf(ContainerSpec spec)
@@ -278,6 +298,8 @@ internal sealed class ReplicaSurroundings(
 
     private ProbeTarget TargetOf(Assignment replica)
     {
+        if (SidecarLinks.OwnerIn(replica.Spec.NetworkMode) is not null)
+            return new(IPAddress.Loopback, $"/proc/{Engine.Find(replica.ReplicaId)?.Record.Process?.Pid}/ns/net");
         var attachment = Networks.Find(replica.ReplicaId);
         if (replica.Spec.NetworkMode == "host" || attachment is null)
             return new ProbeTarget(IPAddress.Loopback);

@@ -15,7 +15,7 @@ internal static class ContainerNameReader
             return;
         if (!StackReader.IsName(name.Replace('.', '-')))
             field.Expected("a name of letters, digits, -, _ and .");
-        else if (!service.Stack.ContainerNames.Add(name))
+        else if (!service.Stack.ContainerNames.TryAdd(name, service.Spec.Name))
             field.Refuse(
                 $"another service of this stack already has the container_name \"{name}\"; choose another name");
         else
@@ -36,7 +36,7 @@ internal static class ContainerNameReader
             field.Refuse(
                 $"\"{name}\" is also the name of a service, which other services reach by that name; choose another "
                 + "name");
-        if (service.Spec.NetworkMode.Length > 0)
+        if (service.Spec.NetworkMode is "host" or "none")
             field.Warn($"has no effect: with network_mode: {service.Spec.NetworkMode} the container has no name in a network");
         if (service.Spec.Networks.Count == 0)
             return;

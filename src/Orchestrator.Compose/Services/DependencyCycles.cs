@@ -26,8 +26,11 @@ internal static class DependencyCycles
         return walk[walk.IndexOf(walk[^1])..];
     }
 
+    private static bool IsWaiting(string key) =>
+        key is "depends_on" or "links" or "network_mode" or "pid" or "ipc" or "volumes_from";
+
     private static Field? Field(Field root, string service) =>
         root.Entries().Where(e => e.Key == "services").SelectMany(s => s.Entries()).Where(s => s.Key == service)
-            .SelectMany(s => s.Entries()).Where(k => k.Key is "depends_on" or "links")
+            .SelectMany(s => s.Entries()).Where(k => IsWaiting(k.Key))
             .OrderBy(k => k.Key, StringComparer.Ordinal).Cast<Field?>().FirstOrDefault();
 }

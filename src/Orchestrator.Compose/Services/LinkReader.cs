@@ -36,7 +36,7 @@ internal static class LinkReader
                 link.Field.Refuse(Missing(link.Service, stack));
     }
 
-    private static string Missing(string service, StackDraft stack) => stack.Inactive.Contains(service)
+    public static string Missing(string service, StackDraft stack) => stack.Inactive.Contains(service)
         ? $"the service \"{service}\" is left out, because none of its profiles is active; activate one with "
             + "`--profile`"
         : $"there is no service \"{service}\" in this file; write one of "

@@ -5,7 +5,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Compose.Services;
 
 /// <summary>
-/// Reads the keys that let a container use a namespace of its node (<c>network_mode</c>, <c>pid</c>, <c>ipc</c>), and
+/// Reads the keys that let a container use another namespace (<c>network_mode</c>, <c>pid</c>, <c>ipc</c>), and
 /// the pull policy.
 /// </summary>
 internal static class ModeReader
@@ -18,18 +18,24 @@ internal static class ModeReader
             return "";
         if (mode == "host")
             return mode;
-        if (IsShared(mode))
-            field.Refuse(
-                $"got \"{mode}\", but a container cannot share this with another one, which may be on another node; "
-                + "run both programs in one container, or write host");
-        else
-            field.Expected(string.Join(" or ", [.. own, "host"]));
+        field.Expected(string.Join(" or ", [.. own, "host"]));
         return "";
+    }
+
+    /// <summary>Reads the mode of a namespace that can also be that of another service.</summary>
+    public static string ReadJoinable(Field field, ServiceDraft service, params ReadOnlySpan<string> own)
+    {
+        if (field.Text("host or service:NAME") is not { } mode)
+            return "";
+        if (!SidecarReader.IsLink(mode))
+            return Read(field, own);
+        SidecarReader.Add(field, service, mode);
+        return mode;
     }
 
     public static void ReadIpc(Field field, ServiceDraft service)
     {
-        service.Container.IpcMode = Read(field, "private", "shareable");
+        service.Container.IpcMode = ReadJoinable(field, service, "private", "shareable");
         if (service.Container.IpcMode == "host")
             service.Afterwards(() => RefuseNodeSysctl(field, service, name => !IsOfNetwork(name)));
     }
@@ -45,9 +51,11 @@ internal static class ModeReader
 
     public static void ReadNetwork(Field field, ServiceDraft service)
     {
-        var mode = field.Text("host or none");
-        if (mode is "host" or "none")
+        var mode = field.Text("host, none or service:NAME");
+        if (mode is not null && (mode is "host" or "none" || SidecarReader.IsLink(mode)))
         {
+            if (SidecarReader.IsLink(mode))
+                SidecarReader.Add(field, service, mode);
             service.Spec.NetworkMode = mode;
             service.Afterwards(() => CheckNetwork(field, service, mode));
         }
@@ -55,12 +63,8 @@ internal static class ModeReader
             field.Warn(
                 $"\"{mode}\" has no effect, because the service is on the stack's default network anyway; leave "
                 + "`network_mode` out");
-        else if (mode is not null && IsShared(mode))
-            field.Refuse(
-                $"got \"{mode}\", but a container cannot use the network of another one, which may be on another node; "
-                + "put both services on one network, where they reach each other by name");
         else if (mode is not null)
-            field.Expected("host or none; to join networks of the stack, use `networks`");
+            field.Expected("host, none or service:NAME; to join networks of the stack, use `networks`");
     }
 
     /// <summary>
@@ -126,7 +130,8 @@ internal static class ModeReader
         if (service.Spec.Ports.Count > 0)
         {
             var reason = mode == "host"
-                ? "the container's ports are open on the node anyway" : "the container has no network";
+                ? "the container's ports are open on the node anyway"
+                : mode == "none" ? "the container has no network" : "publish them at the service that it names";
             field.Warn($"`ports` has no effect with network mode {mode}: {reason}");
             service.Stack.PublishedPorts.Remove(service.Spec.Name);
             service.Spec.Ports.Clear();
@@ -148,7 +153,4 @@ internal static class ModeReader
     }
 
     private static bool IsOfNetwork(string sysctl) => sysctl.StartsWith("net.", StringComparison.Ordinal);
-
-    private static bool IsShared(string mode) =>
-        mode.StartsWith("service:", StringComparison.Ordinal) || mode.StartsWith("container:", StringComparison.Ordinal);
 }

@@ -81,7 +81,8 @@ internal sealed record BundleConfig(
 
     private IEnumerable<MountConfig> DefaultMounts() => DefaultProfile.Mounts.Select(mount => mount.Destination switch
     {
-        "/dev/shm" when Options.HostIpc => new MountConfig { Destination = "/dev/shm", Type = "bind", Source = "/dev/shm", Options = ["rbind"] },
+        "/dev/shm" when (Options.HostIpc ? "/dev/shm" : Options.SharedMemory) is { } source =>
+            new MountConfig { Destination = "/dev/shm", Type = "bind", Source = source, Options = ["rbind"] },
         "/dev/shm" when Options.ShmSizeBytes > 0 => mount with { Options = [.. mount.Options.Select(o => o.StartsWith("size=", StringComparison.Ordinal) ? ShmSize() : o)] },
         "/sys" or "/sys/fs/cgroup" when Options.Privileged => mount with { Options = [.. mount.Options.Where(o => o != "ro")] },
         _ => mount,
@@ -96,6 +97,7 @@ internal sealed record BundleConfig(
         {
             "network" => n with { Path = Options.NetworkNamespace },
             "pid" when Options.PidsOf > 0 => n with { Path = $"/proc/{Options.PidsOf}/ns/pid" },
+            "ipc" when Options.IpcOf > 0 => n with { Path = $"/proc/{Options.IpcOf}/ns/ipc" },
             _ => n,
         });
 

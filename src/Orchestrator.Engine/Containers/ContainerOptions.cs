@@ -121,6 +121,12 @@ public sealed record ContainerOptions
     /// namespace.</summary>
     public int PidsOf { get; init; }
 
+    /// <summary>The process whose IPC namespace the container joins, or 0.</summary>
+    public int IpcOf { get; init; }
+
+    /// <summary>The directory of this machine that becomes /dev/shm, or null for a tmpfs of its own.</summary>
+    public string? SharedMemory { get; init; }
+
     /// <summary>A seccomp profile in Docker's JSON format. If it is empty, the container gets the default
     /// profile.</summary>
     public string SeccompProfile { get; init; } = "";
@@ -251,7 +257,8 @@ public sealed record FoundVolume(string Arrival);
 
 /// <summary>A tmpfs mount. A size of 0 means half of the machine's memory, which is the kernel's default. A mode of 0
 /// means 1777.</summary>
-public sealed record TemporaryMount(string Target, long SizeBytes = 0, int Mode = 0, bool ReadOnly = false) : ContainerMount(Target, ReadOnly)
+public sealed record TemporaryMount(string Target, long SizeBytes = 0, int Mode = 0, bool ReadOnly = false)
+    : ContainerMount(Target, ReadOnly)
 {
     /// <summary>Further options, such as "noexec,uid=1000". They have priority over the usual ones.</summary>
     public string Options { get; init; } = "";

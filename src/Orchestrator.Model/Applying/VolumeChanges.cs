@@ -1,5 +1,6 @@
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Sidecars;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Applying;
@@ -88,7 +89,8 @@ internal static class VolumeChanges
                 $"volume {hold.Name}: {Text(users)} use{(users.Count == 1 ? "s" : "")} it; add --stop to stop these "
                 + "replicas while the command runs");
         draft.Edit(hold.Name).On(hold.NodeId)!.Held = hold.Reason;
-        foreach (var user in users)
+        // A sidecar can follow its volume only if the service that it joins follows, too.
+        foreach (var user in SidecarLinks.WithOwners(users, draft.ReplicasOn(hold.NodeId).All.Values))
             ReplicaChanges.SetDesired(draft, new SetDesired { ReplicaId = user.Id, Desired = DesiredState.DesiredShutdown });
         return null;
     }

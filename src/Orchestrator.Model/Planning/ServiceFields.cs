@@ -57,6 +57,7 @@ internal static class ServiceFields
         fields["working_dir"] = container.WorkingDir;
         fields["user"] = container.User;
         fields["hostname"] = container.Hostname;
+        fields["volumes_from"] = string.Join(", ", container.VolumesFrom);
         fields["volumes without a name"] = string.Join(", ", container.UnnamedVolumes);
         fields["volumes"] = string.Join(", ", container.Mounts.Select(Mount));
         fields["healthcheck"] = container.Healthcheck is { } check ? Healthcheck(check) : "";

@@ -1,10 +1,11 @@
 using Orchestrator.Model.Rules;
+using Orchestrator.Model.Sidecars;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Scheduling;
 
-/// <summary>The services of a stack that must run on one node, because a chain of common volumes connects
-/// them.</summary>
+/// <summary>The services of a stack that must run on one node, because a chain of common volumes or sidecars
+/// connects them.</summary>
 /// <param name="Volumes">All volumes of these services.</param>
 /// <param name="Others">The services, except the one for which the group was found.</param>
 internal sealed record VolumeGroup(IReadOnlyList<string> Volumes, IReadOnlyList<Service> Others)
@@ -50,5 +51,6 @@ internal sealed record VolumeGroup(IReadOnlyList<string> Volumes, IReadOnlyList<
     [
         .. VolumeNames.Pinning(stack.Name, spec, slot).Where(volume => !VolumeNames.IsOfSlot(volume)),
         .. DataPaths.Joined(stack, spec, slot),
+        .. SidecarLinks.Ties(stack, spec),
     ];
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Rules;
+using Orchestrator.Model.Sidecars;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Scheduling;
@@ -81,8 +82,11 @@ internal sealed class VolumePlaces(ClusterState state)
     private static IEnumerable<string> Own(Service service, ServiceSpec spec, int slot) =>
         VolumeNames.Pinning(service.Stack, spec, slot).Where(volume => !VolumeNames.IsOfSlot(volume));
 
-    private IReadOnlyList<string> Joined(Service service, ServiceSpec spec, int slot) =>
-        DataPaths.Joined(state.Stacks.GetValueOrDefault(service.Stack)?.Spec, spec, slot);
+    private IReadOnlyList<string> Joined(Service service, ServiceSpec spec, int slot)
+    {
+        var stack = state.Stacks.GetValueOrDefault(service.Stack)?.Spec;
+        return [.. DataPaths.Joined(stack, spec, slot), .. SidecarLinks.Ties(stack, spec)];
+    }
 
     /// <summary>Returns the volumes beside which the replica must run.</summary>
     private List<Bound> BoundTo(Service service, ServiceSpec spec, int slot, Node? only)

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Sidecars;
 using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Validation;
@@ -51,10 +52,14 @@ public static class LevelRules
         + "'orc cluster info' names it";
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>
-        from service in spec.Services
-        from mount in service.Container?.Mounts ?? []
-        where mount.Shared || mount.TmpfsOptions.Count > 0
-        select $"service {service.Name}: {(mount.Shared ? "x-orc-shared" : $"tmpfs option {mount.TmpfsOptions[0]}")}";
+        spec.Services.SelectMany(service => ThirdParts(service).Select(part => $"service {service.Name}: {part}"));
+
+    private static IEnumerable<string> ThirdParts(ServiceSpec service) =>
+    [
+        .. service.Container?.Mounts.Where(m => m.Shared).Select(_ => "x-orc-shared") ?? [],
+        .. service.Container?.Mounts.SelectMany(m => m.TmpfsOptions).Select(option => $"tmpfs option {option}") ?? [],
+        .. SidecarLinks.OwnersOf(service).Select(owner => $"joining the service {owner}"),
+    ];
 
     private static IEnumerable<string> Parts(StackSpec spec) =>
     [

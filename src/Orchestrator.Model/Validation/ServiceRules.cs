@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Sidecars;
 
 namespace Orchestrator.Model.Validation;
 
@@ -65,14 +66,16 @@ internal sealed class ServiceRules(StackSpec stack, ServiceSpec service, List<st
 
     private void CheckModes()
     {
-        if (service.NetworkMode is not ("" or "host" or "none"))
-            Error($"network mode is '{service.NetworkMode}'; it must be host, none or left out");
+        if (service.NetworkMode is not ("" or "host" or "none") && SidecarLinks.OwnerIn(service.NetworkMode) is null)
+            Error($"network mode is '{service.NetworkMode}'; it must be host, none, service:NAME or left out");
         if (service.NetworkMode.Length > 0 && service.Networks.Count > 0)
             Error($"network mode {service.NetworkMode} excludes networks; leave one of them out");
         if (service.NetworkMode.Length > 0 && service.Ports.Count > 0)
             Error($"network mode {service.NetworkMode} excludes published ports; leave one of them out");
-        foreach (var (field, mode) in Modes().Where(m => m.Mode is not ("" or "host")))
-            Error($"{field} mode is '{mode}'; it must be host or left out: replicas share nothing with each other");
+        foreach (var (field, mode) in Modes().Where(m => !IsKnown(m.Field, m.Mode)))
+            Error($"{field} mode is '{mode}'; it must be host or left out, or for pid and ipc service:NAME");
+        foreach (var error in SidecarLinks.Errors(stack, service))
+            Error(error);
         if (_container.PullPolicy is not ("" or "never"))
             Error($"pull policy is '{_container.PullPolicy}'; it must be never or left out");
     }
@@ -86,6 +89,10 @@ internal sealed class ServiceRules(StackSpec stack, ServiceSpec service, List<st
             if (word.Length == 0 || word.Any(c => char.IsWhiteSpace(c) || char.IsControl(c)))
                 Error($"{field} has '{word}'; it must be one word without spaces");
     }
+
+    private static bool IsKnown(string field, string mode) =>
+        mode is "" or "host" || (field, mode) is ("ipc", SidecarLinks.Shareable)
+        || (field is "pid" or "ipc" && SidecarLinks.OwnerIn(mode) is not null);
 
     private (string Field, string Mode)[] Modes() =>
         [("pid", _container.PidMode), ("ipc", _container.IpcMode), ("cgroup", _container.CgroupMode), ("uts", _container.UtsMode)];

@@ -41,7 +41,7 @@ public sealed class StackValidationTests
     public void Templates()
     {
         Web("hostname: ", s => s.Container.Hostname = "{{.Node.Name}}");
-        Web("environment A: ", s => s.Container.Environment["A"] = "{{.Task.Slot");
+        Assert.Empty(Validate(Good(s => s.Services[0].Container.Environment["A"] = "{{ .OfTheProgram }}")));
         var mount = new MountSpec { Type = MountType.Tmpfs, Target = "/{{.Nothing}}" };
         Web("mount target: ", s => s.Container.Mounts.Add(mount));
         Assert.Empty(Validate(Good(s => s.Services[0].Container.Hostname = "{{.Service.Name}}-{{.Task.Slot}}")));
@@ -139,7 +139,9 @@ public sealed class StackValidationTests
     [Fact]
     public void Modes()
     {
-        Web("network mode is 'service:db'; it must be host, none or left out", s => s.NetworkMode = "service:db");
+        Web("network mode is 'container:db'; it must be host, none, service:", s => s.NetworkMode = "container:db");
+        Web("it joins 'db', which is missing in its affinity", s => s.Container.PidMode = "service:db");
+        Web("it joins 'x', which is no other service", s => s.Container.VolumesFrom.Add("x:ro"));
         Web("network mode host excludes networks", s => s.NetworkMode = "host");
         Web("network mode none excludes published ports", s =>
         {
