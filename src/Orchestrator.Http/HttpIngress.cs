@@ -127,7 +127,10 @@ public sealed class HttpIngress : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _opening;
-        await Task.WhenAll(_http3.SetAsync(false), _plain.CloseAsync(patience), _tls.CloseAsync(patience));
+        // The next request of a connection that was just opened or used may be on its way, and closing would lose it.
+        var grace = TimeSpan.FromSeconds(2);
+        await Task.WhenAll(
+            _http3.SetAsync(false), _plain.CloseAsync(patience, grace), _tls.CloseAsync(patience, grace));
     }
 
     public async ValueTask DisposeAsync()

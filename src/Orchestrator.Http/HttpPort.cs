@@ -42,7 +42,8 @@ internal sealed class HttpPort(Func<int> port, Func<int, Socket> listen, int cli
 
     /// <summary>Stops accepting connections, and returns when all open requests have ended.</summary>
     /// <param name="patience">Returns the longest time to wait for them. It may change while this method waits.</param>
-    public async Task CloseAsync(Func<TimeSpan> patience)
+    /// <param name="grace">The time for which an idle connection can still begin a request.</param>
+    public async Task CloseAsync(Func<TimeSpan> patience, TimeSpan grace = default)
     {
         Trouble = null;
         if (_server is not { } server)
@@ -51,7 +52,7 @@ internal sealed class HttpPort(Func<int> port, Func<int, Socket> listen, int cli
         for (var since = Stopwatch.GetTimestamp();
             Stopwatch.GetElapsedTime(since) < patience() && (server.IsAccepting || _clients!.Count > 0);)
         {
-            _clients!.EndIdle();
+            _clients!.EndIdle(grace);
             await Task.Delay(s_step);
         }
         _clients!.Dispose();

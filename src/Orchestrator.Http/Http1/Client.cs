@@ -48,7 +48,7 @@ internal sealed class Client : IDisposable
     /// Is called once when the connection must end after its open requests. With HTTP/2, this tells the client to begin
     /// no new requests.
     /// </summary>
-    public Action Ending { get; set; } = () => { };
+    public Action? Ending { get; set; }
 
     /// <summary>
     /// True for errors that only mean the end of a connection. They are no bugs, because clients may disconnect at any
@@ -99,14 +99,16 @@ internal sealed class Client : IDisposable
     }
 
     /// <summary>Closes the connection as soon as it has no open request.</summary>
-    public void EndSoon()
+    /// <param name="idleBefore">A connection that became idle after this time may still begin a request.</param>
+    public void EndSoon(long idleBefore)
     {
-        if (IdleSince > 0)
+        IsEnding = true;
+        if (IdleSince is > 0 and var since && since <= idleBefore)
             EndReading();
-        else if (!IsEnding)
+        else if (Ending is { } ending)
         {
-            IsEnding = true;
-            Ending();
+            Ending = null;
+            ending();
         }
     }
 

@@ -52,10 +52,12 @@ internal sealed class ClientTable : IDisposable
     }
 
     /// <summary>Closes connections without an open request. The others are closed after their requests.</summary>
-    public void EndIdle()
+    /// <param name="grace">A connection stays open until it has been idle for this time.</param>
+    public void EndIdle(TimeSpan grace)
     {
+        var idleBefore = Environment.TickCount64 - (long)grace.TotalMilliseconds;
         foreach (var client in Snapshot())
-            client.EndSoon();
+            client.EndSoon(idleBefore);
     }
 
     private Client[] Snapshot()

@@ -47,6 +47,26 @@ public sealed class ClientLimitTests
     }
 
     [Fact]
+    public async Task A_process_that_is_replaced_answers_a_request_that_was_on_its_way()
+    {
+        await using var node = new TestIngress();
+        await node.SetAsync(node.Service("web", "shop.example.com", await node.RunAsync(_ => Task.CompletedTask)));
+        using var client = await node.ConnectAsync();
+        await client.WriteAsync($"GET / HTTP/1.1\r\n{Host}\r\n");
+        await client.ReadHeadAsync();
+        var rounds = 0;
+        TimeSpan CountRound() => TimeSpan.FromMinutes(Interlocked.Increment(ref rounds));
+
+        var ending = node.Ingress.EndAsync(CountRound);
+        await Wait.UntilAsync(() => Volatile.Read(ref rounds) > 3 || ending.IsCompleted);
+        var answer = await client.AskAsync($"GET / HTTP/1.1\r\n{Host}\r\n");
+
+        Assert.StartsWith("HTTP/1.1 200 ", answer, StringComparison.Ordinal);
+        Assert.Contains("Connection: close", answer, StringComparison.OrdinalIgnoreCase);
+        await ending;
+    }
+
+    [Fact]
     public async Task Idle_connections_make_room_for_new_ones()
     {
         await using var node = new TestIngress(settings: new HttpSettings { ConnectionsMax = 3 });
