@@ -95,7 +95,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
             !(await ExecAsync("ps")).Succeeded().Contains("sleep 777"));
         Assert.Contains("nonesuch", (await ScheduleAsync("--before", "nonesuch")).Error);
         Assert.Contains("without a shell", (await ScheduleAsync("--before", "pg_dump > dump.sql")).Error);
-        Assert.Empty(Directory.GetFiles(Place));
+        Assert.Equal([".orchestrator-backups"], Directory.GetFiles(Place).Select(Path.GetFileName));
         Assert.Matches($"{Volume} +never", (await _lab.OrcAsync("volume", "backup", "ls")).Succeeded());
     }
 

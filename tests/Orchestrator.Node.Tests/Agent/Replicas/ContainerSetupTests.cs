@@ -27,7 +27,7 @@ public sealed class ContainerSetupTests
     private static readonly string[] s_elsewhere =
     [
         "image", "image_digest", "healthcheck", "probes", "stop_grace_period_ms", "pull_policy", "dns", "entrypoint_set", "command_set",
-        "secrets", "gpus",
+        "secrets", "gpus", "volumes_from",
     ];
 
     private static readonly Dictionary<string, object> s_values = new()
