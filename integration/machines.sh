@@ -119,24 +119,14 @@ repeat_commands() {
 
 deploy() {
   echo "== the laptop deploys a project"
-  lab push busybox:1 "$root/.cache/images/busybox.tar" >/dev/null
-  laptop mkdir shop
-  printf 'FROM %s/busybox:1\nCOPY page /www/index.html\n' $registry >"$dir/laptop/shop/Dockerfile"
-  echo "from the laptop" >"$dir/laptop/shop/page"
-  cat >"$dir/laptop/shop/compose.yaml" <<END
-services:
-  migrate: {image: $registry/busybox:1, command: [sh, -c, "echo run >>/data/runs"], volumes: ["./data:/data"]}
-  web:
-    build: .
-    command: httpd -f -p 80 -h /www
-    init: true
-    ports: ["8080:80"]
-    volumes: ["./data:/data"]
-    depends_on: {migrate: {condition: service_completed_successfully}}
-END
-  orc apply -f shop/compose.yaml
+  local image
+  for image in busybox nginx postgres; do lab push $image:1 "$root/.cache/images/$image.tar" >/dev/null; done
+  cp -r "$root/integration/shop" "$dir/laptop/"
+  orc apply -f shop/compose.yaml --timeout 180s
   for number in 1 2 3; do await "page on machine $number" shows_page $number; done
-  [ "$(orc exec web cat /data/runs </dev/null)" = run ] || fail "the migration has not run once"
+  [ "$(orc exec sidecar wget -qO- 127.0.0.1:81 </dev/null)" = private ] || fail "the sidecar does not reach nginx"
+  [ "$(orc exec db psql -U postgres -h db -Atc 'select count(*) from runs' </dev/null)" = 1 ] ||
+    fail "the migration has not run once"
 }
 shows_page() { [ "$(lab run client curl -sf -m 2 "http://10.99.0.$1:8080/")" = "from the laptop" ]; }
 

@@ -7,6 +7,7 @@ using Orchestrator.Agent.Local;
 using Orchestrator.Agent.Local.Serving;
 using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
@@ -15,6 +16,7 @@ using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Model;
@@ -80,7 +82,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var secrets = new SecretFiles(
             Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
             options.Time);
-        using var around = SurroundingsOf(engine, images, dataPlane, secrets, reports, lease, logger);
+        using var files = DeliveriesOf(engine, kept);
+        using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logger);
         var replicas = new ReplicaTable(around, options.Time, cancellationToken);
         around.Owners.Replicas = () => replicas.All;
         using var local = new LocalTable(new LocalSurroundings(
@@ -91,7 +94,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
         await using var socket = await EngineSocket.StartAsync(
             options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, () => kept.Blobs),
-            builder, listed, loggers);
+            builder, listed, new(files, kept), loggers);
         var pulls = new ImagePulls(
             (container, stop) => around.PullAsync(container, _ => { }, stop), reports, options.Time, logger,
             cancellationToken);
@@ -105,10 +108,14 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await EndAsync(ended, dispatcher, cancellationToken);
     }
 
+    private FileDeliveries DeliveriesOf(ContainerEngine engine, RegistryNode registry) => new(
+        Path.Combine(options.RunDirectory, "project-files"),
+        new DeliveredPaths(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths), registry.ReadAsync);
+
     private ReplicaSurroundings SurroundingsOf(
-        ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, ObservedReports reports,
-        NodeLease lease, ILogger logger) =>
-        new(Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, reports, logger)
+        ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, FileDeliveries files,
+        ObservedReports reports, NodeLease lease, ILogger logger) =>
+        new(Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, files, reports, logger)
         {
             Lease = lease,
             Hostname = options.Hostname,
@@ -286,6 +293,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     {
         var records = around.Load();
         around.Secrets.RemoveOthers(records.Select(r => r.Assignment.ReplicaId).ToHashSet(StringComparer.Ordinal));
+        around.Files.Recover(records.Select(r => r.Assignment));
         var attachments = around.Networks.Attachments.ToDictionary(a => a.ContainerId);
         try
         {

@@ -46,6 +46,24 @@ public sealed class DataKey
         return secret;
     }
 
+    /// <summary>Returns the version of project files, given the hash of their archive.</summary>
+    public string VersionOfFiles(string stack, string path, ReadOnlySpan<byte> digest) =>
+        VersionOf(new() { Kind = SecretKind.ProjectFiles, Stack = stack, Name = path }, digest);
+
+    public Secret SealFiles(string stack, SentFiles files, StoredFiles content)
+    {
+        var secret = new Secret
+        {
+            Kind = SecretKind.ProjectFiles, Stack = stack, Name = files.Path, Version = files.Version,
+        };
+        secret.Sealed = UnsafeByteOperations.UnsafeWrap(Envelope.Seal(_sealing, content.ToByteArray(), Bound(secret)));
+        return secret;
+    }
+
+    /// <summary>Returns the key of a large archive. Nodes may learn it, because it opens nothing else.</summary>
+    public byte[] KeyOfFiles(string version) =>
+        HKDF.Expand(HashAlgorithmName.SHA256, _key, KeyBytes, Encoding.UTF8.GetBytes($"files {version}"));
+
     /// <summary>Decrypts a secret. Returns null if it was encrypted with another key or is damaged.</summary>
     public byte[]? Open(Secret secret) => Envelope.Open(_sealing, secret.Sealed.Span, Bound(secret));
 

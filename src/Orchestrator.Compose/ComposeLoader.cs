@@ -54,6 +54,7 @@ public static class ComposeLoader
             {
                 Document = new ComposeDocument(draft.Spec, root, [.. Profiles.Names(merged)]),
                 Builds = draft.Builds,
+                ProjectPaths = draft.BindSources.Sent,
                 FromRegistry = draft.FromRegistry,
             };
     }

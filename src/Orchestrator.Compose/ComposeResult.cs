@@ -9,6 +9,9 @@ public sealed record ComposeResult(StackSpec? Spec, IReadOnlyList<Diagnostic> Er
     /// <summary>The images that the services build.</summary>
     public IReadOnlyList<ServiceBuild> Builds { get; init; } = [];
 
+    /// <summary>The sources of bind mounts whose files are sent from this machine.</summary>
+    public IReadOnlyList<ProjectPath> ProjectPaths { get; init; } = [];
+
     /// <summary>The services with `pull_policy: always`. They use the image of the registry, even if somebody made an
     /// image with the same name on a node.</summary>
     public IReadOnlyList<string> FromRegistry { get; init; } = [];

@@ -25,6 +25,8 @@ internal sealed class StackDraft(Func<string, Stream?> open)
 
     public List<SidecarReader.Link> Sidecars { get; } = [];
 
+    public BindSources BindSources { get; } = new();
+
     public List<ServiceBuild> Builds { get; } = [];
 
     /// <summary>The services with `pull_policy: always`.</summary>

@@ -12,6 +12,7 @@ using Orchestrator.Control.Examining;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Metrics;
+using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Sharing;
@@ -90,8 +91,10 @@ public sealed class ControlServer : IAsyncDisposable
         var info = new ClusterInfo(store, _proposals, levels, identity);
         _levelUpkeep = new LevelUpkeep(_servers, levels, store, _proposals, _logger);
         var transfers = new VolumeTransfers(store, _proposals, _leader);
+        var relay = new NodeRelay(store, _leader);
         var api = new PublicApi(
-            store, new Stacks(store, _proposals, images, Key, _leader), new Services(store, _proposals, _leader), new Nodes(store, _proposals, _leader),
+            store, new Stacks(store, _proposals, images, new StackFiles(relay, Key, time), Key, _leader),
+            new Services(store, _proposals, _leader), new Nodes(store, _proposals, _leader),
             info, new Logs(store, _leader), new Exec(store, _leader),
             new Runs(store, _proposals, images, _leader), new Secrets(_proposals, Key, registries),
             new ClusterLock(directory.DataKey, identity, store, _proposals),
@@ -115,7 +118,8 @@ public sealed class ControlServer : IAsyncDisposable
             new MembershipEndpoint(store, _proposals, _servers, directory.DataKey, look, info, time),
             new SharingEndpoint(_leader), new ReleasesEndpoint(_upgrade),
             new UpgradesEndpoint(_upgrade, new MachineCalls(store, _leader, _upgrade, identity)),
-            .. RelayedServices.Create(store, _leader)]);
+            new UploadsEndpoint(relay, _proposals, Key, new CopyWait(store, time).WaitAsync),
+            .. RelayedServices.Create(relay, _leader)]);
     }
 
     public string Id => _identity.Current.Id;

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Indexes;
+using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Model;
 
@@ -19,6 +20,8 @@ public static class SecretUsers
     internal static IEnumerable<string> VersionsIn(ServiceSpec? spec)
     {
         var files = spec?.Container is { Secrets.Count: > 0 } container ? container.Secrets.Select(s => s.Version) : [];
+        if (spec?.Container is { Mounts.Count: > 0 })
+            files = files.Concat(SentMounts.Of(spec).Select(sent => sent.Version));
         return spec is { Http.Count: > 0 } ? files.Concat(spec.Http.Select(r => r.CertificateVersion)).Where(v => v.Length > 0) : files.Where(v => v.Length > 0);
     }
 

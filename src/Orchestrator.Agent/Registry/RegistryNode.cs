@@ -90,6 +90,23 @@ internal sealed class RegistryNode : IAsyncDisposable
     public Task RenewCertificateAsync(CancellationToken cancellation) =>
         new ServingCertificate(_options, _servers, _logger).RenewAsync(cancellation);
 
+    /// <summary>Stores a blob, and keeps it like a client's upload until the servers ask for it.</summary>
+    public async Task StoreAsync(string repository, Descriptor blob, Stream content, CancellationToken cancellation)
+    {
+        using var hold = _options.Content.Hold([blob.Digest]);
+        await _content.StoreAsync(blob, content, cancellation);
+        _recent.Use(repository, [blob.Digest]);
+    }
+
+    /// <summary>Reads a blob of the registry, which is first copied from another node if necessary.</summary>
+    /// <exception cref="IOException">No other node sent the blob.</exception>
+    public async Task<byte[]> ReadAsync(Descriptor blob)
+    {
+        using var hold = _options.Content.Hold([blob.Digest]);
+        await _content.EnsureAsync(blob, _stop.Token);
+        return await File.ReadAllBytesAsync(_options.Content.PathOf(blob.Digest), _stop.Token);
+    }
+
     /// <summary>Deletes the content that no client has used for a day and no manifest needs.</summary>
     public void Clean()
     {

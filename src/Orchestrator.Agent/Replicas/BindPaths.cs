@@ -9,7 +9,9 @@ namespace Orchestrator.Agent.Replicas;
 
 /// <summary>Checks that the bind mounts of a replica have their data. It also finds out which of them tie the replica
 /// to this node, because the servers know only their paths.</summary>
-internal sealed class BindPaths(PathStore store)
+/// <param name="store">Has the records of the directories.</param>
+/// <param name="isAsDelivered">Returns whether a file is still as the cluster has written it.</param>
+internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivered)
 {
     // Other file systems of FUSE and those of virtual machines are missing, because they often show a local disk.
     private static readonly string[] s_networkFileSystems =
@@ -75,12 +77,13 @@ internal sealed class BindPaths(PathStore store)
             };
     }
 
-    private static PathKind KindNow(string path, PathKind kind, long sinceMs)
+    private PathKind KindNow(string path, PathKind kind, long sinceMs)
     {
         try
         {
             return kind == PathKind.PathUnchangedFile && FileSystem.Status(FileSystem.RealPath(path)) is { } status
                 && (status.ChangedSeconds * 1000) + (status.ChangedNanoseconds / 1_000_000) > sinceMs
+                && !isAsDelivered(path)
                 ? PathKind.PathChangedFile : kind;
         }
         catch (IOException)

@@ -4,6 +4,7 @@ using Digest = Orchestrator.Oci.Digest;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
@@ -21,7 +22,7 @@ namespace Orchestrator.Agent.Replicas;
 /// </summary>
 internal sealed class ReplicaSurroundings(
     string directory, ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets,
-    ObservedReports reports, ILogger logger)
+    FileDeliveries deliveries, ObservedReports reports, ILogger logger)
     : IReplicaMachine, IDisposable
 {
     private static readonly TimeSpan s_moment = TimeSpan.FromMilliseconds(250);
@@ -33,7 +34,8 @@ internal sealed class ReplicaSurroundings(
     public ContainerEngine Engine { get; } = engine;
     public NodeNetworks Networks => dataPlane.Networks;
     public SecretFiles Secrets { get; } = secrets;
-    public BindPaths Paths { get; } = new(engine.Volumes.Paths);
+    public FileDeliveries Files { get; } = deliveries;
+    public BindPaths Paths { get; } = new(engine.Volumes.Paths, deliveries.Paths.IsUnchanged);
     public ILogger Logger { get; } = logger;
     public required NodeLease Lease { get; init; }
     public required SidecarOwners Owners { get; init; }
@@ -118,6 +120,7 @@ internal sealed class ReplicaSurroundings(
             await Engine.RemoveAsync(container);
         dataPlane.Forget(replicaId);
         Paths.Forget(replicaId);
+        Files.Release(replicaId);
         File.Delete(PathOf(replicaId));
     }
 
@@ -167,7 +170,9 @@ internal sealed class ReplicaSurroundings(
         Assignment replica, Action<string> report, CancellationToken cancellationToken)
     {
         var image = await PullAsync(replica.Spec.Container, report, cancellationToken);
-        var files = await Secrets.MakeAsync(replica, report, cancellationToken);
+        var contents = await Secrets.FetchAsync(replica, report, cancellationToken);
+        var files = Secrets.Make(replica, contents);
+        replica = await Files.DeliverAsync(replica, contents, cancellationToken);
         var owners = await Owners.AwaitAsync(replica, report, cancellationToken);
         var joined = Owners.FindNetworkOwner(replica, owners);
         var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
@@ -282,6 +287,7 @@ internal sealed class ReplicaSurroundings(
         }
         await dataPlane.DetachAsync(replica.ReplicaId);
         Secrets.Remove(replica.ReplicaId);
+        Files.Release(replica.ReplicaId);
         Owners.Memory.Remove(replica.ReplicaId);
     }
 

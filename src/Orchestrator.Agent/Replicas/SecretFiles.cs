@@ -3,6 +3,7 @@ using Grpc.Core;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Agent.Replicas;
@@ -28,18 +29,19 @@ internal sealed class SecretFiles(
         Description = new() { Os = Platform.Current.Os, Architecture = Platform.Current.Architecture },
     };
 
-    /// <summary>Fetches the contents from the servers and writes the files. If no server answers, it waits and passes
-    /// the reason to <paramref name="report"/>.</summary>
-    /// <exception cref="ContainerException">The servers refuse, or a template cannot be filled in.</exception>
-    public async Task<IReadOnlyList<ContainerMount>> MakeAsync(Assignment replica, Action<string> report, CancellationToken cancellationToken)
-    {
-        var mounts = replica.Spec.Container.Secrets;
-        if (mounts.Count == 0)
-            return [];
-        var contents = await FetchAsync(replica.ReplicaId, report, cancellationToken);
-        var rendering = new SecretRendering(replica, contents, _node);
-        return Write(replica.ReplicaId, mounts, rendering);
-    }
+    /// <summary>Fetches the contents of the replica's secrets and project files by version. If no server answers, it
+    /// waits and passes the reason to <paramref name="report"/>.</summary>
+    /// <exception cref="ContainerException">The servers refuse.</exception>
+    public async Task<IReadOnlyDictionary<string, SecretContent>> FetchAsync(
+        Assignment replica, Action<string> report, CancellationToken cancellationToken) =>
+        replica.Spec.Container.Secrets.Count == 0 && !SentMounts.Of(replica.Spec).Any()
+            ? new Dictionary<string, SecretContent>() : await FetchAsync(replica.ReplicaId, report, cancellationToken);
+
+    /// <summary>Writes the files.</summary>
+    /// <exception cref="ContainerException">A template cannot be filled in.</exception>
+    public IReadOnlyList<ContainerMount> Make(Assignment replica, IReadOnlyDictionary<string, SecretContent> contents) =>
+        replica.Spec.Container.Secrets is { Count: > 0 } mounts
+            ? Write(replica.ReplicaId, mounts, new SecretRendering(replica, contents, _node)) : [];
 
     public void Remove(string replicaId)
     {

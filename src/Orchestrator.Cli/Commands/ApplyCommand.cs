@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Building;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
+using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 
@@ -37,11 +38,14 @@ internal static class ApplyCommand
                 Spec = spec, RequestId = Session.NewRequestId(), BuiltImages = { built },
                 FromRegistry = { files.FromRegistry },
             };
-            var answer = await session.Api.ApplyStackAsync(request, cancellationToken: cancellation);
+            var project = new OfferedProject(files);
+            var answer = await project.ApplyAsync(session, request, cancellation);
             var change = new AppliedChange(answer.Revision, answer.Resolved);
             // Remove the spec from the printed answer. It contains the values of environment variables, which may be
             // secret, and JSON output often ends up in logs.
             answer.Resolved = null;
+            answer.Warnings.Add(project.WarningsFor(answer.Files));
+            answer.Files = null;
             session.Warn(answer.Warnings);
             session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(spec.Name, answer.Actions));
             return await waiting.WaitAsync(session, parse, spec.Name, change, cancellation);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Output;
+using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Commands;
@@ -15,11 +16,15 @@ internal static class PlanCommand
         {
             var files = compose.Read(session, parse);
             var spec = files.Spec!;
+            var project = new OfferedProject(files);
             var request = new PlanStackRequest
             {
+                Files = project.Offer,
                 Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
             };
             var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
+            plan.Warnings.Add(project.WarningsFor(plan.Files));
+            plan.Files = null;
             session.Warn(plan.Warnings);
             session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));
             return ExitCode.Done;

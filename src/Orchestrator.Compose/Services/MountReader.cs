@@ -21,6 +21,7 @@ internal static class MountReader
         { "target", (f, m) => m.Target = f.Text("an absolute path") ?? "" },
         { "read_only", (f, m) => m.ReadOnly = f.Flag() ?? false },
         { "x-orc-shared", (f, m) => m.Shared = f.Flag() ?? false },
+        { BindSources.Key, (f, _) => f.Flag() },
         { "consistency", (f, _) => f.Warn("has no effect: the container sees the node's own files") },
         { "bind", (f, m) => s_bindKeys!.Read(f, m) },
         { "volume", (f, m) => s_volumeKeys!.Read(f, m) },
@@ -156,7 +157,7 @@ internal static class MountReader
         TemplateReader.Check(item, mount.Source);
         TemplateReader.Check(item, mount.Target);
         if (mount.Type == MountType.Bind)
-            mount.Source = Absolute(item, mount.Source);
+            service.Stack.BindSources.Resolve(item, mount);
         if (mount.Type == MountType.Volume && mount.Source.Length > 0)
             Resolve(item, mount, service.Stack);
         service.Container.Mounts.Add(mount);
@@ -176,17 +177,6 @@ internal static class MountReader
         if (volume.ExternalName.Length > 0)
             (mount.Source, mount.External) = (volume.ExternalName, true);
     });
-
-    private static string Absolute(Field item, string source)
-    {
-        if (source.StartsWith('/'))
-            return Path.GetFullPath(source);
-        var path = Path.GetFullPath(item.PathOf(source));
-        item.Report.Warn(
-            item.Node.At, item.Path,
-            $"uses the path {path} of the node; files of this machine are not copied there");
-        return path;
-    }
 
     private static void ReadTmpfsOptions(Field item, string options, MountSpec mount)
     {

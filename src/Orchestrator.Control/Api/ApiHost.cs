@@ -7,6 +7,7 @@ using Orchestrator.Control.Access;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Membership;
+using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
@@ -62,6 +63,7 @@ internal static class ApiHost
         app.MapGrpcService<MembershipEndpoint>();
         app.MapGrpcService<UpgradesEndpoint>();
         app.MapGrpcService<ReleasesEndpoint>();
+        app.MapGrpcService<UploadsEndpoint>();
         RelayedServices.Map(app);
     }
 }

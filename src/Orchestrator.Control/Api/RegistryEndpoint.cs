@@ -36,7 +36,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
     {
         var state = await StateAsync(context, request.User, RegistryRight.Pull);
         var limit = request.Limit is > 0 and <= NamesMost ? request.Limit : NamesMost;
-        var after = state.Registry.Repositories.Keys
+        var after = RegistryImages.RepositoriesOf(state).Select(repository => repository.Name)
             .SkipWhile(name => string.CompareOrdinal(name, request.After) <= 0 && request.After.Length > 0);
         return new() { Names = { after.Take(limit) } };
     }

@@ -3,6 +3,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Indexes;
+using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Control.Api;
 
@@ -12,7 +13,7 @@ internal sealed class RegistryImages(ReplicatedStore store, Proposals proposals)
     public static ListRegistryResponse List(ClusterState state, string name)
     {
         if (name.Length == 0)
-            return new() { Repositories = { state.Registry.Repositories.Values.Select(StatusOf) } };
+            return new() { Repositories = { RepositoriesOf(state).Select(StatusOf) } };
         var repository = state.Registry.Repositories.GetValueOrDefault(name)
             ?? throw Refusals.NotFound($"repository {name}: there is none of this name in the cluster's registry; "
                 + "`orc registry images` lists them");
@@ -28,9 +29,15 @@ internal sealed class RegistryImages(ReplicatedStore store, Proposals proposals)
         };
     }
 
+    /// <summary>Returns the repositories that have images, in the order of their names.</summary>
+    public static IEnumerable<Repository> RepositoriesOf(ClusterState state) =>
+        state.Registry.Repositories.Values.Where(repository => repository.Name != FileBlobs.Repository);
+
     public async Task<RemoveFromRegistryResponse> RemoveAsync(
         RemoveFromRegistryRequest request, Caller caller, CancellationToken cancellation)
     {
+        if (request.Repository == FileBlobs.Repository)
+            throw Refusals.Invalid($"{FileBlobs.Repository} has the files of projects, which go with their services");
         // A service names its image by digest, so it needs no tag.
         if (request is { Force: false } and ({ Digest.Length: > 0 } or { Tag.Length: 0 })
             && NamedImages.WhyKept(store.State, request.Repository, request.Digest) is { } kept)

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
@@ -9,7 +10,8 @@ using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Api;
 
-internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images images, Func<DataKey> key, Leader leader)
+internal sealed class Stacks(
+    ReplicatedStore store, Proposals proposals, Images images, StackFiles files, Func<DataKey> key, Leader leader)
 {
     // The pause between two messages to a client that watches a stack. Such a client needs to see the progress, but not
     // every change.
@@ -19,10 +21,14 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
     {
         var hints = new ImageHints([], request.FromRegistry, request.Unbuilt);
         var (resolved, _, state, warnings) = await ResolveAsync(request.Spec, hints, cancellation);
+        var sent = await files.ResolveAsync(resolved, request.Files, state, cancellation);
         var (actions, placement) = (StackPlan.Compute(state, resolved), PlacementPreview.Of(state, resolved));
         foreach (var action in actions.Where(a => a.Kind == "service"))
             action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
-        return new PlanStackResponse { Resolved = resolved, Actions = { actions }, Warnings = { warnings } };
+        return new PlanStackResponse
+        {
+            Resolved = resolved, Actions = { actions }, Warnings = { warnings, sent.Warnings }, Files = sent.Answer,
+        };
     }
 
     public async Task<ApplyStackResponse> ApplyAsync(
@@ -31,12 +37,20 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
         var hints = new ImageHints(request.BuiltImages, request.FromRegistry, []);
         var (resolved, contents, state, warnings) = await ResolveAsync(request.Spec, hints, cancellation);
+        var sent = await files.ResolveAsync(resolved, request.Files, state, cancellation);
+        if (sent.Answer.Needed.Count > 0)
+            return new ApplyStackResponse { Files = sent.Answer };
+        (contents, warnings) = ([.. contents, .. sent.Contents], [.. warnings, .. sent.Warnings]);
         var actions = StackPlan.Compute(state, resolved);
         var expected = state.Stacks.GetValueOrDefault(resolved.Name)?.Revision ?? 0;
         var put = new Operation { PutStack = new PutStack { Spec = resolved, ExpectedRevision = expected, Secrets = { contents }, ChecksVolumeNames = true } };
         var result = await proposals.ProposeAsync(put, request.RequestId, caller.Actor, cancellation);
         if (result.Refusal is not { } refusal)
-            return new ApplyStackResponse { Revision = result.Revision, Actions = { actions }, Warnings = { warnings }, Resolved = resolved };
+            return new ApplyStackResponse
+            {
+                Revision = result.Revision, Actions = { actions }, Warnings = { warnings }, Resolved = resolved,
+                Files = sent.Answer,
+            };
         throw refusal.Kind == RefusalKind.Conflict && store.State.Stacks.GetValueOrDefault(resolved.Name)?.Revision != expected
             ? new RpcException(new Status(StatusCode.Aborted, refusal.Message))
             : Refusals.Of(refusal);

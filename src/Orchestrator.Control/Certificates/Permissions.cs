@@ -41,7 +41,7 @@ public static class Permissions
     public static bool IsRelayed(string path) => path.Split('/') is
     [
         "", "orchestrator.v1.Builders" or "orchestrator.v1.LocalBuilds" or "orchestrator.v1.LocalImages"
-            or "orchestrator.v1.LocalContainers", _,
+            or "orchestrator.v1.LocalContainers" or "orchestrator.v1.ProjectUploads", _,
     ];
 
     private static string? Need(Role needed, Role role) =>

@@ -1,7 +1,9 @@
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Control.Dispatching;
 
@@ -21,7 +23,9 @@ internal sealed class ReplicaSecrets(ReplicatedStore store, Func<DataKey> key)
         var replica = Find(state, nodeId, replicaId) ?? throw Refusals.NotFound($"replica {replicaId} is not on node {nodeId}, or has ended: it gets no secrets");
         var versions = replica.Spec.Container.Secrets.Select(s => s.Version).Distinct();
         var dataKey = key();
-        return new GetSecretsResponse { Secrets = { versions.Select(v => Open(state.Secrets[v], dataKey)) } };
+        var files = SentMounts.Of(replica.Spec).Select(sent => Open(state.Secrets[sent.Version], dataKey))
+            .DistinctBy(content => content.Version).Select(content => StackFiles.Complete(state, content, dataKey));
+        return new GetSecretsResponse { Secrets = { versions.Select(v => Open(state.Secrets[v], dataKey)), files } };
     }
 
     /// <summary>

@@ -24,24 +24,34 @@ internal sealed class NodeRelay(ReplicatedStore store, Leader leader)
         context.RequestHeaders.GetValue(BuildNodes.Header)
             ?? throw Refusals.Invalid($"this call needs the header {BuildNodes.Header} with the id of a node"));
 
+    /// <summary>Calls the method of <paramref name="context"/>, which has one answer, on the node.</summary>
+    public Task<T> AskAsync<T>(Node node, IAsyncEnumerable<IMessage> requests, ServerCallContext context)
+        where T : class, IMessage<T>, new() => AskAsync<T>(node, context.Method, requests, context.CancellationToken);
+
     /// <summary>Makes a call that has one answer.</summary>
-    public async Task<T> AskAsync<T>(Node node, IAsyncEnumerable<IMessage> requests, ServerCallContext context)
+    public async Task<T> AskAsync<T>(
+        Node node, string method, IAsyncEnumerable<IMessage> requests, CancellationToken cancellation)
         where T : class, IMessage<T>, new()
     {
         T? answer = null;
-        await CallAsync<T>(node, requests, (message, _) => Task.FromResult(answer = message), context);
+        await CallAsync<T>(node, method, requests, (message, _) => Task.FromResult(answer = message), cancellation);
         return answer ?? throw Lost(node);
     }
 
     /// <summary>Calls the method of <paramref name="context"/> on the node.</summary>
-    public async Task CallAsync<T>(
+    public Task CallAsync<T>(
         Node node, IAsyncEnumerable<IMessage> requests, Func<T, CancellationToken, Task> respond,
         ServerCallContext context)
+        where T : IMessage<T>, new() => CallAsync(node, context.Method, requests, respond, context.CancellationToken);
+
+    private async Task CallAsync<T>(
+        Node node, string method, IAsyncEnumerable<IMessage> requests, Func<T, CancellationToken, Task> respond,
+        CancellationToken cancellation)
         where T : IMessage<T>, new()
     {
-        var work = await leader.CurrentAsync(context.CancellationToken);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, work.Lost);
-        using var stream = await OpenAsync(work, node, context.Method, stop.Token);
+        var work = await leader.CurrentAsync(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        using var stream = await OpenAsync(work, node, method, stop.Token);
         var parser = new MessageParser<T>(() => new());
         await Together.RunAsync(
             stop.Token,

@@ -1,22 +1,17 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Orchestrator.Control.Leading;
-using Orchestrator.Control.Store;
 
 namespace Orchestrator.Control.Relaying;
 
 /// <summary>The gRPC services by which clients work on nodes. Only administrators call them, at the leader.</summary>
 internal static class RelayedServices
 {
-    public static object[] Create(ReplicatedStore store, Leader leader)
-    {
-        var relay = new NodeRelay(store, leader);
-        return
-        [
-            new BuildersEndpoint(relay, leader), new RelayedBuilds(relay), new RelayedImages(relay),
-            new RelayedContainers(relay),
-        ];
-    }
+    public static object[] Create(NodeRelay relay, Leader leader) =>
+    [
+        new BuildersEndpoint(relay, leader), new RelayedBuilds(relay), new RelayedImages(relay),
+        new RelayedContainers(relay),
+    ];
 
     public static void Map(IEndpointRouteBuilder routes)
     {

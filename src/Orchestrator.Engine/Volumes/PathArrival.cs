@@ -77,6 +77,13 @@ public sealed class PathArrival(string path, string id)
         target.SyncFileSystem();
     }
 
+    /// <summary>Like <see cref="Replace"/>, but it does nothing if the directory has got other files.</summary>
+    internal void AddIfEmpty()
+    {
+        if (File.Exists(Path.Combine(Place, Emptied)) || IsEmpty(path))
+            Replace();
+    }
+
     private static void CopyAttributes(ByteDirectory from, ByteDirectory to)
     {
         var status = from.Status("."u8)!.Value;

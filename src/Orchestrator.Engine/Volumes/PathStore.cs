@@ -84,6 +84,8 @@ public sealed class PathStore(string records)
         record.Save(FileOf(record.Path));
     }
 
-    private string FileOf(string path) =>
-        Path.Combine(records, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path))) + ".json");
+    private string FileOf(string path) => Path.Combine(records, RecordNameOf(path));
+
+    internal static string RecordNameOf(string path) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path))) + ".json";
 }

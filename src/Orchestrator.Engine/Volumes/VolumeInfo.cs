@@ -44,4 +44,5 @@ public sealed record VolumeInfo(
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(VolumeInfo))]
 [JsonSerializable(typeof(PathRecord))]
+[JsonSerializable(typeof(DeliveryRecord))]
 internal sealed partial class VolumeJson : JsonSerializerContext;

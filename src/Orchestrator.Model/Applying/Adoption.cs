@@ -122,6 +122,8 @@ internal static class Adoption
     {
         var spec = StableIdentity.WithoutSlot(held.Spec, held.Slot);
         spec.Container?.Secrets.Clear();
+        foreach (var mount in spec.Container?.Mounts ?? [])
+            mount.Files = null;
         return spec;
     }
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Indexes;
+using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 
@@ -33,6 +34,8 @@ internal static class RegistryChanges
     {
         if (RegistryRules.Error(put) is { } error)
             return Refuse.Invalid(error);
+        if (put.Manifest.Repository == FileBlobs.Repository && draft.Level < FormatLevel.Third)
+            return Refuse.Conflict(LevelRules.TooEarly("sending files"));
         if (draft.Node(put.NodeId) is null)
             return Refuse.NotFound($"node {put.NodeId}: there is no such node, so it cannot have an image");
         var repository = RepositoryOf(draft, put.Manifest.Repository);
@@ -108,7 +111,8 @@ internal static class RegistryChanges
         // The leader removes manifests that nothing has needed for a while. If somebody has pushed, tagged or used this
         // one after the leader's decision, it stays.
         if (remove.UnneededMs != 0 && (manifest?.UnneededMs != remove.UnneededMs
-            || NamedImages.AreIn(draft.Services, remove.Digest)))
+            || NamedImages.AreIn(draft.Services, remove.Digest)
+            || draft.Secrets.Find(FileBlobs.VersionIn(manifest)) is not null))
             return null;
         var name = $"{remove.Repository}@{remove.Digest}";
         if (manifest is null)

@@ -1,3 +1,4 @@
+using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 
@@ -17,6 +18,8 @@ internal static class SecretChanges
         {
             if (service.Container?.Secrets.FirstOrDefault(s => s.Version.Length > 0 && draft.Secrets.Find(s.Version) is null) is { } gone)
                 return Refuse.Conflict($"service {service.Name}: the content of {SecretRules.Name(gone.Kind)} {gone.Source} was removed meanwhile; apply again");
+            if (SentMounts.Of(service).FirstOrDefault(sent => draft.Secrets.Find(sent.Version) is null) is { } files)
+                return Refuse.Conflict($"service {service.Name}: the files of {files.Path} were removed; apply again");
             if (service.Http.FirstOrDefault(r => r.CertificateVersion.Length > 0 && draft.Secrets.Find(r.CertificateVersion) is null) is { } route)
                 return Refuse.Conflict($"service {service.Name}: the content of secret {route.Certificate} was removed meanwhile; apply again");
         }

@@ -1,3 +1,5 @@
+using Orchestrator.Model.ProjectFiles;
+
 namespace Orchestrator.Model.Copying;
 
 /// <summary>Removes manifests that nothing has needed for a week: no tag, no index, no service, and no manifest to
@@ -13,12 +15,16 @@ public static class UnneededManifests
     public static IReadOnlyList<Operation> Next(ClusterState state, long nowMs)
     {
         var due = state.Registry.Repositories.Values.SelectMany(r => r.Manifests.Values)
-            .Where(m => m.UnneededMs != 0 && nowMs - m.UnneededMs >= KeptMs).ToList();
+            .Where(m => m.UnneededMs != 0 && IsDue(state, m, nowMs - m.UnneededMs)).ToList();
         if (due.Count == 0)
             return [];
         var named = state.Services.Values.SelectMany(NamedImages.Of).ToHashSet(StringComparer.Ordinal);
         return [.. due.Where(m => !named.Contains(m.Digest)).Take(OperationsMost).Select(Remove)];
     }
+
+    private static bool IsDue(ClusterState state, RegistryManifest manifest, long unneededMs) =>
+        FileBlobs.VersionIn(manifest) is { Length: > 0 } version
+            ? unneededMs >= FileBlobs.KeptMs && !state.Secrets.ContainsKey(version) : unneededMs >= KeptMs;
 
     private static Operation Remove(RegistryManifest manifest) => new()
     {

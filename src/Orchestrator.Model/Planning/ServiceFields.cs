@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Planning;
@@ -15,7 +16,8 @@ internal static class ServiceFields
         var shown = old.Keys.Union(now.Keys, StringComparer.Ordinal)
             .Select(k => (Name: k, Old: old.GetValueOrDefault(k, ""), Now: now.GetValueOrDefault(k, "")))
             .Where(f => f.Old != f.Now).Select(f => $"{f.Name}: {Shown(f.Old)} -> {Shown(f.Now)}");
-        return [.. shown.Concat(HiddenFields.Differences(before, after)).Order(StringComparer.Ordinal), .. SecretFields.Differences(before.Container, after.Container)];
+        return [.. shown.Concat(HiddenFields.Differences(before, after)).Order(StringComparer.Ordinal),
+            .. SecretFields.Differences(before.Container, after.Container), .. SentMounts.Differences(before, after)];
     }
 
     private static string Shown(string text) => text.Length == 0 ? "(none)" : text;

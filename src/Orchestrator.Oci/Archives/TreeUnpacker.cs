@@ -121,7 +121,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
             return false;
         if (options.KeepsOwners)
             parent.SetOwner(name, entry.Uid, entry.Gid);
-        parent.SetModifiedTime(name, entry.ModifiedSeconds, entry.ModifiedNanoseconds);
+        parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         return true;
     }
 
@@ -159,7 +159,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
     {
         if (options.KeepsOwners)
             FileSystem.ChangeOwner(made, entry.Uid, entry.Gid);
-        parent.SetModifiedTime(name, entry.ModifiedSeconds, entry.ModifiedNanoseconds);
+        parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         File.SetUnixFileMode(made, (UnixFileMode)(entry.Mode & options.ModeMask));
         var attributes = options.IsWhole ? entry.ExtendedAttributes.Concat(entry.EncodedAttributes) : [];
         foreach (var (attribute, value) in attributes)

@@ -13,6 +13,9 @@ public sealed record UnpackOptions
     /// <summary>The bits of a mode that are applied.</summary>
     public uint ModeMask { get; init; } = 0xfff;
 
+    /// <summary>The time that all files get in place of their own, in seconds since 1970.</summary>
+    public long? ModifiedSeconds { get; init; }
+
     /// <summary>If true, devices, extended attributes and the attributes of existing directories are restored, too.
     /// Missing directories are created, and blocks of zeros become holes.</summary>
     public bool IsWhole { get; init; }

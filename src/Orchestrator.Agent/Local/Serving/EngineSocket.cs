@@ -25,7 +25,7 @@ internal sealed class EngineSocket : IAsyncDisposable
     /// <exception cref="IOException">The socket cannot be created.</exception>
     public static async Task<EngineSocket> StartAsync(
         string runDirectory, MachineUseCases machine, ImageBuilder builder, ReplicaList replicas,
-        ILoggerFactory loggers)
+        NodeFilesEndpoint files, ILoggerFactory loggers)
     {
         var path = Path.Combine(runDirectory, FileName);
         // Delete the socket of an earlier agent. That agent has ended, because the lock of the data directory allows
@@ -34,7 +34,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         var app = Build(
             path, loggers, new ContainersEndpoint(machine, replicas), new VolumesEndpoint(machine.Volumes),
             new ImagesEndpoint(machine.Images, machine.Pushes, machine.Commits, machine.Copies, machine.Disk),
-            new BuildsEndpoint(builder, machine.Images));
+            new BuildsEndpoint(builder, machine.Images), files);
         await app.StartAsync();
         FileSystem.ChangeMode(path, OwnerOnly);
         return new EngineSocket(app);
@@ -73,6 +73,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         app.MapGrpcService<VolumesEndpoint>();
         app.MapGrpcService<ImagesEndpoint>();
         app.MapGrpcService<BuildsEndpoint>();
+        app.MapGrpcService<NodeFilesEndpoint>();
         return app;
     }
 }

@@ -60,7 +60,7 @@ public sealed class PathStoreTests : IDisposable
     [Fact]
     public async Task A_single_file_ties_its_replica_once_it_has_changed()
     {
-        var (paths, file) = (new BindPaths(_store), Path.Combine(_data, "app.conf"));
+        var (paths, file) = (new BindPaths(_store, _ => false), Path.Combine(_data, "app.conf"));
         await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
         paths.Note(Replica(file, _data), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         Assert.Equal((PathKind.PathUnchangedFile, PathKind.PathLocal), (paths.Kinds[file], paths.Kinds[_data]));
@@ -78,7 +78,7 @@ public sealed class PathStoreTests : IDisposable
         var replica = Replica(_data);
         replica.SharedPaths.Add(_data);
 
-        var refused = Assert.Throws<ContainerException>(() => new BindPaths(_store).Check(replica));
+        var refused = Assert.Throws<ContainerException>(() => new BindPaths(_store, _ => false).Check(replica));
 
         Assert.Contains("mount or copy them here", refused.Message, StringComparison.Ordinal);
     }

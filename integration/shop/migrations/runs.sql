@@ -1,0 +1,2 @@
+create table if not exists runs (at timestamp);
+insert into runs values (now());

@@ -1,0 +1,128 @@
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Agent.ProjectFiles;
+
+/// <summary>Provides the files of projects for this node's replicas. Read-only files are on a tmpfs, where the replicas
+/// of a version share them.</summary>
+/// <param name="memory">The directory at which the tmpfs is mounted on first use.</param>
+/// <param name="paths">Manages the writable files.</param>
+/// <param name="readBlob">Reads a blob of this or another node.</param>
+internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<Descriptor, Task<byte[]>> readBlob)
+    : IDisposable
+{
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, List<SentFiles>> _users = new(StringComparer.Ordinal);
+
+    public DeliveredPaths Paths => paths;
+
+    public NodePath Examine(string path, Delivery delivery) => paths.IsOwn(path) ? NodePath.PathOwn
+        : delivery == Delivery.WritableFile && paths.IsRewritten(path) ? NodePath.PathRewritten
+        : DeliveredPaths.IsNew(path) ? NodePath.PathAbsent : NodePath.PathDelivered;
+
+    /// <summary>Provides the files of a replica until <see cref="Release"/> is called.</summary>
+    /// <param name="replica">The replica.</param>
+    /// <param name="contents">The answers of the servers by version.</param>
+    /// <param name="cancellation">Ends the wait for other replicas.</param>
+    /// <returns>The replica, with the paths of the copies as the sources of its read-only mounts.</returns>
+    /// <exception cref="ContainerException">The files cannot be fetched.</exception>
+    public async Task<Assignment> DeliverAsync(
+        Assignment replica, IReadOnlyDictionary<string, SecretContent> contents, CancellationToken cancellation)
+    {
+        if (!SentMounts.Of(replica.Spec).Any())
+            return replica;
+        var delivered = replica.Clone();
+        Hold(replica);
+        await _turn.WaitAsync(cancellation);
+        try
+        {
+            foreach (var mount in delivered.Spec.Container.Mounts.Where(m => m.Files is not null))
+            {
+                var stored = StoredFiles.Parser.ParseFrom(contents[mount.Files.Version].Content);
+                var archive = new FileArchive(mount.Files, stored, blob => readBlob(blob).WaitAsync(cancellation));
+                mount.Source = await Task.Run(() => DeliverAsync(replica, archive), cancellation) ?? mount.Source;
+            }
+            return delivered;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Removes the files that no other replica uses, unless they may hold data.</summary>
+    public void Release(string replicaId)
+    {
+        lock (_lock)
+        {
+            if (!_users.Remove(replicaId, out var released))
+                return;
+            var used = _users.Values.SelectMany(files => files).ToList();
+            foreach (var files in released.Where(f => !used.Exists(other => other.Version == f.Version)))
+                FileTree.Delete(Path.Combine(memory, files.Version));
+            foreach (var files in released.Where(f => !used.Exists(other => other.Path == f.Path)))
+                if (files.Delivery == Delivery.WritableFile)
+                    paths.RemoveUnchanged(files.Path);
+        }
+    }
+
+    /// <summary>Takes over the files of an earlier agent, and removes the copies that no replica uses.</summary>
+    public void Recover(IEnumerable<Assignment> replicas)
+    {
+        foreach (var replica in replicas)
+            Hold(replica);
+        var used = _users.Values.SelectMany(files => files).Select(files => files.Version).ToHashSet();
+        foreach (var copy in Directory.Exists(memory) ? Directory.GetDirectories(memory) : [])
+            if (!used.Contains(Path.GetFileName(copy)))
+                FileTree.Delete(copy);
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private void Hold(Assignment replica)
+    {
+        lock (_lock)
+            _users[replica.ReplicaId] = [.. SentMounts.Of(replica.Spec)];
+    }
+
+    /// <returns>The path of a copy, or null if the mount keeps its source.</returns>
+    private async Task<string?> DeliverAsync(Assignment replica, FileArchive archive)
+    {
+        var (path, version) = (archive.Sent.Path, archive.Sent.Version);
+        if (archive.Sent.Delivery == Delivery.WritableDirectory)
+        {
+            var hasHadData = replica.FoundVolumes.Keys.Concat(replica.SharedPaths)
+                .Any(known => DataPaths.IsWithin(known, path));
+            await paths.FillAsync(path, version, hasHadData, archive.UnpackAsync);
+        }
+        else if (archive.Sent.Delivery == Delivery.WritableFile)
+            await paths.PlaceAsync(path, version, replica.FoundVolumes.ContainsKey(path), archive.UnpackAsync);
+        else if (!paths.IsOwn(path))
+            return await CopyAsync(archive);
+        return null;
+    }
+
+    private async Task<string> CopyAsync(FileArchive archive)
+    {
+        var copy = Path.Combine(memory, archive.Sent.Version);
+        if (Directory.Exists(copy))
+            return archive.PathIn(copy);
+        MemoryDirectory.Ensure(memory);
+        var unfinished = Directory.CreateDirectory(copy + ".new").FullName;
+        try
+        {
+            await archive.UnpackAsync(unfinished);
+            Directory.Move(unfinished, copy);
+            return archive.PathIn(copy);
+        }
+        finally
+        {
+            FileTree.Delete(unfinished);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Orchestrator.Compose;
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+
+namespace Orchestrator.Cli.ProjectFiles;
+
+/// <summary>The files beside a compose file that its services mount. The servers decide which of them the nodes need,
+/// so a path that cannot be packed is no error here.</summary>
+internal sealed class OfferedProject
+{
+    private readonly Dictionary<string, byte[]> _archives = new(StringComparer.Ordinal);
+    private readonly string _stack;
+
+    public OfferedProject(ComposeResult compose)
+    {
+        _stack = compose.Spec!.Name;
+        var paths = compose.ProjectPaths.Where(p => !ProjectArchive.IsSpecial(p.Local)).ToDictionary(p => p.Source);
+        Offer.Paths.Add(PathGrouping.Of(compose.Spec, paths.ToDictionary(p => p.Key, p => KindOf(p.Value.Local))));
+        foreach (var offered in Offer.Paths)
+            Pack(offered, paths[offered.Path]);
+    }
+
+    public ProjectOffer Offer { get; } = new();
+
+    /// <summary>Applies a stack, and uploads the large files that the servers ask for.</summary>
+    public async Task<ApplyStackResponse> ApplyAsync(
+        Session session, ApplyStackRequest request, CancellationToken cancellation)
+    {
+        request.Files = Offer;
+        var uploaded = new HashSet<string>(StringComparer.Ordinal);
+        while (true)
+        {
+            var answer = await session.Api.ApplyStackAsync(request, cancellationToken: cancellation);
+            if (answer.Files is not { Needed.Count: > 0 })
+                return answer;
+            foreach (var path in answer.Files.Needed)
+                await (uploaded.Add(path) ? UploadAsync(session, path, cancellation)
+                    : throw new RefusedException($"the nodes that got the files of {path} have failed; apply again"));
+        }
+    }
+
+    /// <summary>Returns a warning for each path if the servers are of a release that takes no files.</summary>
+    public IEnumerable<string> WarningsFor(ProjectAnswer? answer) => answer is not null ? [] : Offer.Paths.Select(path =>
+        $"{path.Place}: uses the path {path.Path} of the node, because the servers are too old to take its files");
+
+    private static LocalKind KindOf(string path) =>
+        Directory.Exists(path) ? LocalKind.Directory : File.Exists(path) ? LocalKind.File : LocalKind.Missing;
+
+    private void Pack(OfferedPath offered, ProjectPath path)
+    {
+        offered.Place = $"{path.Place.File}:{path.Place.Line}: {path.Place.Field}";
+        try
+        {
+            if (HasFiles(path.Local, offered.Delivery))
+                Add(offered, ProjectArchive.Pack(path.Local, path.Project));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            offered.Problem = e.Message.TrimEnd('.');
+        }
+    }
+
+    private static bool HasFiles(string path, Delivery delivery)
+    {
+        try
+        {
+            // Unlike a test for existence, this call fails for a path in a directory that the user may not enter.
+            return !File.GetAttributes(path).HasFlag(FileAttributes.Directory) || delivery != Delivery.WritableDirectory
+                || Directory.EnumerateFileSystemEntries(path).Any();
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
+    }
+
+    private void Add(OfferedPath offered, byte[] archive)
+    {
+        if (_archives.Values.Sum(other => (long)other.Length) + archive.Length > FileLimits.StackBytesMost)
+            throw new IOException($"the stack's files have more than {Amount.Bytes(FileLimits.StackBytesMost)}");
+        _archives[offered.Path] = archive;
+        offered.Digest = ByteString.CopyFrom(SHA256.HashData(archive));
+        if (archive.Length <= FileLimits.SmallBytesMost
+            && Offer.Paths.Sum(other => other.Archive.Length) + archive.Length <= FileLimits.AllSmallBytesMost)
+            offered.Archive = UnsafeByteOperations.UnsafeWrap(archive);
+    }
+
+    private async Task UploadAsync(Session session, string path, CancellationToken cancellation)
+    {
+        var archive = _archives[path];
+        await session.Error.WriteLineAsync($"sending {Text.OneLine(path)} ({Amount.Bytes(archive.Length)})");
+        using var call = new ProjectUploads.ProjectUploadsClient(session.Servers).Upload(cancellationToken: cancellation);
+        await call.RequestStream.WriteAsync(new() { Stack = _stack, Path = path }, cancellation);
+        foreach (var part in archive.Chunk(FileLimits.PartBytes))
+            await call.RequestStream.WriteAsync(new() { Part = UnsafeByteOperations.UnsafeWrap(part) }, cancellation);
+        await call.RequestStream.CompleteAsync();
+        await call;
+    }
+}

@@ -1,0 +1,39 @@
+using Orchestrator.Compose.Fields;
+using Orchestrator.Model;
+using Orchestrator.Model.Templating;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Compose.Services;
+
+/// <summary>Makes the sources of bind mounts absolute, and collects those that belong to the project.</summary>
+internal sealed class BindSources
+{
+    public const string Key = "x-orc-send";
+
+    private readonly List<ProjectPath> _sent = [];
+    private readonly HashSet<string> _ofNodes = new(StringComparer.Ordinal);
+
+    public IReadOnlyList<ProjectPath> Sent => [.. _sent.Where(p => !_ofNodes.Contains(p.Source)).DistinctBy(p => p.Source)];
+
+    public void Resolve(Field item, MountSpec mount)
+    {
+        var (written, project) = (mount.Source, Path.GetFullPath(item.PathOf(".")));
+        var local = Path.GetFullPath(item.PathOf(written));
+        mount.Source = local;
+        var source = DataPaths.Of(mount);
+        var isOfProject = written.StartsWith('/') ? project != "/" && DataPaths.IsWithin(local, project)
+            : !written.StartsWith('~');
+        if (item.IsMapping && item.Entries().Any(e => e.Key == Key && e.Flag() == false))
+            _ofNodes.Add(source ?? "");
+        else if (source is not null && isOfProject && mount.Propagation.Length == 0 && !TextTemplate.IsTemplate(source))
+            _sent.Add(new(source, Path.TrimEndingDirectorySeparator(local), Containing(project, local),
+                item.Report.Describe(item.Node.At, item.Path, written)));
+        else if (!written.StartsWith('/'))
+            item.Report.Warn(item.Node.At, item.Path,
+                $"uses the path {mount.Source} of the node; files of this machine are not copied there");
+    }
+
+    private static string Containing(string directory, string path) =>
+        Path.GetRelativePath(directory, path).Split(Path.DirectorySeparatorChar)[0] == ".."
+            ? Containing(Path.GetDirectoryName(directory)!, path) : directory;
+}

@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Relaying;
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.ProjectFiles;
+
+/// <summary>Gives the mounts of a stack the versions of the files that a client offers.</summary>
+internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvider time)
+{
+    /// <exception cref="Grpc.Core.RpcException">The nodes need files that the client cannot send.</exception>
+    public async Task<ResolvedFiles> ResolveAsync(
+        StackSpec spec, ProjectOffer? offer, ClusterState state, CancellationToken cancellation)
+    {
+        var resolved = new ResolvedFiles();
+        var current = offer is null ? SentMounts.Current(state, spec.Name).ToList() : [];
+        SentMounts.Set(spec, source => current.Find(mount => DataPaths.Of(mount) == source)?.Files);
+        if (offer is not { Paths.Count: > 0 })
+            return resolved;
+        Check(offer);
+        if (state.FormatLevel < FormatLevel.Third)
+            resolved.Warnings.Add(LevelRules.TooEarly("sending the files beside the compose file"));
+        else
+            Resolve(spec, offer, state, await NodeFindings.AskAsync(relay, state, offer, cancellation), resolved);
+        return resolved;
+    }
+
+    /// <summary>Adds the place and the key of a large archive to the content that an agent gets.</summary>
+    public static SecretContent Complete(ClusterState state, SecretContent secret, DataKey key)
+    {
+        var files = StoredFiles.Parser.ParseFrom(secret.Content);
+        if (files.Archive.IsEmpty && FileBlobs.Find(state, secret.Version) is { } blob)
+            (files.BlobDigest, files.BlobSize, files.BlobKey) =
+                (blob.Digest, blob.Size, ByteString.CopyFrom(key.KeyOfFiles(secret.Version)));
+        return new() { Version = secret.Version, Content = files.ToByteString() };
+    }
+
+    private static void Check(ProjectOffer offer)
+    {
+        if (offer.Paths.Count > FileLimits.PathsMost)
+            throw Refusals.Invalid(
+                $"the services mount {offer.Paths.Count} paths of the project; at most {FileLimits.PathsMost} are sent");
+        foreach (var path in offer.Paths)
+            if (path.Path != DataPaths.Normalize(path.Path) || path.Path.Split('/').Contains("..")
+                || !Enum.IsDefined(path.Delivery) || path.Sources.Any(source => !DataPaths.IsWithin(source, path.Path))
+                || path.Archive.Length > FileLimits.SmallBytesMost
+                || (!path.Archive.IsEmpty && !path.Digest.Span.SequenceEqual(SHA256.HashData(path.Archive.Span))))
+                throw Refusals.Invalid($"files of {path.Path}: the path, the sources or the archive is invalid");
+    }
+
+    private void Resolve(
+        StackSpec spec, ProjectOffer offer, ClusterState state, NodeFindings findings, ResolvedFiles resolved)
+    {
+        var decisions = offer.Paths.Select(path => (Path: path, Decision: new Sending(
+            state, spec.Name, path, VersionOf(spec.Name, path), findings.Of(path.Path)).Decide())).ToList();
+        if (decisions.Select(d => d.Decision.Error).OfType<string>().ToList() is [_, ..] errors)
+            throw Refusals.Invalid(string.Join('\n', errors));
+        SentMounts.Set(spec, source => decisions.Find(d => d.Path.Sources.Contains(source)).Decision?.Files);
+        resolved.Warnings.AddRange(decisions.SelectMany(d => d.Decision.Warnings));
+        foreach (var (path, decision) in decisions)
+            if (decision.Files is { } files && files.Version == VersionOf(spec.Name, path))
+                Store(spec.Name, path, files, state, resolved);
+        if (decisions.Exists(d => d.Decision.Files is not null))
+            resolved.Warnings.AddRange(
+                from node in state.Nodes.Values
+                where node is { Status: NodeStatus.NodeReady, Description.RelaysCalls: false }
+                select $"the agent of node {node.Hostname} is too old to receive files; upgrade it");
+    }
+
+    private string? VersionOf(string stack, OfferedPath path) =>
+        path.Digest.IsEmpty ? null : key().VersionOfFiles(stack, path.Path, path.Digest.Span);
+
+    // A known archive is requested again if the nodes with its copies are gone.
+    private void Store(string stack, OfferedPath path, SentFiles files, ClusterState state, ResolvedFiles resolved)
+    {
+        var known = state.Secrets.GetValueOrDefault(files.Version);
+        var content = known is not null && key().Open(known) is { } bytes ? StoredFiles.Parser.ParseFrom(bytes)
+            : new() { Archive = path.Archive, CreatedMs = time.GetUtcNow().ToUnixTimeMilliseconds() };
+        if (known is null)
+            resolved.Contents.Add(key().SealFiles(stack, files, content));
+        if (content.Archive.IsEmpty && FileBlobs.Find(state, files.Version) is null)
+            resolved.Answer.Needed.Add(path.Path);
+    }
+}

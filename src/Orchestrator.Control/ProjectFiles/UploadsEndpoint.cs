@@ -1,0 +1,104 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Relaying;
+using Orchestrator.Model;
+using Orchestrator.Model.Building;
+using Orchestrator.Model.Copying;
+using Orchestrator.Model.ProjectFiles;
+
+namespace Orchestrator.Control.ProjectFiles;
+
+/// <summary>Encrypts a large archive of project files, and stores it on a node.</summary>
+/// <param name="relay">Calls the node.</param>
+/// <param name="proposals">Records the blob.</param>
+/// <param name="key">Returns the key of the cluster's secrets.</param>
+/// <param name="awaitCopy">Waits for the spare copy of a blob, given its repository and digest.</param>
+internal sealed class UploadsEndpoint(
+    NodeRelay relay, Proposals proposals, Func<DataKey> key, Func<string, string, CancellationToken, Task> awaitCopy)
+    : ProjectUploads.ProjectUploadsBase, IDisposable
+{
+    private const string Method = "/orchestrator.v1.NodeFiles/StoreBlob";
+
+    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(15);
+
+    // Each upload is held in memory.
+    private readonly SemaphoreSlim _turns = new(2);
+
+    public override async Task<UploadFilesResponse> Upload(
+        IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
+        limit.CancelAfter(s_longest);
+        await _turns.WaitAsync(limit.Token);
+        try
+        {
+            var (version, blob) = await ReceiveAsync(requests, limit.Token);
+            await StoreAsync(version, blob, Caller.Of(context), limit.Token);
+            return new();
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
+    public void Dispose() => _turns.Dispose();
+
+    private async Task<(string Version, byte[] Blob)> ReceiveAsync(
+        IAsyncStreamReader<UploadFilesRequest> requests, CancellationToken cancellation)
+    {
+        using var archive = new MemoryStream();
+        UploadFilesRequest? first = null;
+        await foreach (var request in requests.ReadAllAsync(cancellation))
+        {
+            first ??= request;
+            if (archive.Length + request.Part.Length > FileLimits.BytesMost)
+                throw Refusals.Invalid($"files of {first.Path}: at most {Amount.Bytes(FileLimits.BytesMost)} are sent");
+            request.Part.WriteTo(archive);
+        }
+        var bytes = archive.GetBuffer().AsSpan(0, (int)archive.Length);
+        var version = first is null ? throw Refusals.Invalid("the upload is empty")
+            : key().VersionOfFiles(first.Stack, first.Path, SHA256.HashData(bytes));
+        return (version, Envelope.Seal(key().KeyOfFiles(version), bytes, []));
+    }
+
+    private async Task StoreAsync(string version, byte[] blob, Caller caller, CancellationToken cancellation)
+    {
+        var manifest = new RegistryManifest
+        {
+            Repository = FileBlobs.Repository, MediaType = FileBlobs.MediaType, ArtifactType = version,
+            Digest = $"sha256:{Convert.ToHexStringLower(SHA256.HashData(blob))}", Size = blob.Length,
+        };
+        var put = new PutManifest { Manifest = manifest, NodeId = await SendAsync(manifest, blob, cancellation) };
+        var result = await proposals.ProposeAsync(new() { PutManifest = put }, "", caller.Actor, cancellation);
+        if (result.Refusal is { } refusal)
+            throw Refusals.Of(refusal);
+        await awaitCopy(manifest.Repository, manifest.Digest, cancellation);
+    }
+
+    /// <returns>The id of the first node that has stored the blob.</returns>
+    private async Task<string> SendAsync(RegistryManifest manifest, byte[] blob, CancellationToken cancellation)
+    {
+        var nodes = (await relay.ReadStateAsync(cancellation)).Nodes.Values
+            .Where(node => CopyRules.CanKeep(node) && BuildNodes.FindObstacle(node) is null).Shuffle();
+        var failure = "none is ready, active and of this release";
+        foreach (var node in nodes.Take(3))
+            try
+            {
+                var parts = PartsOf(manifest, blob).ToAsyncEnumerable();
+                await relay.AskAsync<StoreBlobResponse>(node, Method, parts, cancellation);
+                return node.Id;
+            }
+            catch (RpcException e)
+            {
+                failure = $"{node.Hostname}: {e.Status.Detail}";
+            }
+        throw Refusals.Precondition($"no node can store the large files of the project: {failure}");
+    }
+
+    private static IEnumerable<IMessage> PartsOf(RegistryManifest manifest, byte[] blob) => blob
+        .Chunk(FileLimits.PartBytes).Select(part => new StoreBlobRequest { Part = UnsafeByteOperations.UnsafeWrap(part) })
+        .Prepend(new() { Digest = manifest.Digest, Size = manifest.Size });
+}

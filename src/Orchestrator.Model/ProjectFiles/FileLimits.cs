@@ -1,0 +1,17 @@
+namespace Orchestrator.Model.ProjectFiles;
+
+/// <summary>The limits for the files that are sent with a stack.</summary>
+public static class FileLimits
+{
+    /// <summary>The limits of one path. Clients, servers and agents hold its whole archive in memory.</summary>
+    public const int BytesMost = 64 << 20, EntriesMost = 20_000;
+
+    /// <summary>The limits of all paths of a stack.</summary>
+    public const int StackBytesMost = 256 << 20, PathsMost = 200;
+
+    /// <summary>Archives up to these sizes, alone and together, are stored in the servers' state.</summary>
+    public const int SmallBytesMost = 64 << 10, AllSmallBytesMost = 512 << 10;
+
+    /// <summary>The size of the messages in which a large archive is sent.</summary>
+    public const int PartBytes = 1 << 19;
+}

@@ -1,0 +1,7 @@
+namespace Orchestrator.Model.ProjectFiles;
+
+/// <summary>The outcome for one path that a client offers.</summary>
+/// <param name="Files">The files that its mounts get; null if they use the nodes' paths alone.</param>
+/// <param name="Warnings">Tell the user where the files of the client are not used.</param>
+/// <param name="Error">The reason why the stack cannot be applied, or null.</param>
+public sealed record SendingDecision(SentFiles? Files, IReadOnlyList<string> Warnings, string? Error = null);

@@ -1,0 +1,30 @@
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.ProjectFiles;
+
+/// <summary>Finds and sets the project files of mounts.</summary>
+public static class SentMounts
+{
+    public static IEnumerable<SentFiles> Of(ServiceSpec? spec) =>
+        spec?.Container?.Mounts.Select(mount => mount.Files).OfType<SentFiles>() ?? [];
+
+    /// <summary>Returns the mounts that the services of a stack have now.</summary>
+    public static IEnumerable<MountSpec> Current(ClusterState state, string stack) => state.Services.Values
+        .Where(s => s.Stack == stack && s is { Removing: false, Run: null }).SelectMany(s => s.Spec.Container.Mounts);
+
+    /// <param name="filesOf">Returns the files for the source of a mount, or null.</param>
+    public static void Set(StackSpec stack, Func<string, SentFiles?> filesOf)
+    {
+        foreach (var mount in stack.Services.SelectMany(s => s.Container.Mounts))
+            mount.Files = DataPaths.Of(mount) is { } source ? filesOf(source)?.Clone() : null;
+    }
+
+    /// <summary>Returns a line of a plan for each path whose files differ.</summary>
+    internal static IEnumerable<string> Differences(ServiceSpec before, ServiceSpec after)
+    {
+        var (old, now) = (Of(before).ToLookup(f => f.Path), Of(after).ToLookup(f => f.Path));
+        return from path in old.Union(now).Select(files => files.Key).Distinct().Order(StringComparer.Ordinal)
+               where !old[path].SequenceEqual(now[path])
+               select $"files of {path}: {(!old.Contains(path) ? "sent" : now.Contains(path) ? "changed" : "not sent")}";
+    }
+}
