@@ -302,9 +302,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         }
         catch (IOException e)
         {
-            logger.LogError(e,
+            logger.LogError(
                 "the networks and published ports of this node could not be set up at the start; those from before "
-                + "stay in use");
+                + "stay in use: {Reason}", e.Message);
         }
         await around.RecoverAsync(records, local.Owns);
         replicas.Resume(records);

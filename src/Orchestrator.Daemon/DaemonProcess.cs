@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
+using Orchestrator.Engine.Containers;
 
 namespace Orchestrator.Daemon;
 
@@ -37,7 +38,8 @@ internal static class DaemonProcess
             await Console.Error.WriteLineAsync($"orcd: {e.Message}");
             return ExitCode.Failed;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException
+            or ContainerException)
         {
             loggers.CreateLogger("orcd").LogDebug(e, "the command has failed");
             await Console.Error.WriteLineAsync($"orcd: {e.Message}");

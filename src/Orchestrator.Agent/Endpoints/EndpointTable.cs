@@ -57,7 +57,7 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
     {
         var before = Programs;
         FindListeners();
-        if (ReferenceEquals(before, Programs))
+        if (ReferenceEquals(before, Programs) || _clusterPorts is null)
             return false;
         KeepPorts();
         Commit();

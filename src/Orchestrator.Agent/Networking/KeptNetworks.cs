@@ -22,9 +22,10 @@ internal sealed class KeptNetworks(string path)
         if (!File.Exists(path))
             return (0, []);
         using var file = File.OpenRead(path);
-        var (number, all) = (Registered.Parser.ParseDelimitedFrom(file).NodeNumber, new List<Assignments>());
+        var (number, all) = (0, new List<Assignments>());
         try
         {
+            number = Registered.Parser.ParseDelimitedFrom(file).NodeNumber;
             while (file.Position < file.Length)
                 all.Add(Assignments.Parser.ParseDelimitedFrom(file));
         }
@@ -32,6 +33,10 @@ internal sealed class KeptNetworks(string path)
         {
             // The last change in the file is incomplete, because the machine crashed while it was written. Skip it,
             // because the leader sends it again.
+        }
+        catch (InvalidProtocolBufferException e)
+        {
+            throw new IOException($"{path} is damaged, and is written anew when a server answers", e);
         }
         return (number, all);
     }

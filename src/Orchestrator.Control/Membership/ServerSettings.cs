@@ -42,7 +42,10 @@ internal sealed record ServerSettings(string Listen, string Advertise, int ApiPo
     {
         try
         {
-            return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllText(path), ServerSettingsJson.Default.ServerSettings) : null;
+            return !File.Exists(path) ? null
+                : JsonSerializer.Deserialize(File.ReadAllText(path), ServerSettingsJson.Default.ServerSettings) is
+                { Listen: not null, Advertise: not null, Hostname: not null, RaftPort: > 0 } whole ? whole
+                : throw new JsonException("a setting is missing");
         }
         catch (JsonException e)
         {

@@ -265,7 +265,8 @@ public sealed class ImageCatalog
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), ImageRecordJson.Default.ImageRecord);
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), ImageRecordJson.Default.ImageRecord) is
+            { Digest.Hex: not null, Documents: not null, Layers: not null, References: not null } whole ? whole : null;
         }
         catch (JsonException)
         {

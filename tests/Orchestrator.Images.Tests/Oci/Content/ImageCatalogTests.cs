@@ -27,6 +27,15 @@ public sealed class ImageCatalogTests : IDisposable
     }
 
     [Fact]
+    public void A_record_without_its_fields_is_dropped()
+    {
+        var digest = Add(Open(), "one", "web:1");
+        File.WriteAllText(Path.Combine(_content.Store.Root, $"images/{digest.Hex}.json"), "{}");
+
+        Assert.Empty(Open().Images);
+    }
+
+    [Fact]
     public void An_image_takes_along_only_the_blobs_that_no_other_one_needs()
     {
         var catalog = Open();

@@ -6,6 +6,16 @@ namespace Orchestrator.Tests.Agent.Networking;
 
 public sealed class KeptNetworksTests
 {
+    [Fact]
+    public void A_damaged_file_is_named()
+    {
+        var path = Path.GetTempFileName();
+        var error = Record.Exception(() => new KeptNetworks(path).Load());
+        File.Delete(path);
+
+        Assert.StartsWith($"{path} is damaged", error?.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>A later change builds on changes that could not be applied. If the file lacked them, a removed network
     /// would return after a restart.</summary>
     [Fact]
