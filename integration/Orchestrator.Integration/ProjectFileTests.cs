@@ -58,8 +58,9 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
         ];
         foreach (var (script, error) in cases)
         {
-            await OnLaptopAsync($"rm -df conf/bad; {script}");
+            await OnLaptopAsync(script);
             var refused = await ApplyAsync();
+            (await TestCommands.RunAsync("rm", ["-rf", $"{Project}/conf/bad"])).Succeeded();
             Assert.NotEqual(0, refused.ExitCode);
             Assert.Matches($"compose.yaml:2: services.web.volumes.0.: .*{error}", refused.Error);
         }
@@ -94,9 +95,9 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
         {
             (await lab.ScriptAsync("kill", host)).Succeeded();
             await Wait.UntilAsync("the loss", async () => (await lab.OrcAsync("node", "ls")).Output.Contains("down"));
-            (await lab.OrcAsync("service", "scale", $"{Name}/web=2", "--wait")).Succeeded();
+            (await lab.OrcAsync("service", "scale", $"{Name}/web", "2", "--wait")).Succeeded();
             Assert.All(await ReadEverywhereAsync("/large"), content => Assert.Equal(5 << 20, content.Length));
-            (await lab.OrcAsync("service", "scale", $"{Name}/web=0", "--wait")).Succeeded();
+            (await lab.OrcAsync("service", "scale", $"{Name}/web", "0", "--wait")).Succeeded();
             (await lab.ScriptAsync("start", host)).Succeeded();
             await Wait.UntilAsync("the node", async () => !(await lab.OrcAsync("node", "ls")).Output.Contains("down"));
         }
