@@ -4,15 +4,20 @@ using Orchestrator.Transport;
 
 // Hide values in this program's own command line, such as that of `orc exec -e PASSWORD=...`. Every user of the machine
 // can list the arguments of running programs.
-if (args.Any(a => a.Contains('=', StringComparison.Ordinal)))
+if (OperatingSystem.IsLinux() && args.Any(a => a.Contains('=', StringComparison.Ordinal)))
     HiddenArguments.Hide((_, argument) => HiddenArguments.AfterName(argument));
+
+// The default TLS library of macOS lacks version 1.3, which the servers demand.
+if (OperatingSystem.IsMacOS())
+    AppContext.SetSwitch("System.Net.Security.UseNetworkFramework", true);
 
 return await new Shell(Streams.OfProcess(), named =>
 {
     var path = SavedContexts.OfUser().Find(named);
     var context = AdminContext.Load(path);
     var credentials = context.ToCredentials();
-    SystemCertificates.LeaveOut(credentials.Trusted.All[0]);
+    if (OperatingSystem.IsLinux())
+        SystemCertificates.LeaveOut(credentials.Trusted.All[0]);
     // The context in a server's data directory must also work after the machine has got another address.
     var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "server/settings.json"));
     return new ServerChannel(isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers, credentials);

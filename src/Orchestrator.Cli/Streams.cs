@@ -18,7 +18,7 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
     public TextWriter Error { get; } = Writer(RawError);
 
     public static Streams OfProcess() => new(
-        Descriptor(0, FileAccess.Read),
+        OperatingSystem.IsWindows() ? WindowsConsole.OpenInput() : Descriptor(0, FileAccess.Read),
         Output(1, Console.OpenStandardOutput),
         Output(2, Console.OpenStandardError),
         !Console.IsOutputRedirected,
@@ -33,6 +33,8 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
     // must not overwrite each other's text.
     private static Stream Output(int number, Func<Stream> console)
     {
+        if (OperatingSystem.IsWindows())
+            return console();
         var direct = Descriptor(number, FileAccess.Write);
         return direct.CanSeek ? console() : direct;
     }

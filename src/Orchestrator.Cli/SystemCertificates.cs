@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Linux;
 
@@ -5,6 +6,7 @@ namespace Orchestrator.Cli;
 
 /// <summary>Makes the first connection faster. .NET gets an empty list of certificate authorities, because loading this
 /// machine's list takes long.</summary>
+[SupportedOSPlatform("linux")]
 internal static class SystemCertificates
 {
     private const string None = "/dev/null";

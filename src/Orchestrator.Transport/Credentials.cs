@@ -20,6 +20,11 @@ public sealed class Credentials
 
     public TrustedAuthorities Trusted { get; }
     public X509Certificate2 Certificate { get; }
+
+    /// <summary>The certificate for TLS. Windows and macOS take no key that is only in memory, so they import it.</summary>
+    public X509Certificate2 ClientCertificate => field ??= OperatingSystem.IsLinux() ? Certificate
+        : X509CertificateLoader.LoadPkcs12(Certificate.Export(X509ContentType.Pkcs12), password: null);
+
     public CertificateSubject Subject { get; }
     public Role Role => Subject.Role;
     public string Id => Subject.Id;
@@ -63,7 +68,8 @@ public sealed class Credentials
     /// </summary>
     public void Save(string directory)
     {
-        DurableFile.MakeDirectory(directory);
+        if (OperatingSystem.IsLinux())
+            DurableFile.MakeDirectory(directory);
         (string Name, string Text)[] files =
             [(AuthorityFile, AuthorityPem), (IdentityFile, $"{CertificatePem}\n{KeyPem}")];
         // The file that marks the end is written last, so that a crash leads to another attempt. A machine has joined
@@ -71,7 +77,7 @@ public sealed class Credentials
         if (Exist(directory))
             Array.Reverse(files);
         foreach (var (name, text) in files)
-            DurableFile.Write(Path.Combine(directory, name), Encoding.UTF8.GetBytes(text + "\n"));
+            UserFile.Write(Path.Combine(directory, name), Encoding.UTF8.GetBytes(text + "\n"));
     }
 
     public string AuthorityPem => Trusted.ToPem();

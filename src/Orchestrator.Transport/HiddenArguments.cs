@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 using System.Text;
 
 namespace Orchestrator.Transport;
@@ -17,6 +18,7 @@ public static class HiddenArguments
     /// </summary>
     /// <param name="secretOf">A function that gets the previous argument and the present one. It returns the index at
     /// which a secret begins in the present one, or the length of the argument if it has no secret.</param>
+    [SupportedOSPlatform("linux")]
     public static void Hide(Func<string, string, int> secretOf)
     {
         try

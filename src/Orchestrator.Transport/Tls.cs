@@ -20,8 +20,8 @@ public static class Tls
         TargetHost = "orchestrator",
         EnabledSslProtocols = SslProtocols.Tls13,
         ApplicationProtocols = [SslApplicationProtocol.Http2],
-        ClientCertificates = mine is null ? null : [mine.Certificate],
-        LocalCertificateSelectionCallback = mine is null ? null : (_, _, _, _, _) => mine.Certificate,
+        ClientCertificates = mine is null ? null : [mine.ClientCertificate],
+        LocalCertificateSelectionCallback = mine is null ? null : (_, _, _, _, _) => mine.ClientCertificate,
         RemoteCertificateValidationCallback = (_, peer, _, _) => peer is X509Certificate2 certificate && accept(certificate),
     };
 

@@ -19,7 +19,7 @@ internal sealed class BuildCall : IDisposable
     private readonly ConcurrentDictionary<string, ContextSource> _contexts;
     private readonly Channel<IEnumerable<BuildInput>> _inputs = Channel.CreateUnbounded<IEnumerable<BuildInput>>();
     private readonly SshForwarding _ssh;
-    private readonly ConcurrentBag<GitClone> _clones = [];
+    private readonly ConcurrentBag<IDisposable> _clones = [];
     private readonly List<Task> _cloning = [];
 
     private BuildCall(Session session, BuildJob job, BuildView view)
@@ -149,6 +149,8 @@ internal sealed class BuildCall : IDisposable
     {
         try
         {
+            if (!OperatingSystem.IsLinux())
+                throw ContextOpener.RefuseGit(wanted.Url);
             var clone = await GitClone.MakeAsync(wanted.Url, wanted.KeepGitDirectory, wanted.Commit, end.Token);
             _clones.Add(clone);
             var source = clone.Read(Dockerfiles.Ignoring.IgnoreRules.None);

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
 
@@ -32,11 +33,15 @@ internal sealed class ContextOpener(Stream input, string? cacheDirectory, TimePr
     public Task<OpenedContext> OpenAsync(string context, CancellationToken cancellation) => Directory.Exists(context)
         ? Task.FromResult(OpenDirectory(context)) : OpenRemoteAsync(context, null, false, cancellation);
 
+    public static RefusedException RefuseGit(string address) => new(
+        $"{RemoteSource.Shown(address)}: orc reads git repositories only on Linux; clone it, and use the directory");
+
     private OpenedContext OpenDirectory(string path)
     {
         var ignore = Path.Combine(path, ".dockerignore");
         return new OpenedContext(null, File.Exists(ignore) ? DockerfileSource.Read(ignore) : null,
-            rules => DirectoryContext.Read(path, rules, cacheDirectory, time));
+            rules => OperatingSystem.IsLinux()
+                ? DirectoryContext.Read(path, rules, cacheDirectory, time) : PortableContext.Read(path, rules));
     }
 
     private async Task<OpenedContext> OpenRemoteAsync(
@@ -45,7 +50,8 @@ internal sealed class ContextOpener(Stream input, string? cacheDirectory, TimePr
         if (context == "-")
             return OpenStream(input, dockerfile, needsDockerfile, "standard input");
         if (RemoteSource.IsGit(context) || context.StartsWith("github.com/", StringComparison.Ordinal))
-            return await OpenGitAsync(context, dockerfile, needsDockerfile, cancellation);
+            return OperatingSystem.IsLinux()
+                ? await OpenGitAsync(context, dockerfile, needsDockerfile, cancellation) : throw RefuseGit(context);
         if (!RemoteSource.IsUrl(context))
             throw new RefusedException(
                 $"there is no directory {context}; expected a directory, a URL or -", ExitCode.Usage);
@@ -53,6 +59,7 @@ internal sealed class ContextOpener(Stream input, string? cacheDirectory, TimePr
         return OpenStream(download, dockerfile, needsDockerfile, RemoteSource.Shown(context));
     }
 
+    [SupportedOSPlatform("linux")]
     private static async Task<OpenedContext> OpenGitAsync(
         string context, string? dockerfile, bool needsDockerfile, CancellationToken cancellation)
     {

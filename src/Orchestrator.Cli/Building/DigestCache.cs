@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Runtime.Versioning;
 using System.Text;
 using Orchestrator.Linux;
 
@@ -7,6 +8,7 @@ namespace Orchestrator.Cli.Building;
 
 /// <summary>Remembers the digests of a directory's files, so that a second build reads only changed files. A file is
 /// unchanged if its inode, size and times are the same.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class DigestCache
 {
     private const int EntryBytes = 8 * 6 + 32;

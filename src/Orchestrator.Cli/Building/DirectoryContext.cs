@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
@@ -13,6 +14,7 @@ namespace Orchestrator.Cli.Building;
 
 /// <summary>Lists the files of a directory that a build may read. Links are listed as links and never
 /// followed.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class DirectoryContext
 {
     private const int FilesMax = 2_000_000;

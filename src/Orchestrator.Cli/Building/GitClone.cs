@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
@@ -9,6 +10,7 @@ namespace Orchestrator.Cli.Building;
 
 /// <summary>The files of a git repository in a temporary directory. The program git runs with the user's credentials,
 /// but it asks no questions and runs no program that the repository names.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class GitClone : IDisposable
 {
     private const int OutputCharsMax = 4000;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text;
 using Grpc.Core;
 using Orchestrator.Cli.Terminal;
-using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -55,19 +55,14 @@ internal static class BackupCommand
         try
         {
             long size;
-            await using (var file = new FileStream(unfinished, new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            }))
+            await using (var file = UserFile.CreatePrivate(unfinished))
             {
                 await foreach (var piece in data.ReadAllAsync(cancellation))
                     await file.WriteAsync(piece.Data.Memory, cancellation);
                 file.Flush(flushToDisk: true);
                 size = file.Length;
             }
-            DurableFile.Rename(unfinished, target);
+            UserFile.Rename(unfinished, target);
             return size;
         }
         finally

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Compose;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
@@ -16,7 +17,7 @@ internal sealed class OfferedProject
     public OfferedProject(ComposeResult compose)
     {
         _stack = compose.Spec!.Name;
-        var paths = compose.ProjectPaths.Where(p => !ProjectArchive.IsSpecial(p.Local)).ToDictionary(p => p.Source);
+        var paths = compose.ProjectPaths.Where(p => !LocalEntries.IsSpecial(p.Local)).ToDictionary(p => p.Source);
         Offer.Paths.Add(PathGrouping.Of(compose.Spec, paths.ToDictionary(p => p.Key, p => KindOf(p.Value.Local))));
         foreach (var offered in Offer.Paths)
             Pack(offered, paths[offered.Path]);

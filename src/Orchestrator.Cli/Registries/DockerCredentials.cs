@@ -29,7 +29,7 @@ internal sealed class DockerCredentials(Func<string, string?> environment)
 
     private string ConfigPath() => environment("DOCKER_CONFIG") is { Length: > 0 } directory
         ? Path.Combine(directory, "config.json")
-        : Path.Combine(environment("HOME") ?? "/root", ".docker", "config.json");
+        : Path.Combine(environment("HOME") ?? environment("USERPROFILE") ?? "/root", ".docker", "config.json");
 
     private static DockerConfig? Read(string path)
     {

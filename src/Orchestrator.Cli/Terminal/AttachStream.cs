@@ -62,9 +62,10 @@ internal sealed class AttachStream(Session session, AttachStart start, DetachKey
 
     private IEnumerable<IDisposable> Signals(bool raw)
     {
-        if (raw || (start.Tty && !Console.IsInputRedirected))
-            yield return PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => _input.Writer.TryWrite(new AttachInput { Resize = RawTerminal.Size() }));
-        if (!proxySignals)
+        if ((raw || (start.Tty && !Console.IsInputRedirected))
+            && RawTerminal.WatchSize(size => _input.Writer.TryWrite(new AttachInput { Resize = size })) is { } watch)
+            yield return watch;
+        if (!proxySignals || !OperatingSystem.IsLinux())
             yield break;
         foreach (var number in s_signals)
             yield return PosixSignalRegistration.Create((PosixSignal)number, context =>

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
@@ -31,7 +30,8 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
         using var ended = new CancellationTokenSource();
         using var call = open(ended.Token);
         await call.RequestStream.WriteAsync(new ExecInput { Start = start }, cancellation);
-        using var resized = terminal is null ? null : PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => _input.Writer.TryWrite(new ExecInput { Resize = RawTerminal.Size() }));
+        using var resized = terminal is null ? null
+            : RawTerminal.WatchSize(size => _input.Writer.TryWrite(new ExecInput { Resize = size }));
         using var interrupted = cancellation.Register(() => InterruptThenGiveUp(ended));
         var sending = SendAsync(call.RequestStream, ended.Token);
         var reading = start.Interactive ? ReadInputAsync(ended.Token) : Task.CompletedTask;

@@ -1,34 +1,29 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Terminal;
 
-/// <summary>Sets the user's terminal to raw mode until it is disposed, so that every key goes to the container. It
-/// calls the program <c>stty</c> to change the terminal.</summary>
-internal sealed class RawTerminal : IDisposable
+/// <summary>Sets the user's terminal to raw mode until it is disposed, so that every key goes to the container. On
+/// Unix, it calls the program <c>stty</c> to change the terminal.</summary>
+internal sealed class RawTerminal(Action restore) : IDisposable
 {
-    private readonly string _saved;
-
-    private RawTerminal(string saved) => _saved = saved;
-
-    public static RawTerminal Open()
-    {
-        var terminal = new RawTerminal(Stty("-g"));
-        Stty("raw", "-echo");
-        return terminal;
-    }
+    public static RawTerminal Open() =>
+        new(OperatingSystem.IsWindows() ? WindowsConsole.MakeRaw() : Change("raw", "-echo"));
 
     /// <summary>Hides typed text until the result is disposed.</summary>
-    public static RawTerminal WithoutEcho()
-    {
-        var terminal = new RawTerminal(Stty("-g"));
-        Stty("-echo");
-        return terminal;
-    }
+    public static RawTerminal WithoutEcho() =>
+        new(OperatingSystem.IsWindows() ? WindowsConsole.HideInput() : Change("-echo"));
+
+    /// <summary>Reports each new size until the result is disposed. Windows has no signal for it.</summary>
+    public static IDisposable? WatchSize(Action<TerminalSize> changed) => OperatingSystem.IsWindows() ? null
+        : PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => changed(Size()));
 
     public static TerminalSize Size()
     {
+        if (OperatingSystem.IsWindows())
+            return new() { Rows = (uint)Console.WindowHeight, Columns = (uint)Console.WindowWidth };
         var size = Stty("size").Split(' ');
         return size is [var rows, var columns]
             ? new TerminalSize { Rows = uint.Parse(rows, CultureInfo.InvariantCulture), Columns = uint.Parse(columns, CultureInfo.InvariantCulture) }
@@ -41,6 +36,8 @@ internal sealed class RawTerminal : IDisposable
     {
         try
         {
+            if (!OperatingSystem.IsLinux())
+                return Console.WindowWidth;
             return Stty("-F", "/dev/tty", "size").Split(' ') is [_, var columns] && int.TryParse(columns, out var width) ? width : 0;
         }
         catch (IOException)
@@ -49,7 +46,14 @@ internal sealed class RawTerminal : IDisposable
         }
     }
 
-    public void Dispose() => Stty(_saved);
+    public void Dispose() => restore();
+
+    private static Action Change(params string[] settings)
+    {
+        var saved = Stty("-g");
+        Stty(settings);
+        return () => Stty(saved);
+    }
 
     private static string Stty(params string[] arguments)
     {

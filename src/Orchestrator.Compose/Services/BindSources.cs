@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Model.Templating;
 using Orchestrator.Model.Volumes;
@@ -19,7 +20,7 @@ internal sealed class BindSources
     {
         var (written, project) = (mount.Source, Path.GetFullPath(item.PathOf(".")));
         var local = Path.GetFullPath(item.PathOf(written));
-        mount.Source = local;
+        mount.Source = NodePaths.Of(written, local);
         var source = DataPaths.Of(mount);
         var isOfProject = written.StartsWith('/') ? project != "/" && DataPaths.IsWithin(local, project)
             : !written.StartsWith('~');

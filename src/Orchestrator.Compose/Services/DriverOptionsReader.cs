@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;
@@ -37,7 +38,7 @@ internal static class DriverOptionsReader
     // other bind mounts.
     private static void MakeAbsolute(Field field, VolumeSpec volume, string device)
     {
-        var path = Path.GetFullPath(field.PathOf(device));
+        var path = NodePaths.Of(device, Path.GetFullPath(field.PathOf(device)));
         field.Warn($"uses the directory {path} of the node, which must exist on every node that uses the volume");
         volume.DriverOptions["device"] = path;
     }

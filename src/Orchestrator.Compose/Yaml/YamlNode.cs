@@ -14,7 +14,7 @@ internal sealed class Origin(string file, string directory, Func<string, string?
 
     /// <summary>Resolves a path from the file's directory, or from the user's home directory for "~".</summary>
     public string PathOf(string path) => path is "~" or ['~', '/', ..]
-        ? Path.Combine(lookup("HOME") ?? "/", path[1..].TrimStart('/'))
+        ? Path.Combine(lookup("HOME") ?? lookup("USERPROFILE") ?? "/", path[1..].TrimStart('/'))
         : Path.Combine(directory, path);
 }
 

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
@@ -7,6 +8,7 @@ namespace Orchestrator.Oci.Archives;
 /// their directory. Names and paths are in the form of <see cref="ByteName"/>.</summary>
 /// <param name="tar">Receives the entries.</param>
 /// <param name="cancellation">Cancels the work.</param>
+[SupportedOSPlatform("linux")]
 public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
 {
     // The kernel opens no longer path, so an archive with one could not be unpacked.

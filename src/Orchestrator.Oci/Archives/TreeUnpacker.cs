@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
@@ -5,6 +6,7 @@ namespace Orchestrator.Oci.Archives;
 
 /// <summary>Unpacks a tar into a directory. A hostile program may replace files by links meanwhile, so owners and modes
 /// are set by descriptors.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, CancellationToken cancellation)
 {
     private const uint NewDirectory = 0x1ed;

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Chunks;
 
@@ -5,6 +6,7 @@ namespace Orchestrator.Oci.Content;
 
 /// <summary>Keeps lists of the chunks of a store's large blobs, so that another node fetches only the chunks that it
 /// lacks. They are made in the background, because a pull need not wait for them. The class is thread-safe.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class ChunkLists : IDisposable
 {
     /// <summary>Copying a smaller blob takes no longer than looking for its chunks.</summary>

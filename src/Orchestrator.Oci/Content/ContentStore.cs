@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 
 namespace Orchestrator.Oci.Content;
@@ -5,6 +6,7 @@ namespace Orchestrator.Oci.Content;
 /// <summary>Stores blobs in a directory by their digest: layers, configs, manifests and indexes. Each blob is written
 /// to a temporary file and then renamed, so that it is always complete. Only one process may have a store open. The
 /// class is thread-safe.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class ContentStore : IDisposable
 {
     // Blobs are readable by all users, because the process that shares images has a user of its own. Other users still

@@ -1,9 +1,11 @@
+using System.Runtime.Versioning;
 using System.Text.Json;
 
 namespace Orchestrator.Oci.Content;
 
 /// <summary>Keeps the list of a store's images and their names. Each image is a file, <c>images/HEX.json</c>. A name
 /// belongs to the image that got it last. The class is thread-safe.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class ImageCatalog
 {
     private readonly ContentStore _content;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Grpc.Core;
-using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -80,7 +80,7 @@ internal static class ArchiveCommands
                 await CopyAsync(chunks, file, cancellation);
                 file.Flush(flushToDisk: true);
             }
-            DurableFile.Rename(unfinished, path);
+            UserFile.Rename(unfinished, path);
         }
         finally
         {

@@ -1,5 +1,7 @@
+using System.Runtime.Versioning;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
@@ -65,22 +67,34 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink, b
             throw new RefusedException($"there is no directory {parent}");
         var contents = path.EndsWith("/.", StringComparison.Ordinal) || path.Trim('/').Length == 0;
         string? root = null;
-        using var directory = ByteDirectory.Open(parent + "/.");
-        var options = new UnpackOptions
-        {
-            Name = into ? null : ByteName.FromText(Path.GetFileName(target)),
-            ModeMask = archive ? 0xfffu : 0x1ffu,
-            FollowsLinks = false,
-            Accepts = entry => Accepts(entry, root ??= contents ? "" : FirstPart(entry)),
-        };
+        bool IsAccepted(TarEntry entry) => Accepts(entry, root ??= contents ? "" : FirstPart(entry));
+        var name = into ? null : Path.GetFileName(target);
         try
         {
-            new TreeUnpacker(directory, options, cancellation).Unpack(tar);
+            if (OperatingSystem.IsLinux())
+                Unpack(tar, parent, name, IsAccepted, cancellation);
+            else
+                new PortableUnpacker(parent, name, IsAccepted).Unpack(tar);
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
             throw new RefusedException($"{target}: {e.Message}");
         }
+    }
+
+    [SupportedOSPlatform("linux")]
+    private void Unpack(
+        Stream tar, string parent, string? name, Func<TarEntry, bool> accepts, CancellationToken cancellation)
+    {
+        using var directory = ByteDirectory.Open(parent + "/.");
+        var options = new UnpackOptions
+        {
+            Name = name is null ? null : ByteName.FromText(name),
+            ModeMask = archive ? 0xfffu : 0x1ffu,
+            FollowsLinks = false,
+            Accepts = accepts,
+        };
+        new TreeUnpacker(directory, options, cancellation).Unpack(tar);
     }
 
     // A malicious container could send entries that replace other files in the target directory.
@@ -98,7 +112,8 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink, b
         return false;
     }
 
-    private static string FirstPart(TarEntry entry) => TreeUnpacker.PartsOf(entry.Name).FirstOrDefault("");
+    private static string FirstPart(TarEntry entry) =>
+        System.Text.Encoding.Latin1.GetString(entry.Name).Split('/').FirstOrDefault(part => part is not ("" or "."), "");
 
     private async Task InAsync(string source, string container, string path, CancellationToken cancellation)
     {
@@ -140,6 +155,11 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink, b
 
     private static void Pack(Stream output, string path, string name, CancellationToken cancellation)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            LocalEntries.Pack(LocalEntries.Walk(LocalEntries.At(path), name), output);
+            return;
+        }
         var (tar, full) = (new TarWriter(output), Path.GetFullPath(path).TrimEnd('/'));
         var isContents = name == "." || full.Length == 0;
         using var parent = ByteDirectory.Open((isContents ? full : Path.GetDirectoryName(full)) + "/.");
@@ -160,5 +180,6 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink, b
     /// one that begins with . or /, is on this machine.</summary>
     private static (string? Container, string Path) Split(string text, bool hasStack) =>
         text.Split(':', 2) is [[not ('/' or '.'), ..] name, var path] && name.Count('/') <= (hasStack ? 1 : 0)
+            && !Path.IsPathFullyQualified(text)
             ? (name, path) : (null, text);
 }

@@ -3,8 +3,8 @@ using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Backups;
-using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -97,7 +97,7 @@ internal static class VolumeTransferCommands
                 sum = await ReceiveAsync(data, file, cancellation);
                 file.Flush(flushToDisk: true);
             }
-            DurableFile.Rename(unfinished, path);
+            UserFile.Rename(unfinished, path);
             return sum;
         }
         finally
