@@ -290,6 +290,8 @@ internal sealed class ReplicaRunner : IDisposable
         using var turn = await _machine.TakeTurnAsync(cancellationToken);
         Observe(Observed.At(ReplicaState.Starting));
         await _machine.StartAsync(Assignment, lease, cancellationToken);
+        if (lease is not null)
+            _machine.Lease.CatchUp(lease);
         await NoteRunningAsync();
     }
 

@@ -64,6 +64,17 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
         renew(sentMs);
     }
 
+    /// <summary>Gives a container that has just started the renewals since its lease was taken. Otherwise it could be
+    /// killed before <see cref="IsOver"/> lets it get its stop signal.</summary>
+    public void CatchUp(ContainerLease lease)
+    {
+        long heardMs;
+        lock (_lock)
+            heardMs = _heardMs;
+        if (heardMs > lease.FromMs)
+            renew(heardMs);
+    }
+
     /// <summary>Returns whether the replica must stop, because the servers have not confirmed this node for too
     /// long.</summary>
     public bool IsOver(ServiceSpec spec)
