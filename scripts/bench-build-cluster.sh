@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Changes one line of a Python app in a 300 MB image, on a cluster of three workers. Prints the time from `orc apply`
-# until the new version answers on all nodes. Also prints how many bytes the node that builds the image sends meanwhile.
+# Changes one line of a Python app in a 300 MB image, on a client without an agent. Prints the time from `orc apply`
+# until the new version answers on three workers. Also prints how many bytes the node that builds sends meanwhile.
 # ROUNDS is the number of rounds. ORC_BIN names a directory with other programs than out/bin.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,10 +13,8 @@ dir=${BENCH_DIR:-/var/tmp/orc-bench-builds}
 lab=integration/lab.sh
 bin=$(realpath "${ORC_BIN:-out/bin}")
 client() { $lab run "$dir" client "$@"; }
-on_worker() {
-  HOME=$dir/home ORC_CONTEXT=$dir/admin.json ORC_ENGINE=$dir/agent1/run/engine.sock \
-    $lab run "$dir" agent1 "$bin/orc" "$@"
-}
+on_worker() { ORC_ENGINE=$dir/agent1/run/engine.sock $lab run "$dir" agent1 "$bin/orc" "$@"; }
+on_client() { HOME=$dir/home ORC_CONTEXT=$dir/admin.json ORC_ENGINE=$dir/none client "$bin/orc" "$@"; }
 median() { sort -n | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }'; }
 sent() { client awk '$1 == "p-agent1:" { print $2 }' /proc/net/dev; }
 
@@ -62,7 +60,7 @@ answers() { # TEXT
 for round in $(seq 0 "$rounds"); do
   write_app "version $round"
   before=$(sent) start=$(date +%s%N)
-  on_worker apply -f "$dir/app/compose.yaml" --settle 0ms >"$dir/apply.log" 2>&1 ||
+  on_client apply -f "$dir/app/compose.yaml" --build-node agent1 --settle 0ms >"$dir/apply.log" 2>&1 ||
     { cat "$dir/apply.log" >&2; exit 1; }
   until answers "version $round"; do sleep 0.02; done
   [ "$round" -eq 0 ] && continue
