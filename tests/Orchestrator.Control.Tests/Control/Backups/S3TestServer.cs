@@ -21,7 +21,7 @@ internal sealed class S3TestServer : IAsyncDisposable
     public static async Task<S3TestServer> StartAsync()
     {
         if (!File.Exists(s_program))
-            Assert.Skip("needs SeaweedFS: scripts/seaweedfs.sh");
+            Assert.Skip("needs SeaweedFS: scripts/conda.sh");
         var server = new S3TestServer();
         await server.RunAsync();
         return server;
