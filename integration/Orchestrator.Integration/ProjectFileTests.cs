@@ -113,7 +113,8 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
             (await lab.OrcAsync("exec", Lab.Text(replica, "id"), "cat", file)).Succeeded()));
 
     private async Task OnLaptopAsync(string script) =>
-        (await lab.ScriptAsync("run", "laptop", "sh", "-ec", $"mkdir -p {Project}; cd {Project}; {script}")).Succeeded();
+        (await lab.ScriptAsync("run", "laptop", "sh", "-ec", $"mkdir -p {Project}; cd {Project}; {script}"))
+            .Succeeded();
 
     private async Task WriteAsync(string? volumes, params (string Name, string Content)[] files)
     {

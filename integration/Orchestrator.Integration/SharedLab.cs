@@ -60,7 +60,8 @@ internal sealed class SharedLab(Lab lab)
         await Wait.UntilAsync("the end of all replicas", async () => (await lab.OrcListAsync("ps")).Count == 0);
         (await lab.OrcAsync("volume", "prune", "--cluster", "--force")).Succeeded();
         foreach (var path in (await lab.OrcListAsync("volume", "ls")).Where(v => Lab.Text(v!, "name").StartsWith('/')))
-            await lab.OrcAsync("volume", "rm", "--force", Lab.Text(path!, "name"), "--node", Lab.Text(path!, "hostname"));
+            await lab.OrcAsync(
+                "volume", "rm", "--force", Lab.Text(path!, "name"), "--node", Lab.Text(path!, "hostname"));
         string[] allButContext = [lab.Laptop, "-mindepth", "1", "!", "-name", "admin.json", "-delete"];
         (await TestCommands.RunAsync("find", allButContext)).Succeeded();
     }

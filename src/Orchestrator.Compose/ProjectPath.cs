@@ -4,5 +4,5 @@ namespace Orchestrator.Compose;
 /// <param name="Source">The path on the nodes.</param>
 /// <param name="Local">The path on the user's machine.</param>
 /// <param name="Project">The directory that links must not leave. It contains the compose file and the path.</param>
-/// <param name="Place">The file, line and field of the mount, with the path as it was written.</param>
-public sealed record ProjectPath(string Source, string Local, string Project, Diagnostic Place);
+/// <param name="Place">The file, line and field of the mount.</param>
+public sealed record ProjectPath(string Source, string Local, string Project, string Place);

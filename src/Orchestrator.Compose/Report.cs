@@ -22,12 +22,9 @@ internal sealed record Report(string File)
 
     public IReadOnlyList<Diagnostic> Warnings => InOrder(_warnings);
 
-    public void Error(Position at, string field, string message) => _errors.Add(Describe(at, field, message));
+    public void Error(Position at, string field, string message) => _errors.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
 
-    public void Warn(Position at, string field, string message) => _warnings.Add(Describe(at, field, message));
-
-    public Diagnostic Describe(Position at, string field, string message) =>
-        new(at.Origin?.File ?? File, at.Line, at.Column, field, message);
+    public void Warn(Position at, string field, string message) => _warnings.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
 
     /// <summary>
     /// Registers a compose file. Messages are sorted by file in the order of these calls. Messages about other files

@@ -48,7 +48,8 @@ public sealed record AdminContext(IReadOnlyList<string> Servers, string Ca, stri
     public static AdminContext Of(Credentials credentials, IReadOnlyList<string> servers) =>
         new(servers, credentials.AuthorityPem, credentials.CertificatePem, credentials.KeyPem);
 
-    public void Save(string path) => UserFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, AdminContextJson.Default.AdminContext));
+    public void Save(string path) =>
+        UserFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, AdminContextJson.Default.AdminContext));
 
     public Credentials ToCredentials() => Credentials.FromPem(Ca, Certificate, Key);
 }

@@ -21,7 +21,7 @@ public sealed class Credentials
     public TrustedAuthorities Trusted { get; }
     public X509Certificate2 Certificate { get; }
 
-    /// <summary>The certificate for TLS. Windows and macOS take no key that is only in memory, so they import it.</summary>
+    /// <summary>The certificate for TLS. Windows and macOS need an imported key, not one in memory.</summary>
     public X509Certificate2 ClientCertificate => field ??= OperatingSystem.IsLinux() ? Certificate
         : X509CertificateLoader.LoadPkcs12(Certificate.Export(X509ContentType.Pkcs12), password: null);
 

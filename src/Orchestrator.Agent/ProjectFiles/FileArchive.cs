@@ -30,7 +30,8 @@ internal sealed record FileArchive(SentFiles Sent, StoredFiles Stored, Func<Desc
         {
             KeepsOwners = true, IsWhole = true, FollowsLinks = false, ModeMask = ModesWithoutSetId,
             ModifiedSeconds = Stored.CreatedMs / 1000,
-            Accepts = entry => entry.Kind is TarEntryKind.Regular or TarEntryKind.Directory or TarEntryKind.SymbolicLink,
+            Accepts = entry =>
+                entry.Kind is TarEntryKind.Regular or TarEntryKind.Directory or TarEntryKind.SymbolicLink,
         };
         new TreeUnpacker(root, options, CancellationToken.None).Unpack(tar);
         return PathIn(directory);

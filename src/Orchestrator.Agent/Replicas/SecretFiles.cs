@@ -39,7 +39,8 @@ internal sealed class SecretFiles(
 
     /// <summary>Writes the files.</summary>
     /// <exception cref="ContainerException">A template cannot be filled in.</exception>
-    public IReadOnlyList<ContainerMount> Make(Assignment replica, IReadOnlyDictionary<string, SecretContent> contents) =>
+    public IReadOnlyList<ContainerMount> Make(
+        Assignment replica, IReadOnlyDictionary<string, SecretContent> contents) =>
         replica.Spec.Container.Secrets is { Count: > 0 } mounts
             ? Write(replica.ReplicaId, mounts, new SecretRendering(replica, contents, _node)) : [];
 

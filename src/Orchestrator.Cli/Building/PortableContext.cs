@@ -31,7 +31,8 @@ internal static class PortableContext
         var matches = new Dictionary<string, IgnoreMatch>(StringComparer.Ordinal);
         bool IsIgnored(string name) =>
             (matches[name] = rules.Check(name, matches.GetValueOrDefault(ParentOf(name)))).IsIgnored;
-        var all = LocalEntries.Walk(root, ".", name => name == "." || !IsIgnored(name) || rules.HasExceptionsBelow(name))
+        var all = LocalEntries
+            .Walk(root, ".", name => name == "." || !IsIgnored(name) || rules.HasExceptionsBelow(name))
             .Skip(1).ToList();
         var kept = new HashSet<string>(StringComparer.Ordinal);
         foreach (var name in all.Select(found => found.Entry.DisplayName).Where(name => !IsIgnored(name)))

@@ -32,12 +32,14 @@ internal static class LocalEntries
                 yield return found;
     }
 
-    public static FileSystemInfo At(string path) => Directory.Exists(path) ? new DirectoryInfo(path) : new FileInfo(path);
+    public static FileSystemInfo At(string path) =>
+        Directory.Exists(path) ? new DirectoryInfo(path) : new FileInfo(path);
 
     /// <summary>Returns whether a path is a socket, a pipe or a device. Other systems than Linux show such a path as an
     /// empty file, so an empty file must not be opened.</summary>
     public static bool IsSpecial(string path) => OperatingSystem.IsLinux()
-        && FileSystem.Status(path)?.Kind is not (null or FileKind.Regular or FileKind.Directory or FileKind.SymbolicLink);
+        && FileSystem.Status(path)?.Kind
+            is not (null or FileKind.Regular or FileKind.Directory or FileKind.SymbolicLink);
 
     /// <summary>Writes entries of <see cref="Walk"/> as a tar.</summary>
     public static void Pack(IEnumerable<(FileSystemInfo File, TarEntry Entry)> entries, Stream tar)

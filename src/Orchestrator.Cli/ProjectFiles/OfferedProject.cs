@@ -43,7 +43,8 @@ internal sealed class OfferedProject
     }
 
     /// <summary>Returns a warning for each path if the servers are of a release that takes no files.</summary>
-    public IEnumerable<string> WarningsFor(ProjectAnswer? answer) => answer is not null ? [] : Offer.Paths.Select(path =>
+    public IEnumerable<string> WarningsFor(ProjectAnswer? answer) => answer is not null ? []
+        : Offer.Paths.Select(path =>
         $"{path.Place}: uses the path {path.Path} of the node, because the servers are too old to take its files");
 
     private static LocalKind KindOf(string path) =>
@@ -51,7 +52,7 @@ internal sealed class OfferedProject
 
     private void Pack(OfferedPath offered, ProjectPath path)
     {
-        offered.Place = $"{path.Place.File}:{path.Place.Line}: {path.Place.Field}";
+        offered.Place = path.Place;
         try
         {
             if (HasFiles(path.Local, offered.Delivery))
@@ -92,7 +93,8 @@ internal sealed class OfferedProject
     {
         var archive = _archives[path];
         await session.Error.WriteLineAsync($"sending {Text.OneLine(path)} ({Amount.Bytes(archive.Length)})");
-        using var call = new ProjectUploads.ProjectUploadsClient(session.Servers).Upload(cancellationToken: cancellation);
+        using var call = new ProjectUploads.ProjectUploadsClient(session.Servers)
+            .Upload(cancellationToken: cancellation);
         await call.RequestStream.WriteAsync(new() { Stack = _stack, Path = path }, cancellation);
         foreach (var part in archive.Chunk(FileLimits.PartBytes))
             await call.RequestStream.WriteAsync(new() { Part = UnsafeByteOperations.UnsafeWrap(part) }, cancellation);

@@ -14,7 +14,8 @@ internal sealed class BindSources
     private readonly List<ProjectPath> _sent = [];
     private readonly HashSet<string> _ofNodes = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<ProjectPath> Sent => [.. _sent.Where(p => !_ofNodes.Contains(p.Source)).DistinctBy(p => p.Source)];
+    public IReadOnlyList<ProjectPath> Sent =>
+        [.. _sent.Where(p => !_ofNodes.Contains(p.Source)).DistinctBy(p => p.Source)];
 
     public void Resolve(Field item, MountSpec mount)
     {
@@ -28,7 +29,7 @@ internal sealed class BindSources
             _ofNodes.Add(source ?? "");
         else if (source is not null && isOfProject && mount.Propagation.Length == 0 && !TextTemplate.IsTemplate(source))
             _sent.Add(new(source, Path.TrimEndingDirectorySeparator(local), Containing(project, local),
-                item.Report.Describe(item.Node.At, item.Path, written)));
+                $"{item.Node.At.Origin!.File}:{item.Node.At.Line}: {item.Path}"));
         else if (!written.StartsWith('/'))
             item.Report.Warn(item.Node.At, item.Path,
                 $"uses the path {mount.Source} of the node; files of this machine are not copied there");

@@ -43,7 +43,7 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
     {
         if (offer.Paths.Count > FileLimits.PathsMost)
             throw Refusals.Invalid(
-                $"the services mount {offer.Paths.Count} paths of the project; at most {FileLimits.PathsMost} are sent");
+                $"the stack mounts {offer.Paths.Count} paths of the project; at most {FileLimits.PathsMost} are sent");
         foreach (var path in offer.Paths)
             if (path.Path != DataPaths.Normalize(path.Path) || path.Path.Split('/').Contains("..")
                 || !Enum.IsDefined(path.Delivery) || path.Sources.Any(source => !DataPaths.IsWithin(source, path.Path))

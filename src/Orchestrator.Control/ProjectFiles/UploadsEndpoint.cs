@@ -99,6 +99,7 @@ internal sealed class UploadsEndpoint(
     }
 
     private static IEnumerable<IMessage> PartsOf(RegistryManifest manifest, byte[] blob) => blob
-        .Chunk(FileLimits.PartBytes).Select(part => new StoreBlobRequest { Part = UnsafeByteOperations.UnsafeWrap(part) })
+        .Chunk(FileLimits.PartBytes)
+        .Select(part => new StoreBlobRequest { Part = UnsafeByteOperations.UnsafeWrap(part) })
         .Prepend(new() { Digest = manifest.Digest, Size = manifest.Size });
 }

@@ -40,7 +40,8 @@ public sealed class DeliveredPaths
 
     /// <summary>Returns whether somebody has changed a file that the cluster has written.</summary>
     public bool IsRewritten(string file) =>
-        _all.GetValueOrDefault(file) is { Stamps.Length: > 0, IsRemoved: false } && File.Exists(file) && !IsUnchanged(file);
+        _all.GetValueOrDefault(file) is { Stamps.Length: > 0, IsRemoved: false }
+        && File.Exists(file) && !IsUnchanged(file);
 
     /// <summary>Fills a directory that is missing or empty, or completes a filling that a crash has ended.</summary>
     /// <param name="directory">The directory.</param>

@@ -26,7 +26,8 @@ public sealed record VolumeInfo(
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(Path.Combine(directory, FileName)), VolumeJson.Default.VolumeInfo)
+            return JsonSerializer.Deserialize(
+                File.ReadAllBytes(Path.Combine(directory, FileName)), VolumeJson.Default.VolumeInfo)
                 is { Labels: not null } whole ? whole : Unknown(directory);
         }
         catch (Exception e) when (e is IOException or JsonException)

@@ -25,6 +25,7 @@ public static class SentMounts
         var (old, now) = (Of(before).ToLookup(f => f.Path), Of(after).ToLookup(f => f.Path));
         return from path in old.Union(now).Select(files => files.Key).Distinct().Order(StringComparer.Ordinal)
                where !old[path].SequenceEqual(now[path])
-               select $"files of {path}: {(!old.Contains(path) ? "sent" : now.Contains(path) ? "changed" : "not sent")}";
+               let change = !old.Contains(path) ? "sent" : now.Contains(path) ? "changed" : "not sent"
+               select $"files of {path}: {change}";
     }
 }

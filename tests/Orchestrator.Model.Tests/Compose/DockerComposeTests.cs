@@ -23,7 +23,8 @@ public sealed class DockerComposeTests : IDisposable
         configs: {conf: {content: text}}
         """;
 
-    private static readonly string s_program = Path.Combine(SourceTree.Root, ".cache/docker-compose/bin/docker-compose");
+    private static readonly string s_program =
+        Path.Combine(SourceTree.Root, ".cache/docker-compose/bin/docker-compose");
 
     private static readonly string[] s_forms =
         [.. File.ReadLines(Path.Combine(SourceTree.Root, "tests/Orchestrator.Model.Tests/Compose/service-forms.txt"))

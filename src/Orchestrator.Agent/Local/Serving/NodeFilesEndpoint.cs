@@ -21,7 +21,8 @@ internal sealed class NodeFilesEndpoint(FileDeliveries deliveries, RegistryNode 
         IAsyncStreamReader<StoreBlobRequest> requests, ServerCallContext context)
     {
         var stop = context.CancellationToken;
-        var first = await requests.MoveNext(stop) ? requests.Current : throw LocalRefusal.Invalid("the blob is missing");
+        var first = await requests.MoveNext(stop) ? requests.Current
+            : throw LocalRefusal.Invalid("the blob is missing");
         await using var parts = new ChunkStream(
             async () => await requests.MoveNext(stop) ? requests.Current.Part.Memory : default);
         await registry.StoreAsync(

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Cli.LocalFiles;
@@ -113,7 +114,7 @@ internal sealed class CopyFlow(Session session, bool archive, bool followLink, b
     }
 
     private static string FirstPart(TarEntry entry) =>
-        System.Text.Encoding.Latin1.GetString(entry.Name).Split('/').FirstOrDefault(part => part is not ("" or "."), "");
+        Encoding.Latin1.GetString(entry.Name).Split('/').FirstOrDefault(part => part is not ("" or "."), "");
 
     private async Task InAsync(string source, string container, string path, CancellationToken cancellation)
     {
