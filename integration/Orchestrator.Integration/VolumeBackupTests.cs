@@ -34,7 +34,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         await CheckFailuresAsync();
         (await ScheduleAsync("--at", "every 1m", "--keep", "2", "--before", Dump, "--after", "rm /pg/dump.sql"))
             .Succeeded();
-        var first = Assert.Single(Directory.GetFiles(Place));
+        var first = Assert.Single(Backups());
         Assert.NotEqual(0, (await ExecAsync("test", "-e", "/pg/dump.sql")).ExitCode);
         await CheckRestoreFromFileAsync(await _lab.CopyToAsync("laptop", first));
         (await QueryAsync("insert into notes values ('second')")).Succeeded();

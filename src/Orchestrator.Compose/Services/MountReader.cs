@@ -21,7 +21,7 @@ internal static class MountReader
         { "target", (f, m) => m.Target = f.Text("an absolute path") ?? "" },
         { "read_only", (f, m) => m.ReadOnly = f.Flag() ?? false },
         { "x-orc-shared", (f, m) => m.Shared = f.Flag() ?? false },
-        { BindSources.Key, (f, _) => f.Flag() },
+        { "x-orc-send", (f, _) => f.Flag() },
         { "consistency", (f, _) => f.Warn("has no effect: the container sees the node's own files") },
         { "bind", (f, m) => s_bindKeys!.Read(f, m) },
         { "volume", (f, m) => s_volumeKeys!.Read(f, m) },
