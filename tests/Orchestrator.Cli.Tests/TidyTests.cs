@@ -25,7 +25,7 @@ public sealed class TidyTests
         ["Control"] = ["Backups", "Linux", "Model", "Oci", "Transport", "Upgrading"],
         ["Engine"] = ["Dockerfiles", "Oci", "Linux", "Keeping"],
         ["Http"] = ["Linux", "Model"],
-        ["Agent"] = ["Display", "Engine", "Http", "Oci", "Linux", "Model", "Transport", "Upgrading"],
+        ["Agent"] = ["Backups", "Display", "Engine", "Http", "Oci", "Linux", "Model", "Transport", "Upgrading"],
         ["Runtime"] = ["Oci", "Linux", "Keeping"],
         ["BuildContexts"] = ["Display", "Dockerfiles"],
         ["Setup"] = ["Transport", "Upgrading"],
