@@ -42,9 +42,9 @@ internal sealed class ServingCertificate(
                     await RenewAsync(stop);
                 (isDue, pause) = (false, s_period);
             }
-            catch (Exception e) when (e is RpcException or IOException or CryptographicException
-                && !stop.IsCancellationRequested)
+            catch (Exception e) when (e is RpcException or IOException or CryptographicException)
             {
+                stop.ThrowIfCancellationRequested();
                 pause = pause < s_period / 2 ? pause * 2 : s_period;
                 if (pause > s_quiet)
                     logger.LogWarning(
