@@ -46,6 +46,7 @@ public sealed class RegistryTrustTests : IDisposable
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(issuer is null, false, 0, true));
         var (from, until) = (DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        return issuer is null ? request.CreateSelfSigned(from, until) : request.Create(issuer, from, until, [1, 2, 3]);
+        return issuer is null ? request.CreateSelfSigned(from, until)
+            : request.Create(issuer, issuer.NotBefore, issuer.NotAfter, [1, 2, 3]);
     }
 }
