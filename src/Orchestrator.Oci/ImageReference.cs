@@ -26,6 +26,10 @@ public sealed partial record ImageReference
     /// <summary>The identifier for requests to the registry: the digest if there is one, otherwise the tag.</summary>
     public string Identifier => Digest?.ToString() ?? Tag ?? "latest";
 
+    /// <summary>The repository as Docker shows it, without the parts that users of Docker Hub leave out.</summary>
+    public string ShortName => Registry != DefaultRegistry ? $"{Registry}/{Repository}"
+        : Repository.Split('/') is ["library", var name] ? name : Repository;
+
     /// <summary>Parses a reference with Docker's rules. The default registry is docker.io, where a name without a slash
     /// is in library/. Without a tag or a digest, the tag is latest.</summary>
     /// <exception cref="FormatException">The text is not a valid reference; the message names the wrong part and the
@@ -92,8 +96,15 @@ public sealed partial record ImageReference
         var isRegistry = first == "localhost" || first.AsSpan().ContainsAny('.', ':') || !string.Equals(first, first.ToLowerInvariant(), StringComparison.Ordinal);
         if (!isRegistry)
             return (DefaultRegistry, name);
-        return (first is "index.docker.io" or "registry-1.docker.io" ? DefaultRegistry : first, name[(slash + 1)..]);
+        return (NormalRegistry(first), name[(slash + 1)..]);
     }
+
+    /// <summary>Returns a name with its registry and its tag. A malformed name stays as it is.</summary>
+    public static string Complete(string name) => TryParse(name, out var image, out _) ? image.ToString() : name;
+
+    /// <summary>Returns the name of a registry as references have it. Docker Hub has several names.</summary>
+    public static string NormalRegistry(string name) =>
+        name is "index.docker.io" or "registry-1.docker.io" or "https://index.docker.io/v1/" ? DefaultRegistry : name;
 
     private static string? CheckName(string text, string registry, string repository)
     {

@@ -30,8 +30,13 @@ public sealed partial class RegistryClient
     public Task<(Digest Digest, long Size)> PushStreamAsync(ImageReference image, Func<Stream, CancellationToken, Task> write, CancellationToken cancellation)
     {
         var purpose = new RegistryPurpose(image, RegistryAccess.Push);
+        (Digest Digest, long Size)? sent = null;
         return _connection.RetryAsync(async c =>
         {
+            // The registry may have stored the blob although its answer did not arrive.
+            using (var known = sent is null ? null : await FindBlobAsync(purpose with { Blob = sent.Value.Digest }, c))
+                if (known is not null)
+                    return sent!.Value;
             var upload = await StartUploadAsync(purpose, c);
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             long size = 0;
@@ -44,6 +49,7 @@ public sealed partial class RegistryClient
             }, null);
             using var response = await SendUploadAsync(purpose, HttpMethod.Patch, upload, content, c);
             var digest = Digest.FromHash(hash.GetHashAndReset());
+            sent = (digest, size);
             await CommitUploadAsync(purpose, NextLocation(purpose, response), digest, null, c);
             return (digest, size);
         }, cancellation);

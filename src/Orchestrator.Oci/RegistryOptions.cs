@@ -51,6 +51,9 @@ public sealed record RegistryOptions
     /// <summary>The longest time without an answer from the registry before an attempt fails.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>The time for the answer to a complete upload. Registries verify and move large layers first.</summary>
+    public TimeSpan UploadEndTimeout { get; init; } = TimeSpan.FromMinutes(10);
+
     /// <summary>The longest time without data during a download before it continues on a new connection.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -92,7 +92,21 @@ public sealed class ImageCatalog
             if (!_images.TryGetValue(digest, out var image) || (!isMadeHere && image.Record.References.Contains(name)))
                 return image;
             var made = isMadeHere ? MadeNow([name]) : null;
-            return Add(image.Record with { References = [name], MadeNames = made }, image.Config);
+            var isReleased = image.Record.IsReleased && !isMadeHere;
+            return Add(
+                image.Record with { References = [name], MadeNames = made, IsReleased = isReleased }, image.Config);
+        }
+    }
+
+    /// <summary>Changes the record of an image.</summary>
+    /// <returns>False if the image does not exist.</returns>
+    public bool Change(Digest digest, Func<ImageRecord, ImageRecord> change)
+    {
+        lock (_lock)
+        {
+            if (_images.TryGetValue(digest, out var image) && change(image.Record) is var next && next != image.Record)
+                Write(image with { Record = next });
+            return image is not null;
         }
     }
 
@@ -123,7 +137,7 @@ public sealed class ImageCatalog
                 return null;
             // Normally, a pull shows that a registry has the image. But nodes pull images that were made here from each
             // other.
-            if (image.Record is { IsPullable: false, MadeNames: null })
+            if (image.Record is { IsPullable: false, IsReleased: false, MadeNames: null })
                 return Write(image with { Record = image.Record with { IsPullable = true } });
             File.SetLastWriteTimeUtc(PathOf(digest), DateTime.UtcNow);
             return image;
@@ -149,15 +163,14 @@ public sealed class ImageCatalog
 
     /// <summary>Lists images that can be pulled again and that no pull has requested since the given time. The least
     /// recently used image comes first.</summary>
-    public IReadOnlyList<CatalogImage> PullableUnusedSince(DateTimeOffset time)
+    public IReadOnlyList<CatalogImage> PullableUnusedSince(DateTimeOffset time) =>
+        ByLastUse(record => record.IsPullable && LastUseOf(record) < time.UtcDateTime);
+
+    /// <summary>Lists some images, the least recently used one first.</summary>
+    public IReadOnlyList<CatalogImage> ByLastUse(Func<ImageRecord, bool> isListed)
     {
         lock (_lock)
-            return
-            [
-                .. _images.Values.Where(i => i.Record.IsPullable)
-                    .Select(i => (Image: i, UsedAt: File.GetLastWriteTimeUtc(PathOf(i.Record.Digest))))
-                    .Where(i => i.UsedAt < time.UtcDateTime).OrderBy(i => i.UsedAt).Select(i => i.Image),
-            ];
+            return [.. _images.Values.Where(i => isListed(i.Record)).OrderBy(i => LastUseOf(i.Record))];
     }
 
     /// <summary>Returns the total size of the image's compressed layers that are still stored.</summary>
@@ -220,6 +233,8 @@ public sealed class ImageCatalog
 
     private static byte[] Serialize(ImageRecord record) =>
         JsonSerializer.SerializeToUtf8Bytes(record, ImageRecordJson.Default.ImageRecord);
+
+    private DateTime LastUseOf(ImageRecord record) => File.GetLastWriteTimeUtc(PathOf(record.Digest));
 
     private string PathOf(Digest image) => Path.Combine(_directory, image.Hex + ".json");
 

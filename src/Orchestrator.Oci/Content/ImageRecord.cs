@@ -23,4 +23,10 @@ public sealed record ImageRecord(
     /// <summary>The names that a user of this machine gave to the image by a load, a commit or a tag, with the time in
     /// milliseconds since 1970. Other names came from registries. Null: there are none.</summary>
     public IReadOnlyDictionary<string, long>? MadeNames { get; init; }
+
+    /// <summary>This machine has built the image from a Dockerfile.</summary>
+    public bool IsBuilt { get; init; }
+
+    /// <summary>The image is a copy from another node, or the cluster has kept it here and no longer does.</summary>
+    public bool IsReleased { get; init; }
 }

@@ -9,6 +9,8 @@ internal sealed class BlobContent(Func<Stream, CancellationToken, Task> write, l
 {
     public Action OnProgress { get; set; } = () => { };
 
+    public Action OnEnd { get; set; } = () => { };
+
     /// <summary>The error of the function that writes the content; null if the network failed.</summary>
     public Exception? Failure { get; private set; }
 
@@ -20,6 +22,7 @@ internal sealed class BlobContent(Func<Stream, CancellationToken, Task> write, l
         try
         {
             await write(new HashingStream(stream, null, _ => OnProgress()), cancellationToken);
+            OnEnd();
         }
         catch (Exception e) when (e is InvalidDataException || (e is IOException and not HttpIOException && e.InnerException is not SocketException))
         {

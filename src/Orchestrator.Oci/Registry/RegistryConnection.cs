@@ -110,7 +110,7 @@ internal sealed class RegistryConnection : IDisposable
     {
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         silence.CancelAfter(_options.StallTimeout);
-        return await GuardAsync(purpose, ReadBodyAsync, silence, _options.StallTimeout, cancellation);
+        return await GuardAsync(purpose, ReadBodyAsync, silence, () => _options.StallTimeout, cancellation);
 
         async Task<T> ReadBodyAsync(CancellationToken c)
         {
@@ -144,15 +144,15 @@ internal sealed class RegistryConnection : IDisposable
     {
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         silence.CancelAfter(_options.IdleTimeout);
-        return await GuardAsync(purpose, work, silence, _options.IdleTimeout, cancellation);
+        return await GuardAsync(purpose, work, silence, () => _options.IdleTimeout, cancellation);
     }
 
     /// <param name="silence">Cancels the work when the registry does not respond for too long. The work may extend the
     /// time.</param>
     /// <param name="limit">The time limit that the error message names.</param>
     private static async Task<T> GuardAsync<T>(
-        RegistryPurpose purpose, Func<CancellationToken, Task<T>> work, CancellationTokenSource silence, TimeSpan limit,
-        CancellationToken cancellation)
+        RegistryPurpose purpose, Func<CancellationToken, Task<T>> work, CancellationTokenSource silence,
+        Func<TimeSpan> limit, CancellationToken cancellation)
     {
         try
         {
@@ -161,7 +161,7 @@ internal sealed class RegistryConnection : IDisposable
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
             throw purpose.Fail(
-                RegistryFailure.Unreachable, $"unreachable: no answer for {limit.TotalSeconds:0.#} s", null, e);
+                RegistryFailure.Unreachable, $"unreachable: no answer for {limit().TotalSeconds:0.#} s", null, e);
         }
         catch (HttpRequestException e)
         {
@@ -217,15 +217,20 @@ internal sealed class RegistryConnection : IDisposable
     private async Task<HttpResponseMessage> SendContentAsync(RegistryPurpose purpose, HttpRequestMessage request, CancellationToken cancellation)
     {
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        silence.CancelAfter(_options.IdleTimeout);
         var blob = request.Content as BlobContent;
+        var endsUpload = blob is null && request.Method == HttpMethod.Put && purpose.Blob is not null;
+        var limit = endsUpload ? _options.UploadEndTimeout : _options.IdleTimeout;
+        silence.CancelAfter(limit);
         if (blob is not null)
+        {
             blob.OnProgress = () => silence.CancelAfter(_options.IdleTimeout);
+            blob.OnEnd = () => silence.CancelAfter(limit = _options.UploadEndTimeout);
+        }
         try
         {
             return await GuardAsync(
                 purpose, c => _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, c),
-                silence, _options.IdleTimeout, cancellation);
+                silence, () => limit, cancellation);
         }
         catch (RegistryException) when (blob?.Failure is not null)
         {
