@@ -47,6 +47,7 @@ internal static class ChangeText
         Operation.KindOneofCase.RemoveServer => $"remove server {operation.RemoveServer.Id}",
         Operation.KindOneofCase.AbandonServers =>
             $"continue with server {operation.AbandonServers.Survivor.Hostname} alone",
+        Operation.KindOneofCase.PutManifest => $"keep image {operation.PutManifest.Manifest?.Digest}",
         Operation.KindOneofCase.RemoveTag =>
             $"remove image {operation.RemoveTag.Repository}:{operation.RemoveTag.Name}",
         Operation.KindOneofCase.RemoveManifest =>

@@ -77,6 +77,7 @@ public sealed class ControlServer : IAsyncDisposable
             InsecureRegistries = options.InsecureRegistries.ToHashSet(),
             Mirrors = options.RegistryMirrors,
             FindCredentials = (registry, _) => new(logins.Find(registry)),
+            TrustedRoots = () => identity.Current.Trusted.All,
         };
         _registry = new RegistryClient(registries);
         StateMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Count ?? 0);

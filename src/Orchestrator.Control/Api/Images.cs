@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Copying;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Sharing;
 using Orchestrator.Model.Volumes;
@@ -65,6 +66,11 @@ internal sealed class Images(RegistryClient registry)
             .Select(a => $"service {a.First.Name}: {a.Second.Error}").ToList();
         return errors.Count == 0 ? warnings : throw Refusals.Precondition(string.Join("\n", errors));
     }
+
+    /// <summary>Returns the operations that give spare copies to the images which nodes have made.</summary>
+    public IReadOnlyList<Operation> RecordMade(IEnumerable<ServiceSpec> services, ClusterState state) =>
+        Nodes() is { } nodes
+            ? MadeImages.Record(state, nodes, services.Select(s => s.Container), ImageReference.Complete) : [];
 
     /// <summary>Waits until nodes have reported images that have just been built. If they do not, the caller finds out
     /// that the images are missing.</summary>

@@ -104,7 +104,7 @@ internal sealed class PublicApi(
         secrets.CreateAsync(request, Caller.Of(context), context.CancellationToken);
 
     public override Task<RemoveSecretResponse> RemoveSecret(RemoveSecretRequest request, ServerCallContext context) =>
-        secrets.RemoveAsync(request, Caller.Of(context), context.CancellationToken);
+        secrets.RemoveAsync(store.State, request, Caller.Of(context), context.CancellationToken);
 
     public override Task<ListClusterVolumesResponse> ListVolumes(ListClusterVolumesRequest request, ServerCallContext context) =>
         volumes.ListAsync(request, context.CancellationToken);

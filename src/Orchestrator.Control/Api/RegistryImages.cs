@@ -31,13 +31,13 @@ internal sealed class RegistryImages(ReplicatedStore store, Proposals proposals)
 
     /// <summary>Returns the repositories that have images, in the order of their names.</summary>
     public static IEnumerable<Repository> RepositoriesOf(ClusterState state) =>
-        state.Registry.Repositories.Values.Where(repository => repository.Name != FileBlobs.Repository);
+        state.Registry.Repositories.Values.Where(repository => !IsInternal(repository.Name));
 
     public async Task<RemoveFromRegistryResponse> RemoveAsync(
         RemoveFromRegistryRequest request, Caller caller, CancellationToken cancellation)
     {
-        if (request.Repository == FileBlobs.Repository)
-            throw Refusals.Invalid($"{FileBlobs.Repository} has the files of projects, which go with their services");
+        if (IsInternal(request.Repository))
+            throw Refusals.Invalid($"{request.Repository} has content of services, which goes with these services");
         // A service names its image by digest, so it needs no tag.
         if (request is { Force: false } and ({ Digest.Length: > 0 } or { Tag.Length: 0 })
             && NamedImages.WhyKept(store.State, request.Repository, request.Digest) is { } kept)
@@ -45,6 +45,8 @@ internal sealed class RegistryImages(ReplicatedStore store, Proposals proposals)
         var result = await proposals.ProposeAsync(OperationOf(request), "", caller.Actor, cancellation);
         return result.Refusal is null ? new() : throw Refusals.Of(result.Refusal);
     }
+
+    private static bool IsInternal(string repository) => repository is FileBlobs.Repository or MadeImages.Repository;
 
     private static Operation OperationOf(RemoveFromRegistryRequest request) => request switch
     {

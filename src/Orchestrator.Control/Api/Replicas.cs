@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Examining;
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Scheduling;
@@ -23,6 +24,7 @@ internal static class Replicas
         return new ListReplicasResponse
         {
             Replicas = { shown.Select(r => Explained(state, r, nowMs, troubles)).Concat(unclaimed) },
+            LeavingImages = { node is null ? [] : ImageChecks.Leaving(state, node) },
         };
     }
 

@@ -38,8 +38,10 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, Images im
             if (start.Spec.Container.ImageDigest.Length == 0)
                 warnings = await images.ResolveAsync(whole, store.State, cancellation, isRun: true);
         }
-        var result = await proposals.ProposeAsync(
-            new Operation { StartRun = start }, request.RequestId, caller.Actor, cancellation);
+        var change = new Change { RequestId = request.RequestId, Operations = { new Operation { StartRun = start } } };
+        if (start.Spec is not null)
+            change.Operations.Add(images.RecordMade([start.Spec], store.State));
+        var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
         var name = start.Spec is null ? service!.Id : $"{start.Stack}/{start.Spec.Name}";
         return result.Refusal is null
             ? new StartRunResponse { Revision = result.Revision, Run = $"{name}@{start.Suffix}", Warnings = { warnings } }

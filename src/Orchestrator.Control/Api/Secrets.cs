@@ -33,6 +33,8 @@ internal sealed class Secrets(Proposals proposals, Func<DataKey> key, RegistryOp
     public async Task<CreateSecretResponse> CreateAsync(
         CreateSecretRequest request, Caller caller, CancellationToken cancellation)
     {
+        if (request.Kind == SecretKind.Login)
+            request.Name = ImageReference.NormalRegistry(request.Name);
         var name = $"{SecretRules.Name(request.Kind)} {request.Name}";
         if (SecretRules.NameError(request.Kind, request.Name) is { } misnamed)
             throw Refusals.Invalid($"{name}: {misnamed}");
@@ -48,10 +50,12 @@ internal sealed class Secrets(Proposals proposals, Func<DataKey> key, RegistryOp
     }
 
     public async Task<RemoveSecretResponse> RemoveAsync(
-        RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
+        ClusterState state, RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
     {
-        var remove = new RemoveSecret { Kind = request.Kind, Name = request.Name };
-        await ProposeAsync(new Operation { RemoveSecret = remove }, caller, cancellation);
+        var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(state, request.Name) : [];
+        foreach (var name in logins.Select(login => login.Name).DefaultIfEmpty(request.Name))
+            await ProposeAsync(
+                new() { RemoveSecret = new() { Kind = request.Kind, Name = name } }, caller, cancellation);
         return new RemoveSecretResponse();
     }
 

@@ -44,7 +44,11 @@ internal sealed class Stacks(
         var actions = StackPlan.Compute(state, resolved);
         var expected = state.Stacks.GetValueOrDefault(resolved.Name)?.Revision ?? 0;
         var put = new Operation { PutStack = new PutStack { Spec = resolved, ExpectedRevision = expected, Secrets = { contents }, ChecksVolumeNames = true } };
-        var result = await proposals.ProposeAsync(put, request.RequestId, caller.Actor, cancellation);
+        var change = new Change
+        {
+            RequestId = request.RequestId, Operations = { put, images.RecordMade(resolved.Services, state) },
+        };
+        var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
         if (result.Refusal is not { } refusal)
             return new ApplyStackResponse
             {

@@ -71,7 +71,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         var difference = new Assignments { Revision = _revision };
         CollectReplicas(difference, view);
         CollectUnclaimed(difference, view.State);
-        CollectPulls(difference, view.State.ReplicasOn(nodeId).Preparing);
+        CollectPulls(difference, view.State);
         CollectManifests(difference, view.State.Registry);
         var takesChanges = view.State.Nodes.GetValueOrDefault(nodeId)?.Description?.TakesChanges == true;
         CollectNetworks(difference, view.Networks, takesChanges);
@@ -117,14 +117,15 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         difference.Remove.AddRange(gone.Where(id => !_replicas.ContainsKey(id)));
     }
 
-    private void CollectPulls(Assignments difference, ImmutableSortedDictionary<string, Replica> preparing)
+    private void CollectPulls(Assignments difference, ClusterState state)
     {
+        var preparing = state.ReplicasOn(nodeId).Preparing;
         if (ReferenceEquals(preparing, _preparing))
             return;
-        var pulls = preparing.Values.Select(PullOf).ToList();
+        var pulls = preparing.Values.Select(r => PullOf(state, r)).ToList();
         // The agent gets its list of images to pull only if that list has changed, and not for other changes of the
         // replicas.
-        var isKnown = _preparing?.Values.Select(PullOf).SequenceEqual(pulls) == true;
+        var isKnown = _preparing?.Values.Select(r => PullOf(state, r)).SequenceEqual(pulls) == true;
         _preparing = preparing;
         if (isKnown)
             return;
@@ -148,13 +149,14 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         difference.KeptManifests.AddRange(KeptManifests.Of(registry, nodeId));
     }
 
-    private static ImagePull PullOf(Replica replica) => new()
+    private static ImagePull PullOf(ClusterState state, Replica replica) => new()
     {
         ReplicaId = replica.Id,
         Image = replica.Spec.Container.Image,
         ImageDigest = replica.Spec.Container.ImageDigest,
         PullPolicy = replica.Spec.Container.PullPolicy,
         Revision = replica.Preparation.Revision,
+        ImageIsMade = MadeImages.Has(state, replica.Spec.Container.ImageDigest),
     };
 
     private void CollectNetworks(Assignments difference, IReadOnlyList<Network> networks, bool takesChanges)
@@ -257,6 +259,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         Spec = SpecTemplates.Fill(StableIdentity.SpecOf(replica.Spec, replica.Slot), ValuesOf(state, replica)),
         ServiceRemoved = IsRemoved(state, replica),
         GivenUp = IsGivenUp(replica),
+        ImageIsMade = MadeImages.Has(state, replica.Spec.Container?.ImageDigest ?? ""),
         ReadinessMs = replica.Observed?.ReadinessMs ?? 0,
         FoundVolumes = { VolumeNames.FoundBy(state, replica).ToDictionary(StringComparer.Ordinal) },
         SharedPaths = { VolumeNames.SharedBy(state, replica) },

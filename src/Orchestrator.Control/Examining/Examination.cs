@@ -43,6 +43,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
                 work.Sessions.Claims.Refused.Select(c => c.ToFinding()), UnclaimedReplicas.Findings(state),
                 BackupChecks.Of(state, NowMs), await backups, RotationRules.Findings(state),
                 ClusterChecks.Of(nodes, await servers), WorkloadChecks.Of(state, NowMs), Troubles(state, work),
+                ImageChecks.Of(state, NowMs),
             },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

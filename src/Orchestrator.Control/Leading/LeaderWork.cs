@@ -46,7 +46,7 @@ internal sealed class LeaderWork
             Returned = _returns.Over,
         };
         _autoscaling = new AutoscalingLoop(store, proposals, Uses, clock, logger);
-        _registry = new RegistryLoop(store, proposals, clock);
+        _registry = new RegistryLoop(store, proposals, Sessions.Images, clock);
         _backups = new BackupLoop(store, proposals, key, clock, loggers.CreateLogger("backups"));
         VolumeBackups = new VolumeBackupLoop(
             store, proposals, Streams, new(store, new(proposer, this, Actors.Leader), Streams), key, clock,

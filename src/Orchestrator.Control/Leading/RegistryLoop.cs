@@ -1,7 +1,9 @@
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Leading;
 
@@ -9,14 +11,19 @@ namespace Orchestrator.Control.Leading;
 /// Chooses the nodes that store the images of the cluster's registry, and removes images that nobody needs. It runs on
 /// the leader, after each change of the registry or of the nodes.
 /// </summary>
-internal sealed class RegistryLoop(ReplicatedStore store, LeaderProposals proposals, TimeProvider time)
+internal sealed class RegistryLoop(
+    ReplicatedStore store, LeaderProposals proposals, SharedImages images, TimeProvider time)
 {
+    private const int RecordedMost = 200;
+
     // Check again after this time even if nothing has changed, because some decisions depend only on time. An example
     // is a node that has been silent for long.
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(30);
 
     // The pause lets several reports arrive before the next round, so that one round handles all of them.
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    private long _searchedAt;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -25,12 +32,22 @@ internal sealed class RegistryLoop(ReplicatedStore store, LeaderProposals propos
             var state = store.State;
             var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
             IReadOnlyList<Operation> operations =
-                [.. CopyPlan.Next(state, nowMs), .. UnneededManifests.Next(state, nowMs)];
+                [.. CopyPlan.Next(state, nowMs), .. UnneededManifests.Next(state, nowMs), .. FindMadeImages(state)];
             if (operations.Count > 0)
                 await proposals.ProposeAsync(operations, cancellation);
             await WaitForChangeAsync(state, cancellation);
             await Task.Delay(s_pause, time, cancellation);
         }
+    }
+
+    // An apply records its own images. This finds those of earlier releases, and copies that have appeared again.
+    private IEnumerable<Operation> FindMadeImages(ClusterState state)
+    {
+        if (_searchedAt != 0 && time.GetElapsedTime(_searchedAt) < s_look / 2)
+            return [];
+        _searchedAt = time.GetTimestamp();
+        var users = state.Services.Values.SelectMany(NamedImages.ContainersOf);
+        return MadeImages.Record(state, images.Nodes, users, ImageReference.Complete).Take(RecordedMost);
     }
 
     private async Task WaitForChangeAsync(ClusterState seen, CancellationToken cancellation)
@@ -51,5 +68,6 @@ internal sealed class RegistryLoop(ReplicatedStore store, LeaderProposals propos
 
     private static bool IsSame(ClusterState seen, ClusterState state) =>
         ReferenceEquals(seen.Registry, state.Registry) && ReferenceEquals(seen.Nodes, state.Nodes)
-        && ReferenceEquals(seen.Cluster, state.Cluster);
+        && ReferenceEquals(seen.Cluster, state.Cluster)
+        && (seen.Services.Count <= state.Services.Count || state.Registry.Manifests == 0);
 }

@@ -13,4 +13,14 @@ internal sealed class RelayedImages(NodeRelay relay) : LocalImages.LocalImagesBa
         PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context) =>
         await relay.CallAsync<PushImageResponse>(
             await relay.FindNamedAsync(context), NodeRelay.Only(request), responses.WriteAsync, context);
+
+    public override async Task Save(
+        SaveImagesRequest request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context) =>
+        await relay.CallAsync<CopyChunk>(
+            await relay.FindNamedAsync(context), NodeRelay.Only(request), responses.WriteAsync, context);
+
+    public override async Task ExportImage(
+        ImageName request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context) =>
+        await relay.CallAsync<CopyChunk>(
+            await relay.FindNamedAsync(context), NodeRelay.Only(request), responses.WriteAsync, context);
 }

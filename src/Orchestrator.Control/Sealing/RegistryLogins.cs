@@ -17,7 +17,7 @@ internal sealed class RegistryLogins(ReplicatedStore store, Func<DataKey> key)
     /// <exception cref="Grpc.Core.RpcException">The login cannot be decrypted now.</exception>
     public RegistryCredentials? Find(string registry)
     {
-        var secret = store.State.Secrets.Values.FirstOrDefault(s => s is { Kind: SecretKind.Login, Newest: true } && s.Name == registry);
+        var secret = For(store.State, registry).MaxBy(s => s.CreatedMs);
         if (secret is null)
             return null;
         var password = key().Open(secret) ?? throw Refusals.Precondition(
@@ -25,6 +25,11 @@ internal sealed class RegistryLogins(ReplicatedStore store, Func<DataKey> key)
             + $"have; run `orc login {registry}` again");
         return new(secret.Labels[SecretRules.Username], Encoding.UTF8.GetString(password));
     }
+
+    /// <summary>Returns the logins for a registry. Earlier releases saved them under each name of Docker Hub.</summary>
+    public static IEnumerable<Secret> For(ClusterState state, string registry) => state.Secrets.Values.Where(s =>
+        s is { Kind: SecretKind.Login, Newest: true }
+        && ImageReference.NormalRegistry(s.Name) == ImageReference.NormalRegistry(registry));
 
     /// <summary>
     /// Returns whether a node may have the login for a registry. If the cluster restricts logins, a node gets one only

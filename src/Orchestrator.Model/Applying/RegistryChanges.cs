@@ -36,6 +36,8 @@ internal static class RegistryChanges
             return Refuse.Invalid(error);
         if (put.Manifest.Repository == FileBlobs.Repository && draft.Level < FormatLevel.Third)
             return Refuse.Conflict(LevelRules.TooEarly("sending files"));
+        if (put.Manifest.Repository == MadeImages.Repository && draft.Level < FormatLevel.Third)
+            return Refuse.Conflict(LevelRules.TooEarly("a spare copy of a built image"));
         if (draft.Node(put.NodeId) is null)
             return Refuse.NotFound($"node {put.NodeId}: there is no such node, so it cannot have an image");
         var repository = RepositoryOf(draft, put.Manifest.Repository);

@@ -64,6 +64,9 @@ internal static class RegistryCopies
         var only = held.Keys.SelectMany(digest => held.Of(digest).Select(name => draft.Registry.Find(name, digest)!))
             .FirstOrDefault(manifest => manifest.NodeIds is [var id] && id == node.Id);
         return only is null ? null
+            : only.Repository == MadeImages.Repository
+                ? $"node {node.Hostname}: only this node has image {only.Digest}, which a service needs. Run `orc node "
+                    + $"drain {node.Hostname} --wait`. If the machine is broken, use --force; the image is then lost"
             : $"node {node.Hostname}: only this node has image {only.Repository}@{only.Digest} of the cluster's "
                 + "registry. Drain the node, and wait until `orc registry images` shows another node that has the "
                 + "image. If the machine is broken, use --force; the image is then lost";

@@ -5,9 +5,12 @@ namespace Orchestrator.Model.Copying;
 /// <summary>The images that services name by digest, including earlier versions to which they may return.</summary>
 public static class NamedImages
 {
-    public static IEnumerable<string> Of(Service service) =>
-        service.History.Select(v => v.Spec).Append(service.Spec)
-            .Select(spec => spec?.Container?.ImageDigest ?? "").Where(digest => digest.Length > 0);
+    public static IEnumerable<string> Of(Service service) => ContainersOf(service).Select(c => c.ImageDigest);
+
+    /// <summary>Returns the containers of the current and the earlier versions, if they have a digest.</summary>
+    public static IEnumerable<ContainerSpec> ContainersOf(Service service) =>
+        service.History.Select(v => v.Spec).Prepend(service.Spec).Select(spec => spec?.Container)
+            .OfType<ContainerSpec>().Where(container => container.ImageDigest.Length > 0);
 
     /// <summary>Returns why an image must stay in the cluster's registry, or null if no service runs it.</summary>
     /// <param name="digest">The image, or an empty text for all images of the repository.</param>

@@ -24,7 +24,8 @@ public static class UnneededManifests
 
     private static bool IsDue(ClusterState state, RegistryManifest manifest, long unneededMs) =>
         FileBlobs.VersionIn(manifest) is { Length: > 0 } version
-            ? unneededMs >= FileBlobs.KeptMs && !state.Secrets.ContainsKey(version) : unneededMs >= KeptMs;
+            ? unneededMs >= FileBlobs.KeptMs && !state.Secrets.ContainsKey(version)
+            : unneededMs >= KeptMs || manifest.Repository == MadeImages.Repository;
 
     private static Operation Remove(RegistryManifest manifest) => new()
     {

@@ -48,7 +48,8 @@ public sealed class SharingNode
         && _images.Values.Any(i => (i.Digest == image || i.ManifestDigest == image) && i.Blobs.Contains(blob));
 
     private static bool IsWithinLimits(NodeImage image) =>
-        image.Blobs.Count <= BlobsMost && image.Names.Count <= NamesMost && image.Volumes.Count <= VolumesMost
+        image.BlobSizes.Count <= BlobsMost
+        && image.Blobs.Count <= BlobsMost && image.Names.Count <= NamesMost && image.Volumes.Count <= VolumesMost
         && image.Blobs.Concat(image.Volumes).Concat(image.Names.Select(n => n.Name))
             .Append(image.Digest).Append(image.ManifestDigest).Append(image.Platform).All(t => t.Length <= TextMost);
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orchestrator.Model.Copying;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Rules;
@@ -27,6 +28,8 @@ public static partial class RegistryRules
             return "the manifest is missing";
         if (manifest is { Repository: FileBlobs.Repository, MediaType: FileBlobs.MediaType })
             return IsDigest(manifest.Digest) ? null : $"the digest of an archive is wrong; {DigestAccepted}";
+        if (manifest is { Repository: MadeImages.Repository, MediaType: MadeImages.MediaType })
+            return ContentError(manifest);
         if (!RepositoryName().IsMatch(manifest.Repository) || manifest.Repository.Length > RepositoryMost)
             return $"repository '{Short(manifest.Repository)}': it must be 1 to {RepositoryMost} lower-case letters "
                 + "and digits, with '.', '_', '__', '-' or '/' between them";

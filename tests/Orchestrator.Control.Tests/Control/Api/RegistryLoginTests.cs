@@ -36,6 +36,25 @@ public sealed class RegistryLoginTests
     }
 
     [Fact]
+    public async Task A_saved_login_for_another_name_of_Docker_Hub_is_used_and_removed()
+    {
+        await using var group = await ServerGroup.StartAsync(1);
+        var store = group.Servers[0].Store;
+        var login = new Secret
+        {
+            Kind = SecretKind.Login, Name = "index.docker.io", Version = "v1", Labels = { ["username"] = "ops" },
+        };
+        var put = new Change { Operations = { new Operation { PutSecret = new() { Secret = login } } } };
+        Assert.Null((await store.ProposeAsync(put, ServerGroup.Deadline)).Refusal);
+        Assert.Single(Orchestrator.Control.Sealing.RegistryLogins.For(store.State, "docker.io"));
+
+        await new ApiClient(group.Channel(Role.Admin)).RemoveSecretAsync(
+            new() { Kind = SecretKind.Login, Name = "registry-1.docker.io" }, cancellationToken: ServerGroup.Deadline);
+
+        Assert.Empty(Orchestrator.Control.Sealing.RegistryLogins.For(store.State, "docker.io"));
+    }
+
+    [Fact]
     public async Task With_limited_logins_a_node_gets_only_that_of_its_own_images()
     {
         await using var registry = await FakeRegistry.StartAsync();
