@@ -35,6 +35,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private const int RaisedOomScore = 500;
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(1);
 
+    private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
     private SurroundingsLook _surroundings = null!;
 
     /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
@@ -93,14 +94,14 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
         await using var socket = await EngineSocket.StartAsync(
-            options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, () => kept.Blobs),
+            options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, kept, builder.Cache),
             builder, listed, new(files, kept), loggers);
         var pulls = new ImagePulls(
-            (container, stop) => around.PullAsync(container, _ => { }, stop), reports, options.Time, logger,
+            (pull, stop) => around.PullAsync(pull, _ => { }, stop), reports, options.Time, logger,
             cancellationToken);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var ended = await Task.WhenAny(
-            ImageCleaning.RunAsync(Cleaner(images, engine, local, builder), logger, cancellationToken),
+            _cleaning.RunAsync(Cleaner(local, replicas, kept, builder), cancellationToken),
             ImageRepair.RunAsync(images, options.Time, logger, cancellationToken),
             ServeAsync(
                 membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
@@ -226,7 +227,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         return images = new(Path.Combine(options.DataDirectory, "images"), registry, new()
         {
             Share = options.ImagePort == 0 ? null : peers.GetAsync,
-            Changed = reports.Nudge,
+            Changed = (Action)reports.Nudge + _cleaning.Wake,
         });
     }
 
@@ -260,6 +261,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Content = images.Content,
             Source = new PeerBlobs(new(servers), options.Time, logger, () => images.Chunks).FetchAsync,
             ContentAdded = blob => images.Chunks.MakeSoon([blob]),
+            ImageReleased = images.Release,
             Servers = servers,
             Report = reports.Put,
             Time = options.Time,
@@ -278,15 +280,25 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             ], options.Time, logger);
     }
 
-    private ImageCleaner Cleaner(ImageStore images, ContainerEngine engine, LocalTable local, ImageBuilder builder)
+    private ImageCleaner Cleaner(LocalTable local, ReplicaTable replicas, RegistryNode registry, ImageBuilder builder)
     {
         var directory = Path.Combine(options.DataDirectory, "images");
-        return new(
-            images, () => engine.Containers.Select(c => c.Record.ImageDigest).Concat(local.All.Select(r => r.Record.ImageDigest)),
-            () => ImageCleaner.FullnessOf(directory), options.Time)
+        IEnumerable<string> Used() =>
+        [
+            .. local.Around.Engine.Containers.Select(c => c.Record.ImageDigest), .. registry.MadeImages,
+            .. local.All.Select(r => r.Record.ImageDigest),
+            .. replicas.All.Where(r => r.Assignment.Desired == DesiredState.DesiredRunning)
+                .Select(r => r.Assignment.Spec.Container.ImageDigest),
+        ];
+        var cleaner = new ImageCleaner(
+            local.Around.Images, Used, () => ImageCleaner.FullnessOf(directory), options.Time)
         {
-            PruneBuilds = unused => builder.Prune(unused, keepBytes: 0),
+            PruneBuilds = builder.Cache.RemoveUnused,
+            ForgetBuild = builder.Cache.Forget,
+            ShrinkBuilds = builder.Cache.Shrink,
         };
+        builder.MakeRoom = () => _cleaning.Clean(cleaner);
+        return cleaner;
     }
 
     private static async Task RecoverAsync(ReplicaSurroundings around, ReplicaTable replicas, LocalTable local, DataPlane dataPlane, ILogger logger)

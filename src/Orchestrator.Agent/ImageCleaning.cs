@@ -1,28 +1,43 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Images;
 
 namespace Orchestrator.Agent;
 
-/// <summary>Checks twice a minute whether unused images must be removed to free disk space.</summary>
-internal static class ImageCleaning
+/// <summary>Checks whether unused images must be removed to free disk space. It does so after each change of the
+/// images, and twice a minute.</summary>
+internal sealed class ImageCleaning(ILogger logger)
 {
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(30), s_pause = TimeSpan.FromMilliseconds(500);
+
+    private readonly Channel<bool> _wakes =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    public void Wake() => _wakes.Writer.TryWrite(true);
 
     /// <returns>A task that runs until it is cancelled.</returns>
-    public static async Task RunAsync(ImageCleaner cleaner, ILogger logger, CancellationToken cancellationToken)
+    public async Task RunAsync(ImageCleaner cleaner, CancellationToken cancellation)
     {
-        while (true)
+        await using var timer = new Timer(_ => Wake(), null, s_interval, s_interval);
+        await foreach (var _ in _wakes.Reader.ReadAllAsync(cancellation))
         {
-            await Task.Delay(s_interval, cancellationToken);
-            try
-            {
-                foreach (var image in await Task.Run(cleaner.Clean, cancellationToken))
-                    logger.LogInformation("the disk is filling up: removed the unused image {Image}", image.References is [var name, ..] ? name : image.Digest.ToString());
-            }
-            catch (IOException e)
-            {
-                logger.LogWarning("old images could not be removed: {Message}", e.Message);
-            }
+            await Task.Delay(s_pause, cancellation);
+            await Task.Run(() => Clean(cleaner), cancellation);
+        }
+    }
+
+    public void Clean(ImageCleaner cleaner)
+    {
+        try
+        {
+            foreach (var image in cleaner.Clean())
+                logger.LogInformation(
+                    "removed the unused image {Image} to free disk space",
+                    image.References is [var name, ..] ? name : image.Digest.ToString());
+        }
+        catch (IOException e)
+        {
+            logger.LogWarning("old images could not be removed: {Message}", e.Message);
         }
     }
 }

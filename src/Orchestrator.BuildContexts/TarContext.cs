@@ -53,7 +53,7 @@ public sealed class TarContext : IDisposable
         var place = _contents[file.Digest];
         var bytes = new byte[Math.Min(place.Length, bytesMax)];
         var length = RandomAccess.Read(_spool, bytes, place.Offset);
-        return Encoding.UTF8.GetString(bytes, 0, length);
+        return MarkedText.Decode(bytes, length);
     }
 
     public ContextSource Source(IgnoreRules rules)

@@ -11,6 +11,10 @@ internal static class CommandWords
     public static ParseResult Parse(Command root, string[] arguments)
     {
         var parse = root.Parse(arguments);
+        // Scripts write --target=$STAGE with an empty variable. The parser would take the next word as the value.
+        if (parse.CommandResult.Command.Name == "build" && arguments.Any(HasEmptyValue))
+            return root.Parse(
+                [.. arguments.SelectMany(word => HasEmptyValue(word) ? [word[..^1], ""] : new[] { word })]);
         if (Captured(parse) is not [var first, ..])
             return parse;
         var start = Enumerable.Range(1, arguments.Length - 1)
@@ -18,6 +22,15 @@ internal static class CommandWords
         return start == 0 || arguments.AsSpan(0, start).Contains("--") ? parse
             : root.Parse([.. arguments[..start], "--", .. arguments[start..]]);
     }
+
+    /// <summary>Returns an unknown option that the parser has taken for an argument. It then blames the real
+    /// argument.</summary>
+    public static string? FindUnknownOption(ParseResult parse) => parse.UnmatchedTokens.Count == 0 ? null
+        : parse.CommandResult.Command.Arguments.SelectMany(argument => parse.GetResult(argument)?.Tokens ?? [])
+            .FirstOrDefault(token => token.Value is ['-', _, ..])?.Value.Split('=')[0];
+
+    private static bool HasEmptyValue(string word) =>
+        word is ['-', '-', .., '='] && word.IndexOf('=', StringComparison.Ordinal) == word.Length - 1;
 
     private static string[] Captured(ParseResult parse) =>
     [

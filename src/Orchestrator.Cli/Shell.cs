@@ -56,7 +56,9 @@ internal sealed class Shell(
             // Print only one error. For an unknown command, the parser first reports that a command is missing, and
             // only its last error names the unknown word.
             var error = parse.UnmatchedTokens.Count > 0 ? parse.Errors[^1] : parse.Errors[0];
-            await streams.Error.WriteLineAsync($"orc: {Text.OneLine(error.Message)} (try: {Path(parse)} --help)");
+            var message = CommandWords.FindUnknownOption(parse) is { } option
+                ? $"Unrecognized command or argument '{option}'." : error.Message;
+            await streams.Error.WriteLineAsync($"orc: {Text.OneLine(message)} (try: {Path(parse)} --help)");
             return ExitCode.Usage;
         }
         return await parse.InvokeAsync(new InvocationConfiguration
@@ -82,12 +84,16 @@ internal sealed class Shell(
     }
 
     /// <summary>Sets the code that the command runs. It gets a session that is closed afterwards.</summary>
-    public Command On(Command command, Func<Session, ParseResult, CancellationToken, Task<int>> run)
+    /// <param name="asksForJson">Reads the option <c>--output</c> of a command that has its own.</param>
+    public Command On(
+        Command command, Func<Session, ParseResult, CancellationToken, Task<int>> run,
+        Func<ParseResult, bool>? asksForJson = null)
     {
         command.SetAction(async (parse, cancellation) =>
         {
+            var json = parse.GetValue(_output) == "json" || asksForJson?.Invoke(parse) == true;
             using var session = new Session(
-                streams, () => connect(parse.GetValue(_context)), parse.GetValue(_output) == "json",
+                streams, () => connect(parse.GetValue(_context)), json,
                 parse.GetValue(_context), connectEngine, time ?? TimeProvider.System);
             return await GuardedAsync(() => run(session, parse, cancellation), cancellation);
         });

@@ -49,6 +49,16 @@ internal sealed class KeptManifests
         }
     }
 
+    /// <summary>The images among the manifests that a node has made.</summary>
+    public IReadOnlyList<Digest> MadeImages
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _all.Where(m => m.Value.MediaType == Model.Copying.MadeImages.MediaType).Select(m => m.Key)];
+        }
+    }
+
     /// <summary>The manifests whose content is on the disk.</summary>
     public IReadOnlyList<Digest> Complete
     {

@@ -23,6 +23,9 @@ internal sealed class ManifestCopies(
     private IReadOnlyCollection<KeptManifest>? _wanted;
     private bool _isNewSession = true;
 
+    /// <inheritdoc cref="RegistryNodeOptions.ImageReleased"/>
+    public Action<Digest> ImageReleased { get; init; } = _ => { };
+
     /// <summary>Takes over the list of the servers. It returns at once.</summary>
     public void Apply(Assignments assignments)
     {
@@ -73,8 +76,11 @@ internal sealed class ManifestCopies(
 
     private void Replace(IReadOnlyCollection<KeptManifest> wanted)
     {
-        if (manifests.Replace(wanted))
-            store.RemoveUnneeded();
+        var images = manifests.MadeImages;
+        if (!manifests.Replace(wanted))
+            return;
+        store.RemoveUnneeded();
+        images.Except(manifests.MadeImages).ToList().ForEach(ImageReleased);
     }
 
     private void Try(Action change)

@@ -38,7 +38,10 @@ internal sealed class RegistryNode : IAsyncDisposable
             options.Content, options.Source, d => _recent.Has(d) || _manifests.IsOnDisk(d), options.ContentAdded,
             _stop.Token);
         _copies = new ManifestCopies(
-            _manifests, _content, options.Content, options.Report, options.Time, logger);
+            _manifests, _content, options.Content, options.Report, options.Time, logger)
+        {
+            ImageReleased = options.ImageReleased,
+        };
         options.Content.Protect(
             () => _manifests.IsKnown ? _recent.Digests.Concat(_manifests.Digests) : options.Content.ListBlobs());
     }
@@ -71,6 +74,9 @@ internal sealed class RegistryNode : IAsyncDisposable
         from content in KeptManifests.ContentOf(manifest)
         let blob = new Descriptor { Digest = content.Digest, Size = content.Size }
         select new NeededBlob(blob, manifest.Digest, _options.Source);
+
+    /// <summary>The digests of the built, loaded and imported images that this node keeps for services.</summary>
+    public IEnumerable<string> MadeImages => _manifests.MadeImages.Select(d => d.ToString());
 
     /// <summary>The digests of the manifests whose content is on the disk.</summary>
     public IEnumerable<string> Complete => _manifests.Complete.Select(d => d.ToString());

@@ -35,6 +35,9 @@ internal sealed record RegistryNodeOptions
     /// <summary>Called after content was added.</summary>
     public Action<Oci.Digest> ContentAdded { get; init; } = _ => { };
 
+    /// <summary>Called when the servers no longer want an image here that a node has made.</summary>
+    public Action<Oci.Digest> ImageReleased { get; init; } = _ => { };
+
     /// <summary>The agent's connection to the servers.</summary>
     public required CallInvoker Servers { get; init; }
 

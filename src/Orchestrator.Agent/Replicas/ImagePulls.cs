@@ -9,13 +9,13 @@ namespace Orchestrator.Agent.Replicas;
 /// Pulls images for replicas that will be placed on this node, while their predecessors still run. Each pull is tried
 /// once, because the cluster decides about further attempts.
 /// </summary>
-/// <param name="pull">Pulls the image of a container unless the machine has it.</param>
+/// <param name="pull">Pulls an image unless the machine has it.</param>
 /// <param name="reports">Receives the result of each pull.</param>
 /// <param name="time">Measures how long a pull continues after the servers no longer request it.</param>
 /// <param name="logger">Receives failures.</param>
 /// <param name="stopping">Cancelled when the agent stops.</param>
 internal sealed class ImagePulls(
-    Func<ContainerSpec, CancellationToken, Task> pull, ObservedReports reports, TimeProvider time, ILogger logger,
+    Func<ImagePull, CancellationToken, Task> pull, ObservedReports reports, TimeProvider time, ILogger logger,
     CancellationToken stopping)
 {
     // Continue a download for this time after the servers no longer request it. They often end the request because they
@@ -57,7 +57,7 @@ internal sealed class ImagePulls(
         var result = new PulledImage { ReplicaId = asked.ReplicaId, Revision = asked.Revision };
         try
         {
-            await pull(new() { Image = asked.Image, ImageDigest = asked.ImageDigest, PullPolicy = asked.PullPolicy }, stop.Token);
+            await pull(asked, stop.Token);
         }
 #pragma warning disable CA1031 // Any failure is reported as the result of the pull.
         catch (Exception e)

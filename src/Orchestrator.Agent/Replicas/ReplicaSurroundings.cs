@@ -151,7 +151,7 @@ internal sealed class ReplicaSurroundings(
         return new Turn(_turns);
     }
 
-    public async Task<StoredImage> PullAsync(ContainerSpec spec, Action<string> report, CancellationToken cancellationToken)
+    public async Task<StoredImage> PullAsync(ImagePull spec, Action<string> report, CancellationToken cancellationToken)
     {
         Digest? digest = spec.ImageDigest.Length > 0 ? Digest.Parse(spec.ImageDigest) : null;
         if (spec.PullPolicy == "never")
@@ -163,13 +163,21 @@ internal sealed class ReplicaSurroundings(
             return await images.CompleteAsync(image, cancellationToken);
         }
         var progress = new PullReport(report, TimeProvider.System);
-        return await images.PullAsync(ImageReference.Parse(spec.Image), digest, progress, cancellationToken);
+        return spec.ImageIsMade && digest is { } made
+            ? await images.CopyAsync(ImageReference.Parse(spec.Image), made, progress, cancellationToken)
+            : await images.PullAsync(ImageReference.Parse(spec.Image), digest, progress, cancellationToken);
     }
 
     public async Task<Attachment?> CreateAsync(
         Assignment replica, Action<string> report, CancellationToken cancellationToken)
     {
-        var image = await PullAsync(replica.Spec.Container, report, cancellationToken);
+        var container = replica.Spec.Container;
+        var pull = new ImagePull
+        {
+            Image = container.Image, ImageDigest = container.ImageDigest, PullPolicy = container.PullPolicy,
+            ImageIsMade = replica.ImageIsMade,
+        };
+        var image = await PullAsync(pull, report, cancellationToken);
         var contents = await Secrets.FetchAsync(replica, report, cancellationToken);
         var files = Secrets.Make(replica, contents);
         replica = await Files.DeliverAsync(replica, contents, cancellationToken);

@@ -50,7 +50,7 @@ internal sealed class ImageReports(ImageStore images, SharingProcess? sharing)
         var record = image.Record;
         // List only the blobs that this node has. One can be missing if the same layer of another image was stored,
         // with another compression.
-        var blobs = record.Documents.Concat(record.Layers).Distinct().Where(images.HasBlob);
+        var blobs = record.Documents.Concat(record.Layers).Distinct().Where(images.HasBlob).ToList();
         // Earlier releases did not record whether a user had made a name here. Assume this if the image cannot be
         // pulled from a registry.
         var unknown = record.IsPullable ? 0 : 1;
@@ -61,6 +61,8 @@ internal sealed class ImageReports(ImageStore images, SharingProcess? sharing)
             Digest = record.Digest.ToString(),
             ManifestDigest = record.ManifestDigest.ToString(),
             Blobs = { blobs.Select(b => b.ToString()) },
+            BlobSizes = { record.MadeNames is null ? [] : blobs.Select(images.SizeOf) },
+            IsMade = record is { IsPullable: false, MadeNames: not null },
             Names = { names },
             Volumes = { image.Config.Volumes.Order(StringComparer.Ordinal).Take(SharingNode.VolumesMost) },
             Platform = image.Config.Platform.ToString(),

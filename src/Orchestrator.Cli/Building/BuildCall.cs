@@ -20,7 +20,7 @@ internal sealed class BuildCall : IDisposable
     private readonly Channel<IEnumerable<BuildInput>> _inputs = Channel.CreateUnbounded<IEnumerable<BuildInput>>();
     private readonly SshForwarding _ssh;
     private readonly ConcurrentBag<IDisposable> _clones = [];
-    private readonly List<Task> _cloning = [];
+    private readonly List<Task> _reading = [];
 
     private BuildCall(Session session, BuildJob job, BuildView view)
     {
@@ -36,8 +36,15 @@ internal sealed class BuildCall : IDisposable
     public static async Task<BuiltImage> RunAsync(
         Session session, BuildJob job, BuildView view, CancellationToken cancellation)
     {
-        using var call = new BuildCall(session, job, view);
-        return await call.RunAsync(cancellation);
+        try
+        {
+            using var call = new BuildCall(session, job, view);
+            return await call.RunAsync(cancellation);
+        }
+        catch (RpcException old) when (job.Listed.Count > 0 && NeedsAllFiles(old))
+        {
+            return await RunAsync(session, await Task.Run(job.ReadAll).WaitAsync(cancellation), view, cancellation);
+        }
     }
 
     public void Dispose()
@@ -52,6 +59,8 @@ internal sealed class BuildCall : IDisposable
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var call = _session.Builds.Build(cancellationToken: end.Token);
         Send([new BuildInput { Options = _job.Options }]);
+        if (_job.Listed.Count > 0)
+            Send([new BuildInput { AwaitsRequests = true }]);
         foreach (var (name, source) in _contexts)
             Send(FilesOf(name, source));
         var sending = SendAllAsync(call.RequestStream, end);
@@ -60,21 +69,22 @@ internal sealed class BuildCall : IDisposable
             return await ReceiveAsync(call.ResponseStream, end);
         }
         catch (Exception failed) when (
-            failed is RpcException or OperationCanceledException && !cancellation.IsCancellationRequested)
+            failed is RpcException or OperationCanceledException && !cancellation.IsCancellationRequested
+            && !NeedsAllFiles(failed))
         {
             _inputs.Writer.TryComplete();
             await end.CancelAsync();
-            // Wait for the sender and for git first. If a file or a repository could not be read, this throws its
-            // error, which explains why the build failed.
+            // Wait for the sender and the readers first. If a file or a repository could not be read, this
+            // throws its error, which explains why the build failed.
             await sending;
-            await Task.WhenAll(_cloning);
+            await Task.WhenAll(_reading);
             throw Explain(failed);
         }
         finally
         {
             _inputs.Writer.TryComplete();
             await end.CancelAsync();
-            await Task.WhenAll(_cloning).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(_reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -94,7 +104,10 @@ internal sealed class BuildCall : IDisposable
                     break;
                 case BuildOutput.KindOneofCase.Git:
                     // Go on meanwhile, because steps of other stages need their files and the SSH agent.
-                    _cloning.Add(CloneAsync(output.Git, end));
+                    _reading.Add(AnswerAsync(output.Git.Context, CloneAsync(output.Git, end.Token), end));
+                    break;
+                case BuildOutput.KindOneofCase.Paths:
+                    _reading.Add(AnswerAsync(output.Paths.Answer, ListAsync(output.Paths, end.Token), end));
                     break;
                 case BuildOutput.KindOneofCase.Image:
                     return output.Image;
@@ -102,6 +115,11 @@ internal sealed class BuildCall : IDisposable
         }
         throw new RefusedException("the agent ended the build without a result");
     }
+
+    // Agents of earlier releases refuse the message which says that the caller lists files only on request.
+    private static bool NeedsAllFiles(Exception failed) =>
+        failed is RpcException { StatusCode: StatusCode.InvalidArgument } refused
+        && refused.Status.Detail.StartsWith("only the first message", StringComparison.Ordinal);
 
     private void Send(IEnumerable<BuildInput> inputs) => _inputs.Writer.TryWrite(inputs);
 
@@ -145,17 +163,26 @@ internal sealed class BuildCall : IDisposable
             ?? throw new RefusedException("the agent asks for a file that the build context does not have"))
         .Read(digest).Select(data => new BuildInput { Data = data });
 
-    private async Task CloneAsync(GitWanted wanted, CancellationTokenSource end)
+    private async Task<ContextSource> CloneAsync(GitWanted wanted, CancellationToken cancellation)
+    {
+        if (!OperatingSystem.IsLinux())
+            throw ContextOpener.RefuseGit(wanted.Url);
+        var clone = await GitClone.MakeAsync(wanted.Url, wanted.KeepGitDirectory, wanted.Commit, cancellation);
+        _clones.Add(clone);
+        return clone.Read(Dockerfiles.Ignoring.IgnoreRules.None);
+    }
+
+    // Ctrl-C does not wait for the reader, which may be in the middle of a large file.
+    private Task<ContextSource> ListAsync(PathsWanted wanted, CancellationToken cancellation) =>
+        _job.Listed.GetValueOrDefault(wanted.Context) is { } context
+            ? Task.Run(() => context.List(wanted.Sources), cancellation).WaitAsync(cancellation)
+            : throw new RefusedException("the agent asks for a build context that the build does not have");
+
+    private async Task AnswerAsync(string name, Task<ContextSource> reading, CancellationTokenSource end)
     {
         try
         {
-            if (!OperatingSystem.IsLinux())
-                throw ContextOpener.RefuseGit(wanted.Url);
-            var clone = await GitClone.MakeAsync(wanted.Url, wanted.KeepGitDirectory, wanted.Commit, end.Token);
-            _clones.Add(clone);
-            var source = clone.Read(Dockerfiles.Ignoring.IgnoreRules.None);
-            _contexts[wanted.Context] = source;
-            Send(FilesOf(wanted.Context, source));
+            Send(FilesOf(name, _contexts[name] = await reading));
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {

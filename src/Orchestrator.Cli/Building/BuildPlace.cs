@@ -36,7 +36,10 @@ internal sealed record BuildPlace(string? Node, string Progress)
     private async Task<ChooseBuilderResponse> AskAsync(
         Session session, IEnumerable<string> images, CancellationToken cancellation)
     {
-        var request = new ChooseBuilderRequest { Node = Node ?? "", Images = { images.Select(Complete) } };
+        var request = new ChooseBuilderRequest
+        {
+            Node = Node ?? "", Images = { images.Select(ImageReference.Complete) },
+        };
         try
         {
             return await new Builders.BuildersClient(session.Servers)
@@ -51,7 +54,4 @@ internal sealed record BuildPlace(string? Node, string Progress)
             throw new RefusedException("the servers are of an earlier release, which builds only on workers");
         }
     }
-
-    private static string Complete(string name) =>
-        ImageReference.TryParse(name, out var image, out _) ? image.ToString() : name;
 }

@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
+using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 
 namespace Orchestrator.Cli.Building;
 
@@ -39,9 +41,16 @@ internal sealed class ContextOpener(Stream input, string? cacheDirectory, TimePr
     private OpenedContext OpenDirectory(string path)
     {
         var ignore = Path.Combine(path, ".dockerignore");
-        return new OpenedContext(null, File.Exists(ignore) ? DockerfileSource.Read(ignore) : null,
-            rules => OperatingSystem.IsLinux()
-                ? DirectoryContext.Read(path, rules, cacheDirectory, time) : PortableContext.Read(path, rules));
+        var read = OperatingSystem.IsLinux() ? ReaderOf(path) : (r, wanted) => PortableContext.Read(path, r, wanted);
+        var text = File.Exists(ignore) ? DockerfileSource.Read(ignore) : null;
+        return new OpenedContext(null, text, rules => read(rules, WantedPaths.All)) { ReadSome = read };
+    }
+
+    [SupportedOSPlatform("linux")]
+    private Func<IgnoreRules, WantedPaths, ContextSource> ReaderOf(string path)
+    {
+        var cache = DigestCache.Open(cacheDirectory, Path.GetFullPath(path), time);
+        return (rules, wanted) => DirectoryContext.Read(path, rules, wanted, cache);
     }
 
     private async Task<OpenedContext> OpenRemoteAsync(

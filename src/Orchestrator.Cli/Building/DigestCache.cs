@@ -13,6 +13,7 @@ internal sealed class DigestCache
 {
     private const int EntryBytes = 8 * 6 + 32;
     private const int FileBytesMax = 256 << 20;
+    private const int OthersMax = 50_000;
 
     /// <summary>Digests of files that changed within this time are not kept. Such a file could change again and still
     /// have the same time.</summary>
@@ -54,16 +55,18 @@ internal sealed class DigestCache
         var changed = DateTimeOffset.FromUnixTimeSeconds(Math.Max(status.ChangedSeconds, status.ModifiedSeconds));
         if (_time.GetUtcNow() - changed < s_settled)
             return;
-        _used[Key(status)] = Entry(status, digest);
+        _known[Key(status)] = _used[Key(status)] = Entry(status, digest);
         _isChanged = true;
     }
 
-    /// <summary>Saves the digests of the files in this build, and drops all others. A failure is ignored, because the
-    /// next build can compute them again.</summary>
+    /// <summary>Saves the digests. Those of other files stay up to a limit, because other steps and builds may need
+    /// them. A failure is ignored, because the next build can compute them again.</summary>
     public void Save()
     {
-        if (_path is null || (!_isChanged && _used.Count == _known.Count))
+        if (_path is null || !_isChanged)
             return;
+        _isChanged = false;
+        var others = _known.Where(entry => !_used.ContainsKey(entry.Key)).Select(entry => entry.Value).Take(OthersMax);
         var unfinished = $"{_path}.{Environment.ProcessId}";
         try
         {
@@ -71,7 +74,7 @@ internal sealed class DigestCache
             using (var file = File.Create(unfinished, 1 << 16))
             {
                 file.Write(Header);
-                foreach (var entry in _used.Values)
+                foreach (var entry in _used.Values.Concat(others))
                     file.Write(entry);
                 // After a crash, a part of the file could be zeros. These would be wrong digests, with which no build
                 // succeeds.

@@ -7,6 +7,7 @@ using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -22,30 +23,31 @@ internal sealed class DirectoryContext
 
     private readonly ByteDirectory _root;
     private readonly IgnoreRules _rules;
+    private readonly WantedPaths _wanted;
     private readonly DigestCache _cache;
     private readonly List<ContextFile> _files = [];
     private readonly List<(ContextFile File, FileStatus Status)> _unread = [];
 
-    private DirectoryContext(ByteDirectory root, IgnoreRules rules, DigestCache cache)
+    private DirectoryContext(ByteDirectory root, IgnoreRules rules, WantedPaths wanted, DigestCache cache)
     {
         _root = root;
         _rules = rules;
+        _wanted = wanted;
         _cache = cache;
     }
 
-    /// <param name="cacheDirectory">The directory for caches; null for none.</param>
     /// <exception cref="LinuxException">A file cannot be read.</exception>
-    public static ContextSource Read(string path, IgnoreRules rules, string? cacheDirectory, TimeProvider time)
+    public static ContextSource Read(string path, IgnoreRules rules, WantedPaths wanted, DigestCache cache)
     {
         using var directory = FileSystem.Open(path, OpenFlags.Directory);
-        return Read(directory, rules, DigestCache.Open(cacheDirectory, Path.GetFullPath(path), time));
+        return Read(directory, rules, wanted, cache);
     }
 
     /// <exception cref="LinuxException">A file cannot be read.</exception>
-    public static ContextSource Read(SafeFileHandle directory, IgnoreRules rules, DigestCache cache)
+    public static ContextSource Read(SafeFileHandle directory, IgnoreRules rules, WantedPaths wanted, DigestCache cache)
     {
         var root = ByteDirectory.Open(directory);
-        var context = new DirectoryContext(root, rules, cache);
+        var context = new DirectoryContext(root, rules, wanted, cache);
         context.AddEntries([], root, null, 0);
         context.ReadDigests();
         cache.Save();
@@ -71,7 +73,9 @@ internal sealed class DirectoryContext
         byte[] path, byte[] name, ByteDirectory directory, FileStatus status, IgnoreMatch? above, int depth)
     {
         var isDirectory = status.Kind == FileKind.Directory;
-        var shown = _rules.IsEmpty ? "" : Encoding.UTF8.GetString(path);
+        var shown = Encoding.UTF8.GetString(path);
+        if (!_wanted.Reaches(shown, isFile: status.Kind == FileKind.Regular))
+            return;
         var match = _rules.IsEmpty ? null : _rules.Check(shown, above);
         var isIgnored = match?.IsIgnored == true;
         if (isIgnored && !(isDirectory && _rules.HasExceptionsBelow(shown)))

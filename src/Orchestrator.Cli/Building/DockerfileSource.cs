@@ -1,4 +1,3 @@
-using System.Text;
 using Orchestrator.BuildContexts;
 
 namespace Orchestrator.Cli.Building;
@@ -47,7 +46,7 @@ internal sealed record DockerfileSource(string Name, string Text, string? Ignore
     {
         var bytes = new byte[BytesMax + 1];
         var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-        return length <= BytesMax ? Encoding.UTF8.GetString(bytes, 0, length)
+        return length <= BytesMax ? MarkedText.Decode(bytes, length)
             : throw new RefusedException(
                 $"{name} has more than {BytesMax} bytes, so it is no Dockerfile", ExitCode.Usage);
     }

@@ -4,6 +4,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Building;
@@ -83,7 +84,7 @@ internal sealed class GitClone : IDisposable
     }
 
     public ContextSource Read(IgnoreRules rules) =>
-        DirectoryContext.Read(_root, rules, DigestCache.Open(null, "", TimeProvider.System));
+        DirectoryContext.Read(_root, rules, WantedPaths.All, DigestCache.Open(null, "", TimeProvider.System));
 
     /// <summary>Removes the password of the address from the settings of the repository and of its submodules.
     /// Otherwise it would get into the image.</summary>

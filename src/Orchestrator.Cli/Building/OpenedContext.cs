@@ -1,5 +1,6 @@
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 
 namespace Orchestrator.Cli.Building;
 
@@ -11,6 +12,9 @@ internal sealed record OpenedContext(
     DockerfileSource? Dockerfile, string? IgnoreFile, Func<IgnoreRules, ContextSource> Read, Action? Close = null)
     : IDisposable
 {
+    /// <summary>Lists only some of the files; null if all of them are at hand, as in an archive.</summary>
+    public Func<IgnoreRules, WantedPaths, ContextSource>? ReadSome { get; init; }
+
     /// <summary>The rules of the ignore file beside the Dockerfile have priority over those of the context.</summary>
     /// <exception cref="RefusedException">A rule is malformed.</exception>
     public IgnoreRules Rules()

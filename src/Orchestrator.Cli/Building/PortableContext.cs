@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Orchestrator.BuildContexts;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
 
@@ -14,11 +15,11 @@ internal static class PortableContext
 {
     private const uint RegularMode = 0x8000, DirectoryMode = 0x4000, LinkMode = 0xa000;
 
-    public static ContextSource Read(string path, IgnoreRules rules)
+    public static ContextSource Read(string path, IgnoreRules rules, WantedPaths wanted)
     {
         var top = new DirectoryInfo(path);
         var root = top.ResolveLinkTarget(returnFinalTarget: true) ?? top;
-        var files = List(root, rules).Select(found => Describe(found.File, found.Entry)).ToList();
+        var files = List(root, rules, wanted).Select(found => Describe(found.File, found.Entry)).ToList();
         var contents = files.Where(file => !file.Digest.IsEmpty).DistinctBy(file => file.Digest)
             .ToDictionary(file => file.Digest, file => new ContentPlace(file.Path.ToByteArray(), 0, file.Size));
         return new(files, contents, place => File.OpenHandle(
@@ -26,14 +27,16 @@ internal static class PortableContext
     }
 
     // An ignored directory is listed if an exception in the ignore file includes a file in it.
-    private static IEnumerable<(FileSystemInfo File, TarEntry Entry)> List(FileSystemInfo root, IgnoreRules rules)
+    private static IEnumerable<(FileSystemInfo File, TarEntry Entry)> List(
+        FileSystemInfo root, IgnoreRules rules, WantedPaths wanted)
     {
         var matches = new Dictionary<string, IgnoreMatch>(StringComparer.Ordinal);
         bool IsIgnored(string name) =>
             (matches[name] = rules.Check(name, matches.GetValueOrDefault(ParentOf(name)))).IsIgnored;
         var all = LocalEntries
-            .Walk(root, ".", name => name == "." || !IsIgnored(name) || rules.HasExceptionsBelow(name))
-            .Skip(1).ToList();
+            .Walk(root, ".", name => name == "."
+                || (wanted.Reaches(name, isFile: false) && (!IsIgnored(name) || rules.HasExceptionsBelow(name))))
+            .Skip(1).Where(f => wanted.Reaches(f.Entry.DisplayName, f.Entry.Kind == TarEntryKind.Regular)).ToList();
         var kept = new HashSet<string>(StringComparer.Ordinal);
         foreach (var name in all.Select(found => found.Entry.DisplayName).Where(name => !IsIgnored(name)))
             for (var part = name; part.Length > 0 && kept.Add(part);)

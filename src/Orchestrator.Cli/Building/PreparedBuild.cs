@@ -1,4 +1,3 @@
-using Orchestrator.BuildContexts;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
@@ -43,19 +42,18 @@ internal sealed class PreparedBuild : IDisposable
             opened.Add(main);
             var options = request.Options.Clone();
             (options.Dockerfile, options.DockerfileName) = (main.Dockerfile!.Text, main.Dockerfile.Name);
-            var contexts = new Dictionary<string, ContextSource>();
+            var contexts = new Dictionary<string, OpenedContext>();
             foreach (var (name, place) in request.Contexts)
                 if (place.StartsWith(ImagePrefix, StringComparison.Ordinal))
                     options.Contexts[name] = place[ImagePrefix.Length..];
                 else
-                    contexts[name] = await ReadAsync(opener, opened, place, cancellation);
+                    opened.Add(contexts[name] = await opener.OpenAsync(place, cancellation));
             options.FileContexts.Add(contexts.Keys);
-            var plan = Plan(options);
-            contexts[""] = main.Read(main.Rules());
+            var (plan, unused) = Plan(options);
+            contexts[""] = main;
             options.SshIds.Add(request.SshSockets.Keys);
             await AddLoginsAsync(options, plan, cancellation);
-            return new PreparedBuild(
-                opened, new BuildJob(main.Dockerfile, options, contexts, request.SshSockets), plan.UnusedArguments());
+            return new PreparedBuild(opened, JobOf(main.Dockerfile, options, contexts, request), unused);
         }
         catch
         {
@@ -66,16 +64,22 @@ internal sealed class PreparedBuild : IDisposable
 
     public void Dispose() => _opened.ForEach(c => c.Dispose());
 
-    private static async Task<ContextSource> ReadAsync(
-        ContextOpener opener, List<OpenedContext> opened, string place, CancellationToken cancellation)
+    private static BuildJob JobOf(
+        DockerfileSource dockerfile, BuildOptions options, Dictionary<string, OpenedContext> contexts,
+        BuildRequest request)
     {
-        var context = await opener.OpenAsync(place, cancellation);
-        opened.Add(context);
-        return context.Read(context.Rules());
+        var all = contexts.Select(c => (Name: c.Key, Context: c.Value, Rules: c.Value.Rules()))
+            .ToLookup(c => c.Context.ReadSome is not null);
+        var whole = all[false].ToDictionary(c => c.Name, c => c.Context.Read(c.Rules));
+        options.ListedContexts.Add(all[true].Select(c => c.Name));
+        return new(dockerfile, options, whole, request.SshSockets)
+        {
+            Listed = all[true].ToDictionary(c => c.Name, c => new ListedContext(w => c.Context.ReadSome!(c.Rules, w))),
+        };
     }
 
     /// <summary>Checks the Dockerfile, so that an error in it appears at once.</summary>
-    private static BuildPlan Plan(BuildOptions options)
+    private static (BuildPlan Plan, IReadOnlyList<string> UnusedArguments) Plan(BuildOptions options)
     {
         try
         {
@@ -91,7 +95,7 @@ internal sealed class PreparedBuild : IDisposable
             });
             if (plan.SourceDateEpoch is { } epoch)
                 options.SourceDateEpoch = epoch.ToUnixTimeSeconds();
-            return plan;
+            return (plan, plan.UnusedArguments());
         }
         catch (Exception malformed) when (malformed is DockerfileException or FormatException)
         {

@@ -11,8 +11,6 @@ namespace Orchestrator.Cli.Building;
 /// <summary>Builds the images of compose services.</summary>
 internal static class ServiceBuilds
 {
-    private const string ServicePrefix = "service:";
-
     /// <summary>Builds the images that the pull policies ask for, and writes their digests into the spec.</summary>
     /// <param name="isForced">True to build all images, whatever their pull policies are.</param>
     /// <returns>The digests of the built images.</returns>
@@ -22,7 +20,7 @@ internal static class ServiceBuilds
     {
         var digests = new List<string>();
         var obstacle = await ChooseAsync(session, result.Builds, isForced, place, cancellation);
-        foreach (var build in InOrder(result.Builds))
+        foreach (var build in BuildOrder.Of(result.Builds))
         {
             if (obstacle is not null)
             {
@@ -89,30 +87,6 @@ internal static class ServiceBuilds
         }
     }
 
-    /// <summary>Sorts the builds. A build that uses the image of another service comes after that service.</summary>
-    /// <param name="services">The wanted services; empty for all. The result also has those whose images they
-    /// use.</param>
-    public static IReadOnlyList<ServiceBuild> InOrder(
-        IReadOnlyList<ServiceBuild> builds, params IReadOnlyList<string> services)
-    {
-        var ordered = new List<ServiceBuild>();
-        foreach (var build in builds.Where(b => services.Count == 0 || services.Contains(b.Service)))
-            Add(build, []);
-        return ordered;
-
-        void Add(ServiceBuild build, IReadOnlyList<string> users)
-        {
-            if (users.Contains(build.Service))
-                throw new RefusedException(
-                    $"the builds of {string.Join(", ", users)} need each other's images; change additional_contexts",
-                    ExitCode.Usage);
-            foreach (var name in build.Contexts.Values.Where(IsService).Select(ServiceOf))
-                Add(builds.First(b => b.Service == name), [.. users, build.Service]);
-            if (!ordered.Contains(build))
-                ordered.Add(build);
-        }
-    }
-
     /// <summary>Tells whether a pull policy asks for a build.</summary>
     /// <param name="age">The age of the builder's image with the name; null: there is none.</param>
     public static bool IsNeeded(string policy, TimeSpan? age) => policy switch
@@ -169,8 +143,8 @@ internal static class ServiceBuilds
         {
             Dockerfile = build.Dockerfile,
             DockerfileText = build.DockerfileText,
-            Contexts = build.Contexts.ToDictionary(c => c.Key, c => !IsService(c.Value) ? c.Value
-                : $"docker-image://{all.First(b => b.Service == ServiceOf(c.Value)).Image}"),
+            Contexts = build.Contexts.ToDictionary(c => c.Key, c => !BuildOrder.IsService(c.Value) ? c.Value
+                : $"docker-image://{all.First(b => b.Service == BuildOrder.ServiceOf(c.Value)).Image}"),
             SshSockets = Read(build, build.Ssh, BuildSecrets.ReadSsh).Reverse().DistinctBy(s => s.Id).ToDictionary(),
         };
     }
@@ -190,7 +164,7 @@ internal static class ServiceBuilds
             ShmBytes = build.ShmBytes,
             CacheFrom = { CacheImagesOf(build) },
             InlineCache = build.WritesCache,
-            LocalContexts = { build.Contexts.Where(c => IsService(c.Value)).Select(c => c.Key) },
+            LocalContexts = { build.Contexts.Where(c => BuildOrder.IsService(c.Value)).Select(c => c.Key) },
         };
         if (build.TimeoutMs is { } timeout)
             options.StepTimeoutMs = timeout;
@@ -229,8 +203,4 @@ internal static class ServiceBuilds
             yield return result;
         }
     }
-
-    private static bool IsService(string context) => context.StartsWith(ServicePrefix, StringComparison.Ordinal);
-
-    private static string ServiceOf(string context) => context[ServicePrefix.Length..];
 }

@@ -19,35 +19,47 @@ internal static class BuildCommand
         var load = Flag.Switch("--load", "ignored: the building machine always keeps the image");
         var push = Push();
         var node = BuildPlace.Option();
+        var output = Flag.Many(
+            "--output", "json|DIRECTORY|type=TYPE,dest=PATH",
+            "json for scripts, or where the result goes; TYPE is local, tar, docker, oci, image or registry", "-o");
+        var foreign = new ForeignBuildOptions();
         var command = new Command("build", "Build an image from a Dockerfile, here or on a node of the cluster")
         {
-            progress, quiet, idFile, metadata, load, push, node,
+            progress, quiet, idFile, metadata, load, push, node, output,
         };
         options.AddTo(command);
+        foreign.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var isQuiet = parse.GetValue(quiet);
+            foreign.Check(session, parse);
             var request = options.Read(parse);
-            if (parse.GetValue(push) && request.Options.Tags.Count == 0)
+            var exports = Flag.Each(parse, output, o => BuildExport.IsFormat(o) ? null : BuildExport.Parse(o))
+                .OfType<BuildExport>().ToList();
+            request.Options.Tags.Add([.. exports.SelectMany(export => export.Names).Except(request.Options.Tags)]);
+            var pushes = parse.GetValue(push) || exports.Exists(export => export.Pushes);
+            if (pushes && request.Options.Tags.Count == 0)
                 throw new RefusedException(
                     "--push needs a name for the image; add -t REGISTRY/REPOSITORY:TAG", ExitCode.Usage);
             var kind = isQuiet ? "quiet" : parse.GetValue(progress)!;
             var place = new BuildPlace(parse.GetValue(node), kind);
-            // The connection is opened while the context is read, because both take much of an unchanged build.
+            // The connection is opened while the Dockerfile is read, because it takes much of an unchanged build.
             var choosing = Task.Run(() => place.ChooseAsync(session, request.Options.Tags, cancellation), cancellation);
             var built = await RunAsync(session, request, kind, choosing, cancellation);
-            if (parse.GetValue(push))
+            if (pushes)
                 await PushAsync(session, request.Options.Tags, !isQuiet && !session.Json, cancellation);
+            foreach (var export in exports)
+                await BuildExports.WriteAsync(session, export, built, request.Options.Tags, cancellation);
             if (parse.GetValue(idFile) is { } path)
                 await File.WriteAllTextAsync(path, built.Digest, cancellation);
             if (parse.GetValue(metadata) is { } json)
                 await File.WriteAllTextAsync(json, JsonOutput.Text(Metadata(built)), cancellation);
-            if (session.Json)
-                session.Out.Write(JsonOutput.Text(JsonOutput.Of(built)));
-            else
-                session.Out.WriteLine(isQuiet ? built.Digest : Summary(built));
+            // A tar on standard output must have no text behind it.
+            (exports.Exists(export => export.Destination == "-") ? session.Error : session.Out).Write(
+                session.Json ? JsonOutput.Text(JsonOutput.Of(built))
+                : $"{(isQuiet ? built.Digest : Summary(built))}\n");
             return ExitCode.Done;
-        });
+        }, parse => parse.GetValue(output)?.LastOrDefault(BuildExport.IsFormat) == "json");
     }
 
     /// <summary>Creates the option for the form of progress reports.</summary>

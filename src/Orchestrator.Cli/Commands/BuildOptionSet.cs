@@ -42,6 +42,8 @@ internal sealed class BuildOptionSet
     private readonly Option<long?> _shm = Flag.Size("--shm-size", "size of /dev/shm");
     private readonly Option<long?> _memory = Flag.Size("--memory", "most memory of a step", "-m");
     private readonly Option<double> _cpus = new("--cpus") { Description = "most processors of a step", HelpName = "N" };
+    private readonly Option<long> _quota = new("--cpu-quota") { Hidden = true };
+    private readonly Option<long> _period = new("--cpu-period") { Hidden = true };
     private readonly Option<long?> _timeout =
         Flag.Milliseconds("--timeout", "longest time of a step, 0 for no limit [2h]");
 
@@ -51,7 +53,7 @@ internal sealed class BuildOptionSet
         foreach (var option in new Option[]
         {
             _file, _tags, _target, _arguments, _secrets, _ssh, _labels, _platforms, _noCache, _noCacheFilter, _pull,
-            _cacheFrom, _cacheTo, _contexts, _network, _hosts, _shm, _memory, _cpus, _timeout,
+            _cacheFrom, _cacheTo, _contexts, _network, _hosts, _shm, _memory, _cpus, _quota, _period, _timeout,
         })
             command.Add(option);
     }
@@ -63,16 +65,16 @@ internal sealed class BuildOptionSet
         {
             Tags = { parse.GetValue(_tags) ?? [] },
             Target = parse.GetValue(_target) ?? "",
-            Platforms = { (parse.GetValue(_platforms) ?? []).SelectMany(p => p.Split(',')) },
+            Platforms = { (parse.GetValue(_platforms) ?? []).SelectMany(Parts) },
             NoCache = parse.GetValue(_noCache),
-            NoCacheStages = { (parse.GetValue(_noCacheFilter) ?? []).SelectMany(s => s.Split(',')) },
+            NoCacheStages = { (parse.GetValue(_noCacheFilter) ?? []).SelectMany(Parts) },
             Pull = parse.GetValue(_pull),
             CacheFrom = { Flag.Each(parse, _cacheFrom, CacheImage) },
             Network = parse.GetValue(_network) is { } network and not "default" ? network : "",
             ExtraHosts = { Flag.Each(parse, _hosts, Host) },
             ShmBytes = parse.GetValue(_shm) ?? 0,
             MemoryBytes = parse.GetValue(_memory) ?? 0,
-            Cpus = parse.GetValue(_cpus),
+            Cpus = CpusOf(parse),
             InlineCache = Flag.Each(parse, _cacheTo, CacheTarget).ToList().Count > 0,
         };
         if (parse.GetValue(_timeout) is { } timeout)
@@ -87,7 +89,7 @@ internal sealed class BuildOptionSet
         ReadInlineCache(options);
         return new BuildRequest(parse.GetRequiredValue(_context), options)
         {
-            Dockerfile = parse.GetValue(_file),
+            Dockerfile = parse.GetValue(_file) is { Length: > 0 } file ? file : null,
             // If a name is given twice, the last value counts.
             Contexts = Flag.Each(parse, _contexts, NamedContext).Reverse().DistinctBy(c => c.Name).ToDictionary(),
             SshSockets = Flag.Each(parse, _ssh, BuildSecrets.ReadSsh).Reverse().DistinctBy(s => s.Id).ToDictionary(),
@@ -132,8 +134,17 @@ internal sealed class BuildOptionSet
             : throw new FormatException("expected HOST:ADDRESS");
     }
 
+    private double CpusOf(ParseResult parse)
+    {
+        const long usualPeriod = 100_000;
+        var (quota, period) = (parse.GetValue(_quota), parse.GetValue(_period));
+        return quota > 0 ? (double)quota / (period > 0 ? period : usualPeriod) : parse.GetValue(_cpus);
+    }
+
     private static (string Name, string Value)? Argument(string text) =>
         FlagValues.Variable(text, Environment.GetEnvironmentVariable);
+
+    private static string[] Parts(string list) => list.Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     private static (string Name, string Value) Pair(string text) =>
         text.Split('=', 2) is [{ Length: > 0 } name, .. var rest] ? (name, rest.ElementAtOrDefault(0) ?? "")

@@ -44,7 +44,7 @@ internal static class ComposeBuildCommand
             if (builds.Count > 0)
                 await new BuildPlace(parse.GetValue(node), kind)
                     .ChooseAsync(session, builds.Select(b => b.Image), cancellation);
-            foreach (var build in ServiceBuilds.InOrder(builds, names))
+            foreach (var build in BuildOrder.Of(builds, names))
             {
                 var built = await ServiceBuilds.RunAsync(session, build, builds, options, kind, cancellation);
                 session.Out.WriteLine($"{build.Service}: built {build.Image}@{built.Digest}");

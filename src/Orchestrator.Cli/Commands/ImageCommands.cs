@@ -24,7 +24,7 @@ internal static class ImageCommands
     public static Command Create(Shell shell)
     {
         var command = new Command("image", "Manage images of this machine and push images to a registry")
-            { Import(shell), Push(shell) };
+            { BuildCommand.Create(shell), Import(shell), Push(shell) };
         foreach (var local in LocalImageCommands.All(shell))
             command.Add(local);
         return command;

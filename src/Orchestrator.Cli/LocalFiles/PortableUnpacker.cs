@@ -17,13 +17,13 @@ internal sealed class PortableUnpacker(string root, string? name, Func<TarEntry,
     {
         var reader = new TarReader(tar);
         while (reader.Next() is { } entry)
-            if (accepts(entry) && PathOf(entry) is var path && path != root)
+            if (accepts(entry) && PathOf(entry, entry.DisplayName) is var path && path != root)
                 Write(path, entry, reader);
     }
 
-    private string PathOf(TarEntry entry)
+    private string PathOf(TarEntry entry, string inTar)
     {
-        var parts = entry.DisplayName.Split('/', StringSplitOptions.RemoveEmptyEntries).ToList();
+        var parts = inTar.Split('/', StringSplitOptions.RemoveEmptyEntries).ToList();
         if (name is not null && parts.Count > 0)
             parts[0] = name;
         return parts.Where(part => part != ".").Aggregate(root, (parent, part) =>
@@ -33,7 +33,7 @@ internal sealed class PortableUnpacker(string root, string? name, Func<TarEntry,
                 : Path.Combine(parent, part));
     }
 
-    private static void Write(string path, TarEntry entry, TarReader reader)
+    private void Write(string path, TarEntry entry, TarReader reader)
     {
         if (File.Exists(path) || new FileInfo(path).LinkTarget is not null)
             LocalEntries.At(path).Delete();
@@ -41,8 +41,19 @@ internal sealed class PortableUnpacker(string root, string? name, Func<TarEntry,
             Directory.CreateDirectory(path);
         else if (entry.Kind == TarEntryKind.SymbolicLink)
             File.CreateSymbolicLink(path, Encoding.UTF8.GetString(entry.LinkName));
+        else if (entry.Kind == TarEntryKind.HardLink)
+            Copy(PathOf(entry, Encoding.UTF8.GetString(entry.LinkName)), path);
         else
             WriteFile(path, entry, reader);
+    }
+
+    // .NET cannot make hard links, and would copy the target of a symbolic link.
+    private static void Copy(string source, string path)
+    {
+        if (new FileInfo(source).LinkTarget is { } target)
+            File.CreateSymbolicLink(path, target);
+        else
+            File.Copy(source, path);
     }
 
     private static void WriteFile(string path, TarEntry entry, TarReader reader)

@@ -5,8 +5,8 @@ using Orchestrator.Model.Explaining;
 
 namespace Orchestrator.Cli.Waiting;
 
-/// <summary>Waits until drained nodes have no more replicas. It shows which replicas still run there and why. At the
-/// end it lists those that were stopped without a successor on another node.</summary>
+/// <summary>Waits until drained nodes have no more replicas, and other nodes have copied their images. It shows
+/// what is left and why. At the end it lists the replicas that were stopped without a successor.</summary>
 internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
 {
     private const int NamesShown = 3;
@@ -14,6 +14,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
 
     private readonly ProgressView _view = new(session);
     private readonly HashSet<string> _seen = [];
+    private readonly List<string> _images = [];
 
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -42,9 +43,15 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
         for (var empty = 0; empty < 2;)
         {
             var left = (await ListAsync(all: false, cancellation)).Where(r => r.IsLive()).ToList();
-            empty = left.Count == 0 ? empty + 1 : 0;
+            empty = left.Count + _images.Count == 0 ? empty + 1 : 0;
             _seen.UnionWith(left.Select(r => r.Id));
-            _view.Show([.. left.GroupBy(r => $"{r.Stack}/{r.Service}").OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => new ProgressLine(g.Key, Outcome.Waiting, Describe([.. g])))]);
+            _view.Show(
+            [
+                .. left.GroupBy(r => $"{r.Stack}/{r.Service}").OrderBy(g => g.Key, StringComparer.Ordinal)
+                    .Select(g => new ProgressLine(g.Key, Outcome.Waiting, Describe([.. g]))),
+                .. _images.Distinct().Select(Text.OneLine)
+                    .Select(image => new ProgressLine($"image {image}", Outcome.Waiting, "is copied to another node")),
+            ]);
             await Task.Delay(s_pause, cancellation);
         }
     }
@@ -52,8 +59,14 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
     private async Task<IReadOnlyList<Replica>> ListAsync(bool all, CancellationToken cancellation)
     {
         var replicas = new List<Replica>();
+        _images.Clear();
         foreach (var node in nodes)
-            replicas.AddRange((await session.Api.ListReplicasAsync(new ListReplicasRequest { Node = node, All = all }, cancellationToken: cancellation)).Replicas);
+        {
+            var listed = await session.Api.ListReplicasAsync(
+                new ListReplicasRequest { Node = node, All = all }, cancellationToken: cancellation);
+            replicas.AddRange(listed.Replicas);
+            _images.AddRange(listed.LeavingImages);
+        }
         return replicas;
     }
 

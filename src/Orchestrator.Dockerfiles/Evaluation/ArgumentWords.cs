@@ -9,8 +9,8 @@ internal static class ArgumentWords
     /// <summary>Reads the names and default values of ARG. A name without a value has null.</summary>
     public static IEnumerable<KeyValuePair<string, string?>> Read(Instruction arg, char escape) =>
         RawWords.Split(arg.Value, escape).Select(word => Divide(word) is var (name, value)
-            ? KeyValuePair.Create(name, (string?)value)
-            : KeyValuePair.Create(Named("ARG", word, word), (string?)null));
+            ? KeyValuePair.Create(Named("ARG", name, word), (string?)value)
+            : KeyValuePair.Create(word, (string?)null));
 
     /// <summary>Reads the names and values of ENV or LABEL: NAME=VALUE pairs, or the older form NAME VALUE.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> ReadPairs(Instruction instruction, char escape)
@@ -36,6 +36,5 @@ internal static class ArgumentWords
         word.IndexOf('=', StringComparison.Ordinal) is >= 0 and var at ? (word[..at], word[(at + 1)..]) : null;
 
     private static string Named(string instruction, string name, string word) =>
-        name.Length > 0 && name[0] != '#' ? name
-            : throw new FormatException($"{instruction} needs a name, not \"{word}\"{CommentHint(word)}");
+        name.Length > 0 ? name : throw new FormatException($"{instruction} needs a name, not \"{word}\"");
 }

@@ -18,4 +18,10 @@ public sealed record BuildSettings
     public Platform TargetPlatform { get; init; } = Platform.Current;
 
     public Platform BuildPlatform { get; init; } = Platform.Current;
+
+    /// <summary>Returns the context that replaces a stage or an image under any spelling of its name, or null.
+    /// </summary>
+    internal string? FindContext(string name) => Contexts.Contains(name) ? name
+        : name == "scratch" ? null
+        : Contexts.FirstOrDefault(context => ImageReference.Complete(context) == ImageReference.Complete(name));
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Oci;
 
@@ -31,8 +32,7 @@ internal static partial class CopyInstruction
             Sources = sources,
             Files = [.. files.Select(f =>
                 new HereFile(f.Name, Encoding.UTF8.GetBytes(arguments.ExpandDocument(f, config))))],
-            Destination = ImagePath.Destination(
-                config.WorkingDir ?? "/", sources.Count + files.Count > 1 ? destination + "/" : destination),
+            Destination = ImagePath.Destination(config.WorkingDir ?? "/", destination),
         };
         return WithFlags(step, instruction, Expand, origin);
 
@@ -63,8 +63,6 @@ internal static partial class CopyInstruction
 
     private static void CheckSources(Instruction instruction, List<string> sources, string checksum)
     {
-        if (sources.FirstOrDefault(s => s.Length == 0) is not null)
-            throw new FormatException($"a source of {instruction.Name} is empty after variables are replaced");
         if (instruction.Name == "COPY" && sources.Find(RemoteSource.IsRemote) is { } remote)
             throw new FormatException($"COPY cannot read \"{remote}\"; use ADD");
         if (checksum.Length > 0 && (sources.Count != 1 || !RemoteSource.IsRemote(sources[0])))

@@ -1,3 +1,4 @@
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Oci;
 
@@ -79,8 +80,12 @@ public sealed class StageEvaluation
 
     private SettingStep ChangeSetting(Instruction instruction)
     {
-        (Config, var history) = SettingInstruction.Apply(
-            instruction, Config, word => _arguments.Expand(word, Config), _plan.Dockerfile.Escape);
+        var before = Config;
+        string Expand(string word) => _arguments.Expand(word, before);
+        (Config, var history) = SettingInstruction.Apply(instruction, before, Expand, _plan.Dockerfile.Escape);
+        if (instruction.Name == "ENV")
+            _arguments.Override(
+                [.. ArgumentWords.ReadPairs(instruction, _plan.Dockerfile.Escape).Select(pair => Expand(pair.Key))]);
         // An entrypoint removes the command of the base image, because that was meant for another program.
         if (instruction.Name == "ENTRYPOINT" && !_setsCommand)
             Config = Config with { Cmd = null };

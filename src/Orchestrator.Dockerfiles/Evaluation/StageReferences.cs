@@ -15,8 +15,8 @@ internal static class StageReferences
         if (name.Contains('$', StringComparison.Ordinal))
             throw new FormatException($"the source \"{name}\" cannot have variables; "
                 + "write a stage such as \"FROM $NAME AS source\", and use its name");
-        if (settings.Contexts.Contains(name))
-            return new FileOrigin(null, name);
+        if (settings.FindContext(name) is { } context)
+            return new FileOrigin(null, context);
         var stage = Number(dockerfile, name) ?? Named(dockerfile.Stages, name, current);
         return stage < current ? new FileOrigin(stage, name) : stage is null ? new FileOrigin(null, name)
             : throw new FormatException($"the stage \"{name}\" does not come before this stage");
@@ -24,7 +24,8 @@ internal static class StageReferences
 
     /// <summary>Returns the base of a stage. Unlike `--from`, FROM cannot refer to a stage by its number.</summary>
     public static FileOrigin Base(Dockerfile dockerfile, BuildSettings settings, int current, string name) =>
-        new(settings.Contexts.Contains(name) ? null : Named(dockerfile.Stages.Take(current), name, current), name);
+        settings.FindContext(name) is { } context ? new(null, context)
+        : new(Named(dockerfile.Stages.Take(current), name, current), name);
 
     /// <summary>Returns the stages and images that the instructions read.</summary>
     public static IEnumerable<FileOrigin> In(

@@ -20,6 +20,8 @@ public sealed class IgnoreRules
         var patterns = new List<IgnorePattern>();
         foreach (var (index, line) in text.TrimStart('\uFEFF').Split('\n').Index())
         {
+            if (line.Contains('\0', StringComparison.Ordinal))
+                throw new DockerfileException(name, index + 1, "the file has zero bytes in it; save it as UTF-8");
             if (line.StartsWith('#') || line.Trim() is not { Length: > 0 } pattern)
                 continue;
             patterns.Add(Errors.At(name, index + 1, () => Read(pattern)));

@@ -4,6 +4,7 @@ using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
 using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
@@ -20,6 +21,7 @@ internal sealed class BuildSession : IDisposable
     private readonly CancellationTokenSource _stop;
     private readonly BaseImages _bases;
     private readonly ConcurrentBag<IDisposable> _owned = [];
+    private readonly HashSet<string> _renewed = new(StringComparer.Ordinal);
     private int _steps;
 
     public BuildSession(
@@ -93,14 +95,28 @@ internal sealed class BuildSession : IDisposable
         (origin.Stage is { } stage ? await AwaitStageAsync(stage)
             : await GetImageAsync(origin.Name, Plan.Settings.TargetPlatform, progress)).Files;
 
-    /// <summary>Returns a build context; null: the origin is a stage or an image.</summary>
-    public async Task<ContextTree?> FindContextAsync(FileOrigin? origin)
+    /// <summary>Tells whether the origin is a build context, and not a stage or an image.</summary>
+    public bool IsContext(FileOrigin? origin) =>
+        origin is null || (origin.Stage is null && Request.FileContexts.Contains(origin.Name));
+
+    /// <summary>Returns a build context with at least the files that the sources can reach; null: the origin is a
+    /// stage or an image.</summary>
+    public async Task<ContextTree?> FindContextAsync(FileOrigin? origin, IReadOnlyList<string> sources)
     {
-        if (origin is not null && (origin.Stage is not null || !Request.FileContexts.Contains(origin.Name)))
+        if (!IsContext(origin))
             return null;
+        var name = origin?.Name ?? "";
         var context = _contexts.GetOrAdd(
-            origin?.Name ?? "", name => new(() => Caller.GetContextAsync(name, Stop)));
+            string.Join('\0', sources.Prepend(name)), _ => new(() => Caller.GetContextAsync(name, sources, Stop)));
         return (await context.Value).Tree;
+    }
+
+    /// <summary>Empties the directory of a cache mount, once in this build.</summary>
+    public void RenewCache(RunMount mount)
+    {
+        lock (_renewed)
+            if (_renewed.Add(CacheDirectories.NameOf(mount)))
+                Machine.Commands.Caches.Empty(mount);
     }
 
     /// <summary>Gets the missing contents of files from the caller.</summary>

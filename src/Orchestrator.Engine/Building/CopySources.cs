@@ -37,9 +37,9 @@ internal sealed class CopySources(BuildSession session, StepReporter reporter) :
 
     private async Task<CopyPart> FindLocalAsync(CopyStep step, List<string> sources)
     {
-        var context = await session.FindContextAsync(step.From);
+        var context = await session.FindContextAsync(step.From, sources);
         var tree = context ?? await OpenLayersAsync(step.From!);
-        var search = new SourceSearch(tree, followsLinks: !step.KeepsParents);
+        var search = new SourceSearch(tree, step.KeepsParents);
         return new CopyPart(tree, [.. sources.SelectMany(search.Find)])
         {
             Unpacks = step is { IsAdd: true, Unpacks: not false },
@@ -50,7 +50,8 @@ internal sealed class CopySources(BuildSession session, StepReporter reporter) :
     private async Task<SourceTree> OpenLayersAsync(FileOrigin origin)
     {
         var files = await session.GetFilesAsync(origin, reporter);
-        return Own(LayerTrees.Open(files.DirectoriesIn(Images), Images.NewTemporary()));
+        using var root = MergedLayers.Open(files.DirectoriesIn(Images), Images.NewTemporary());
+        return Own(new DirectoryTree(ByteDirectory.Open(root)));
     }
 
     private CopyPart Write(IReadOnlyList<HereFile> files)

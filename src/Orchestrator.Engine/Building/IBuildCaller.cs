@@ -16,8 +16,9 @@ public interface IBuildCaller
 
     /// <summary>Returns the files of a build context.</summary>
     /// <param name="context">Its name; empty for the context of the build itself.</param>
+    /// <param name="sources">Paths and patterns. Files that they cannot reach may be missing in the result.</param>
     /// <param name="cancellation">Ends the waiting.</param>
-    Task<BuildContext> GetContextAsync(string context, CancellationToken cancellation);
+    Task<BuildContext> GetContextAsync(string context, IReadOnlyList<string> sources, CancellationToken cancellation);
 
     /// <summary>Asks the caller for the contents of files in the build contexts. The task ends when the builder has
     /// received all of them.</summary>

@@ -13,26 +13,16 @@ namespace Orchestrator.Engine.Building;
 /// <summary>Builds images from Dockerfiles. All builds of a machine share a cache. The class is thread-safe.</summary>
 public sealed class ImageBuilder : IDisposable
 {
-    private static readonly TimeSpan s_unusedContent = TimeSpan.FromDays(2);
-
-    // The times of files are whole seconds, and can be a moment older than the clock.
-    private static readonly TimeSpan s_fileTimeError = TimeSpan.FromSeconds(2);
-
     private readonly BuildMachine _machine;
-    private readonly StepCache _cache;
-    private readonly BuilderOptions _options;
     private readonly FlushMark _mark;
     private readonly IdleGroup _idle;
     private readonly BuildPace _pace;
-    private readonly List<DateTimeOffset> _running = [];
-    private DateTimeOffset _cleanedAt;
 
     private ImageBuilder(ImageStore images, ContainerEngine engine, BuilderOptions options)
     {
         var directory = BuilderOptions.DirectoryIn(images);
-        _options = options;
         _mark = new FlushMark(directory, "steps", "files");
-        _cache = new StepCache(images, Path.Combine(directory, "steps"), _mark, options.Clock);
+        var steps = new StepCache(images, Path.Combine(directory, "steps"), _mark, options.Clock);
         _idle = engine.IdleGroup;
         var program = options.HelperProgram;
         _pace = new BuildPace(
@@ -40,9 +30,15 @@ public sealed class ImageBuilder : IDisposable
         var process = program is null ? null : new PackingProcess(program, _idle.Path);
         _machine = new BuildMachine(
             images, new FileContents(images, Path.Combine(directory, "files"), _mark),
-            new StepRuns(images, _cache, new LayerPacker(images, process), options.Clock),
+            new StepRuns(images, steps, new LayerPacker(images, process), options.Clock),
             new CommandRunner(engine, images, options), new WebFile(), options);
+        Cache = new BuildCache(_machine, steps);
     }
+
+    public BuildCache Cache { get; }
+
+    /// <summary>Frees space before each build if the disk is filling up.</summary>
+    public Action MakeRoom { get; set; } = () => { };
 
     /// <summary>Opens the builder, and ends the steps of an earlier process.</summary>
     public static async Task<ImageBuilder> OpenAsync(ImageStore images, ContainerEngine engine, BuilderOptions options)
@@ -66,9 +62,8 @@ public sealed class ImageBuilder : IDisposable
     public async Task<StoredImage> BuildAsync(
         BuildRequest request, IBuildCaller caller, CancellationToken cancellation)
     {
-        var since = _options.Clock.GetUtcNow();
-        lock (_running)
-            _running.Add(since);
+        await Task.Run(MakeRoom, cancellation);
+        var since = Cache.Begin();
         using var pace = _pace.Begin();
         try
         {
@@ -80,26 +75,9 @@ public sealed class ImageBuilder : IDisposable
         }
         finally
         {
-            lock (_running)
-                _running.Remove(since);
+            Cache.End(since);
+            _mark.FlushSoon();
         }
-    }
-
-    /// <summary>Removes results of earlier builds that no running build uses.</summary>
-    /// <param name="unused">Results that were used within this time stay.</param>
-    /// <param name="keepBytes">The space that may remain.</param>
-    /// <returns>The number of results and their size.</returns>
-    public (int Count, long Bytes) Prune(TimeSpan unused, long keepBytes)
-    {
-        var (count, bytes) = _cache.Prune(unused, keepBytes);
-        if (keepBytes > 0)
-            return (count, bytes);
-        var before = _options.Clock.GetUtcNow() - unused;
-        var directories = _machine.Commands.Caches.Prune(before);
-        // Keep the files that running builds have received or found, because the layers with them may not exist yet.
-        lock (_running)
-            before = _running.Select(since => since - s_fileTimeError).Append(before).Min();
-        return (count + directories.Count, bytes + directories.Bytes + _machine.Contents.Prune(before));
     }
 
     public void Dispose()
@@ -116,27 +94,9 @@ public sealed class ImageBuilder : IDisposable
         foreach (var unused in plan.UnusedArguments())
             caller.Warn($"no ARG declares the build argument {unused}");
         using var session = new BuildSession(_machine, request, plan, caller, cancellation);
-        try
-        {
-            var result = await session.RunAsync();
-            var blobs = await Task.WhenAll(result.Files.Layers.Select(l => l.Blob));
-            return await _machine.Images.AddBuiltAsync(ConfigOf(result, request), blobs, request.Names, cancellation);
-        }
-        finally
-        {
-            CleanUp();
-        }
-    }
-
-    private void CleanUp()
-    {
-        _cache.Prune(TimeSpan.Zero, _options.CacheBytesMax);
-        _mark.FlushSoon();
-        var now = _options.Clock.GetUtcNow();
-        if (now - _cleanedAt < s_unusedContent)
-            return;
-        _cleanedAt = now;
-        _ = Task.Run(() => _machine.Contents.Prune(now - s_unusedContent));
+        var result = await session.RunAsync();
+        var blobs = await Task.WhenAll(result.Files.Layers.Select(l => l.Blob));
+        return await _machine.Images.AddBuiltAsync(ConfigOf(result, request), blobs, request.Names, cancellation);
     }
 
     private static ImageConfig ConfigOf(StageResult result, BuildRequest request)

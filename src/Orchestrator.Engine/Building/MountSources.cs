@@ -15,7 +15,7 @@ internal sealed class MountSources(BuildSession session, StepReporter reporter)
     {
         if (mount.Kind != RunMountKind.Bind && (mount.Kind != RunMountKind.Cache || mount.From is null))
             return null;
-        if (await session.FindContextAsync(mount.From) is { } context)
+        if (await session.FindContextAsync(mount.From, [mount.Source]) is { } context)
             return OfContext(context, mount);
         var files = await session.GetFilesAsync(mount.From!, reporter);
         using var key = new StepKey("mount");
@@ -31,7 +31,7 @@ internal sealed class MountSources(BuildSession session, StepReporter reporter)
         var found = new SourceSearch(context).FindPath(mount.Source);
         var isDirectory = found.File.Kind == FileKind.Directory;
         var copy = new CopyStep(0, "", "") { Sources = [], Destination = isDirectory ? "/" : "/file", IsLinked = true };
-        var work = new CopyWork(copy, new([]), session.Epoch ?? DateTimeOffset.UnixEpoch);
+        var work = new CopyWork(copy, new([]), session.Epoch ?? DateTimeOffset.UnixEpoch, reporter.Warn);
         var part = new CopyPart(context, [found]) { FetchAsync = session.FetchAsync };
         var plan = work.Plan(part);
         using var key = new StepKey("context");

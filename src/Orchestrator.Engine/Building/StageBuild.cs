@@ -14,6 +14,7 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
     private readonly List<HistoryEntry> _history = [];
     private readonly List<string> _keys = [];
     private StageFiles _files = StageFiles.None;
+    private CacheFillers _fillers = CacheFillers.None;
     private DateTimeOffset? _created;
     private int _number = 1;
     private int _count = session.Plan.Dockerfile.Stages[stage.Index].Instructions.Count + 1;
@@ -24,17 +25,20 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
     public async Task<StageResult> RunAsync()
     {
         var origin = await GetBaseAsync();
-        (_files, _created) = (origin.Files, origin.Created);
+        (_files, _fillers, _created) = (origin.Files, origin.Fillers, origin.Created);
         _history.AddRange(origin.History);
         _keys.AddRange(origin.StepKeys);
+        if (session.IsContext(stage.Base))
+            await RunAsync(CopyBase(), new ExecutionParameters());
         var evaluation = session.Plan.Begin(stage, origin.Config, origin.Evaluation);
         // The base image may have triggers. A stage without a base image has no step for FROM.
         _count = evaluation.Count + _number - 1;
         while (evaluation.Next() is { } step)
-            await RunAsync(step, evaluation);
+            await RunAsync(step, evaluation.Config);
         return new StageResult
         {
             Files = _files,
+            Fillers = _fillers,
             Config = evaluation.Config,
             History = _history,
             StepKeys = _keys,
@@ -50,7 +54,7 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
         var platform = stage.Platform ?? session.Plan.Settings.TargetPlatform;
         if (stage.Base.Stage is { } other)
             return await session.GetStageAsync(other);
-        if (stage.IsScratch)
+        if (stage.IsScratch || session.IsContext(stage.Base))
             return new StageResult { Files = StageFiles.None, Platform = platform };
         var reporter = Reporter($"FROM {stage.Base.Name}", stage.Line);
         StageResult? found = null;
@@ -62,26 +66,46 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
         return found!;
     }
 
-    private async Task RunAsync(BuildStep step, StageEvaluation evaluation)
+    private CopyStep CopyBase() => new(stage.Line, $"FROM {stage.Base.Name}", "COPY / / # buildkit")
+    {
+        Sources = ["/"], Destination = "/", From = stage.Base,
+    };
+
+    private async Task RunAsync(BuildStep step, ExecutionParameters config)
     {
         var reporter = Reporter(step.Text, step.Line);
         await reporter.RunAsync(async () =>
         {
             session.Stop.ThrowIfCancellationRequested();
             var runs = session.Machine.Runs;
-            var work = new StepWork(session, _files, !IgnoresCache, reporter);
-            var prepared = await work.PrepareAsync(step, evaluation.Config);
+            var prepared = await new StepWork(session, _files, !IgnoresCache, reporter).PrepareAsync(step, config);
             var found = IgnoresCache ? null : runs.Find(prepared.Key, session.Holds)
                 ?? await session.CacheImages.FindAsync(step, prepared, _files, _history);
-            var isShared = !IgnoresCache && StepWork.CanBeShared(step);
-            var outcome = found ?? await runs.RunAsync(
-                prepared.Key, session.Holds, isShared, session.Epoch, reporter, prepared.Work, session.Stop);
+            var outcome = found ?? await ExecuteAsync(step, prepared, reporter);
             if (prepared.QuickKey is { } quick)
                 runs.Record(quick, outcome);
             Note(step, outcome);
             _keys.Add(prepared.Key.Hex);
+            if (step is RunStep run)
+                (_files, _fillers) =
+                    (_files.AfterRun(prepared.Key, outcome.Created), _fillers.After(run, prepared, outcome));
             return found is not null;
         });
+    }
+
+    private async Task<StepOutcome> ExecuteAsync(BuildStep step, PreparedStep prepared, StepReporter reporter)
+    {
+        var run = step as RunStep;
+        if (run is not null && IgnoresCache)
+            CacheFillers.MountsOf(run).ToList().ForEach(session.RenewCache);
+        if (run is not null)
+            await _fillers.PrepareAsync(run, session, reporter);
+        var outcome = await session.Machine.Runs.RunAsync(
+            prepared.Key, session.Holds, !IgnoresCache && StepWork.CanBeShared(step), session.Epoch, reporter,
+            prepared.Work, session.Stop);
+        if (run is not null && outcome.DiffId is null)
+            CacheFillers.NoteRun(run, prepared, session.Machine.Commands.Caches);
+        return outcome;
     }
 
     private void Note(BuildStep step, StepOutcome outcome)

@@ -1,5 +1,6 @@
 using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Images;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building;
 
@@ -9,13 +10,23 @@ internal sealed record StageFiles(IReadOnlyList<StageLayer> Layers)
 {
     public static StageFiles None { get; } = new([]);
 
+    /// <summary>Stands for all runs of RUN steps so far. They count for later steps even if they have changed no file,
+    /// because they may have filled a cache mount, or be meant to make later steps run again.</summary>
+    public string Runs { get; private init; } = "";
+
     /// <summary>Returns the directories of the layers, the top layer first. A layer that occurs twice is listed at its
     /// highest place only, because overlayfs refuses duplicates.</summary>
     public IReadOnlyList<string> DirectoriesIn(ImageStore images) =>
         [.. Layers.Reverse().Select(l => l.DiffId).Distinct().Select(images.LayerPath)];
 
     public StageFiles With(StepOutcome outcome) =>
-        outcome.DiffId is { } layer ? new StageFiles([.. Layers, new StageLayer(layer, outcome.Blob!)]) : this;
+        outcome.DiffId is { } layer ? this with { Layers = [.. Layers, new(layer, outcome.Blob!)] } : this;
 
-    public void AddTo(StepKey key) => key.Add([.. Layers.Select(l => l.DiffId.Hex)]);
+    public StageFiles AfterRun(Digest step, DateTimeOffset time)
+    {
+        using var runs = new StepKey("runs");
+        return this with { Runs = runs.Add(Runs).Add(step.Hex).Add(time.ToUnixTimeMilliseconds()).Finish().Hex };
+    }
+
+    public void AddTo(StepKey key) => key.Add([.. Layers.Select(l => l.DiffId.Hex)]).Add(Runs);
 }

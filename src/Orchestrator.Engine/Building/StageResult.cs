@@ -8,6 +8,8 @@ internal sealed record StageResult
 {
     public required StageFiles Files { get; init; }
 
+    public CacheFillers Fillers { get; init; } = CacheFillers.None;
+
     public ExecutionParameters? Config { get; init; }
 
     public IReadOnlyList<HistoryEntry> History { get; init; } = [];

@@ -43,6 +43,8 @@ internal sealed class StepReporter(IBuildCaller caller, StepReport step, string 
         }
     }
 
+    public void Warn(string message) => caller.Warn($"{file}:{step.Line}: {message}");
+
     public void Report(StepOutput value) => caller.Write(step.Id, value.Data, value.IsError);
 
     public void Report(PullProgress value)

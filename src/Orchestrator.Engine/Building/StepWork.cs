@@ -58,16 +58,17 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
             Destination = step.Path + "/",
             Owner = user.Length > 0 ? user : null,
         };
-        var work = new CopyWork(copy, image, Now);
+        var work = new CopyWork(copy, image, Now, reporter.Warn);
         work.AddTo(key);
-        var empty = new CopyPart(new ContextTree([], session.Machine.Contents), []);
+        var tree = new ContextTree([], session.Machine.Contents);
+        var empty = new CopyPart(tree, [new SourceSearch(tree).FindPath("/")]);
         return new PreparedStep(
             key.Finish(), async (_, stop) => await work.RunAsync(Images, [(empty, work.Plan(empty))], stop));
     }
 
     private async Task<PreparedStep> PrepareAsync(CopyStep step, StepKey key)
     {
-        var work = new CopyWork(step, new LayerView(files.DirectoriesIn(Images)), Now);
+        var work = new CopyWork(step, new LayerView(files.DirectoriesIn(Images)), Now, reporter.Warn);
         var quick = await FindQuickKeyAsync(step, work);
         // If the quick key is in the cache, the copied files need not be read. But an image with cache keys for other
         // machines needs the usual key. The quick key depends on layers that only this machine has.
@@ -77,11 +78,16 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
         work.AddTo(key);
         var sources = session.Own(new CopySources(session, reporter));
         var plans = new List<(CopyPart Part, CopyPlan Plan)>();
-        foreach (var part in await sources.FindAsync(step))
+        var parts = await sources.FindAsync(step);
+        if (work.Overwrites(parts))
+            reporter.Warn($"several files are copied to {step.Destination}, and the last one stays; end it with /");
+        foreach (var part in parts)
         {
             var plan = work.Plan(part);
-            key.Add(part.Unpacks ? 1 : 0);
-            plan.AddTo(key);
+            work.AddTo(key.Add(part.Unpacks ? 1 : 0), plan);
+            // The paths in an archive are unknown so far, so any file of the image may matter.
+            if (part.Unpacks && plan.Files.Any(file => file.Name is not null))
+                files.AddTo(key);
             plans.Add((part, plan));
         }
         return new PreparedStep(key.Finish(), async (_, stop) => await work.RunAsync(Images, plans, stop))
@@ -90,15 +96,16 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
         };
     }
 
-    /// <summary>Returns a key that depends on the layers of the other stage, and not on the copied files, which take
+    /// <summary>Returns a key that depends on the layers of both stages, and not on the copied files, which take
     /// long to read. If the layers change but the copied files do not, the usual key finds the result.</summary>
     private async Task<Digest?> FindQuickKeyAsync(CopyStep step, CopyWork work)
     {
-        if (step.From is null || step.Files.Count > 0 || await session.FindContextAsync(step.From) is not null)
+        if (step.From is null || step.Files.Count > 0 || session.IsContext(step.From))
             return null;
         using var key = new StepKey("copy from layers");
         key.Add(session.Epoch?.ToUnixTimeSeconds() ?? -1).Add(step.Sources).Add(step.IsAdd ? 1 : 0);
         work.AddTo(key);
+        files.AddTo(key);
         (await session.GetFilesAsync(step.From, reporter)).AddTo(key);
         return key.Finish();
     }

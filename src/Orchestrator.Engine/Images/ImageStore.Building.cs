@@ -22,6 +22,9 @@ public sealed partial class ImageStore
     internal IEnumerable<IDisposable> Hold(IReadOnlyCollection<Digest> diffIds, IReadOnlyCollection<Digest> blobs) =>
         [_unpacked.Hold(diffIds), _content.Hold(blobs)];
 
+    /// <summary>Returns the layers of all images.</summary>
+    internal HashSet<Digest> LayersOfImages() => [.. _catalog.Images.SelectMany(i => i.Record.DiffIds)];
+
     /// <summary>Moves a directory into the store as an unpacked layer.</summary>
     internal void AddLayer(string directory, Digest diffId) => _unpacked.Commit(directory, diffId);
 
@@ -36,6 +39,7 @@ public sealed partial class ImageStore
     {
         RemoveUnneededLayers();
         _content.RemoveUnneeded();
+        Chunks.RemoveUnneeded();
     }
 
     /// <summary>Stores the image of a finished build. When the call returns, it is on the disk.</summary>
@@ -49,10 +53,11 @@ public sealed partial class ImageStore
     {
         var image = BuiltImageDocuments.Write(config, layers);
         var references = names.Select(n => n.ToString()).ToList();
-        if (FindIntact(image.Digest) is { } known)
+        if (FindIntact(image.Digest) is { } known && _catalog.Change(known.Digest, r => r with { IsReleased = false }))
             return references.Except(known.References).Any() ? NameAgain(known, names) : known;
         var stored = await StoreAsync(
-            image, references, image.Digest.ToString(), RefuseMissing, null, cancellation, isMadeHere: true);
+            image, references, image.Digest.ToString(), RefuseMissing, null, cancellation, isMadeHere: true,
+            record => record with { IsBuilt = true });
         await Task.Run(() => DurableFile.FlushFileSystem(_content.Root), CancellationToken.None);
         return stored;
     }
@@ -72,7 +77,8 @@ public sealed partial class ImageStore
             return present;
         // This image gets no name. It is marked as pullable, so that it can be removed when the disk is full.
         return await StoreAsync(
-            resolved.WithoutIndex(), [], asked.ToString(), FromRegistry, progress, cancellation, isPullable: true);
+            resolved.WithoutIndex(), [], asked.ToString(), FromRegistry, progress, cancellation,
+            mark: record => record with { IsPullable = true });
 
         static BlobSource Direct(BlobSource download) => download;
 

@@ -61,7 +61,7 @@ public sealed partial class ImageStore
             // Use only names that came from a registry. Under a name that a user made on this machine, a registry may
             // have another image.
             var name = record.References.FirstOrDefault(n => record.MadeNames?.ContainsKey(n) != true);
-            if (name is null)
+            if (name is null || (!record.IsPullable && (record.IsBuilt || record.IsReleased)))
                 throw new IOException(
                     "no other node sends it, and the image is from no registry; load or build it again");
             await download(ImageReference.Parse(name).WithDigest(record.Digest), blob, destination, progress, c);

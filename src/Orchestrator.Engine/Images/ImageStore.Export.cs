@@ -6,6 +6,15 @@ namespace Orchestrator.Engine.Images;
 
 public sealed partial class ImageStore
 {
+    /// <summary>Writes all files of an image as one tar.</summary>
+    /// <exception cref="InvalidDataException">A tar cannot contain a file; the message names it.</exception>
+    public void WriteFiles(StoredImage image, Stream output, CancellationToken cancellation)
+    {
+        using var layers = _unpacked.Hold(image.Config.DiffIds);
+        using var root = MergedLayers.Open(image.LayerDirectories, NewTemporary());
+        LayerWriter.WriteTree(root, output, cancellation);
+    }
+
     /// <summary>Writes images as an archive, which <see cref="LoadAsync(Stream, IProgress{PullProgress}?,
     /// CancellationToken, Platform?)"/>, Docker and OCI tools read.</summary>
     /// <param name="images">The images, each with the names that the archive gives to it.</param>

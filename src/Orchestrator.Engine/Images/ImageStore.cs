@@ -1,4 +1,3 @@
-using Orchestrator.Engine.Volumes;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Content;
@@ -53,6 +52,9 @@ public sealed partial class ImageStore : IDisposable
     /// <summary>Tells whether the store has a blob.</summary>
     public bool HasBlob(Digest blob) => File.Exists(_content.PathOf(blob));
 
+    /// <summary>Returns the size of a blob, or 0 if the store does not have it.</summary>
+    public long SizeOf(Digest blob) => new FileInfo(_content.PathOf(blob)) is { Exists: true } file ? file.Length : 0;
+
     /// <summary>Pulls an image unless the store has it. Concurrent pulls share downloads and unpacking.</summary>
     /// <param name="digest">The digest that the reference was resolved to; null: it is resolved now.</param>
     /// <param name="registry">A client with other logins; null: that of the store.</param>
@@ -98,8 +100,7 @@ public sealed partial class ImageStore : IDisposable
             ? opened.Resolve(i, Platform.Current) : opened.ResolveOnly(i, platform))).ToList();
         var images = new List<StoredImage>();
         foreach (var (references, image) in found)
-            images.Add(await StoreAsync(
-                image, references, archive, opened.CopyBlobAsync, progress, cancellation, isMadeHere: true));
+            images.Add(await LoadAsync(image, references, archive, opened.CopyBlobAsync, progress, cancellation));
         await Task.Run(Flush, CancellationToken.None);
         return images;
     }
@@ -152,13 +153,9 @@ public sealed partial class ImageStore : IDisposable
     public IReadOnlyList<(HistoryEntry Step, Descriptor? Layer)> GetSteps(StoredImage image) =>
         _catalog.Find(image.Digest) is { } found ? ImageSteps.WithLayers(found.Config, _held.Read(found)) : [];
 
-    /// <summary>Returns the disk space of images with their unpacked layers. Shared content counts once.</summary>
-    /// <param name="images">The images.</param>
-    /// <param name="others">Images that stay. Content that they share with the first ones is not counted, because
-    /// removing those would not free it.</param>
-    public long DiskBytes(IReadOnlyList<StoredImage> images, IReadOnlyList<StoredImage> others) =>
-        Layers(images).Except(Layers(others)).Sum(FileTree.SizeBytes)
-        + Blobs(images).Except(Blobs(others)).Select(b => new FileInfo(b)).Where(b => b.Exists).Sum(b => b.Length);
+    /// <summary>Returns the unpacked layers and the blobs of images.</summary>
+    public IReadOnlyList<string> PathsOf(IReadOnlyCollection<StoredImage> images) =>
+        [.. Layers(images).Concat(Blobs(images)).Distinct()];
 
     /// <summary>Removes an image, with all files that no other image needs. The caller must check that no container
     /// uses it.</summary>
@@ -179,10 +176,22 @@ public sealed partial class ImageStore : IDisposable
         _content.Dispose();
     }
 
+    // A layer that is unpacked already needs no blob here. But other nodes can copy the image only with its own blobs.
+    private async Task<StoredImage> LoadAsync(
+        ResolvedImage image, IReadOnlyList<string> references, string name, BlobSource source,
+        IProgress<PullProgress>? progress, CancellationToken cancellation)
+    {
+        using var blobs = _content.Hold([.. image.Manifest.Layers.Select(l => l.Digest)]);
+        foreach (var (blob, diffId) in image.Manifest.Layers.Zip(image.Config.DiffIds))
+            if (_share is not null && _unpacked.Has(diffId) && !HasBlob(blob.Digest))
+                await _content.AddAsync(blob, source, new Progress<long>(), cancellation);
+        return await StoreAsync(image, references, name, source, progress, cancellation, isMadeHere: true);
+    }
+
     private async Task<StoredImage> StoreAsync(
         ResolvedImage image, IReadOnlyList<string> references, string name, BlobSource source,
         IProgress<PullProgress>? progress, CancellationToken cancellation, bool isMadeHere = false,
-        bool isPullable = false)
+        Func<ImageRecord, ImageRecord>? mark = null)
     {
         var record = new ImageRecord(
             image.Digest, image.ManifestDigest, image.Manifest.Config.Digest,
@@ -190,8 +199,8 @@ public sealed partial class ImageStore : IDisposable
             image.Config.DiffIds, references)
         {
             MadeNames = isMadeHere ? ImageCatalog.MadeNow(references) : null,
-            IsPullable = isPullable,
         };
+        record = mark?.Invoke(record) ?? record;
         // No record names these blobs yet, so a clean-up that runs now would remove them.
         using var blobs = _content.Hold(
             [.. record.Documents, .. record.Layers, .. _held.BlobsOf(record.DiffIds)]);

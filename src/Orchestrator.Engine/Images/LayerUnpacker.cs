@@ -28,7 +28,9 @@ internal sealed class LayerUnpacker : IDisposable
     /// <param name="directory">An existing empty directory.</param>
     /// <exception cref="InvalidDataException">The tar is malformed, or an entry cannot be made; the message names
     /// it.</exception>
-    public static void Unpack(TarReader tar, string directory, UnpackLimits limits, CancellationToken cancellation)
+    /// <returns>The paths of the directories that have an entry of their own.</returns>
+    public static IEnumerable<byte[]> Unpack(
+        TarReader tar, string directory, UnpackLimits limits, CancellationToken cancellation)
     {
         using var unpacker = new LayerUnpacker(ByteDirectory.Open(directory), limits);
         unpacker._root.SetMode("."u8, DefaultDirectoryMode);
@@ -47,6 +49,7 @@ internal sealed class LayerUnpacker : IDisposable
         }
         unpacker.DropNeedlessWhiteouts();
         unpacker.SetDirectoryTimes();
+        return unpacker._directoryTimes.Select(listed => listed.Path);
     }
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Building;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Model;
 using Xunit;
 
@@ -39,7 +40,7 @@ public sealed class PortableFileTests : IDisposable
     {
         var rules = IgnoreRules.Parse(ignored, ".dockerignore");
 
-        Assert.Equal(ListOnLinux(Tree, rules), Comparable(PortableContext.Read(Tree, rules).Files));
+        Assert.Equal(ListOnLinux(Tree, rules), Comparable(PortableContext.Read(Tree, rules, WantedPaths.All).Files));
     }
 
     [Fact]
@@ -70,7 +71,8 @@ public sealed class PortableFileTests : IDisposable
     }
 
     private static List<ContextFile> ListOnLinux(string path, IgnoreRules rules) =>
-        Comparable(DirectoryContext.Read(path, rules, null, TimeProvider.System).Files);
+        Comparable(DirectoryContext.Read(path, rules, WantedPaths.All, DigestCache.Open(null, "", TimeProvider.System))
+            .Files);
 
     private static List<ContextFile> Comparable(IEnumerable<ContextFile> files) =>
         [.. files.Select(file => new ContextFile(file) { ModifiedNs = 0 })];

@@ -37,7 +37,6 @@ public sealed class DockerfileErrorTests
     [InlineData("FROM a\nCOPY https://example.com/a /", "2: COPY cannot read \"https://example.com/a\"; use ADD")]
     [InlineData("FROM a\nADD --checksum=sha256:1 a /",
         "2: --checksum needs one source, which is a URL or a git repository")]
-    [InlineData("FROM a\nCOPY $X /", "2: a source of COPY is empty after variables are replaced")]
     [InlineData("FROM a\nCOPY a <<EOF\nEOF",
         "2: the here-document <<EOF cannot be the destination; add a path, for example COPY <<EOF /etc/app.conf")]
     [InlineData("FROM a\n\nRUN <<EOF\necho",
@@ -131,6 +130,7 @@ public sealed class DockerfileErrorTests
     internal static void Evaluate(string text)
     {
         var plan = BuildPlan.Create(Dockerfile.Parse(text, "Dockerfile"), new BuildSettings());
+        _ = (plan.UnusedArguments(), plan.Images());
         var evaluations = new Dictionary<int, StageEvaluation>();
         foreach (var stage in plan.Stages)
         {

@@ -25,4 +25,21 @@ internal static class CaseContext
         }
         return caller;
     }
+
+    /// <summary>Reads a directory with its links and modes.</summary>
+    public static TestCaller Read(string context, string directory = "", TestCaller? caller = null)
+    {
+        caller ??= new TestCaller();
+        foreach (var file in new DirectoryInfo(Path.Combine(context, directory)).GetFileSystemInfos())
+        {
+            var name = Path.Combine(directory, file.Name);
+            if (file.LinkTarget is { } target)
+                caller.WithLink(name, target);
+            else if (file is DirectoryInfo)
+                Read(context, name, caller.WithDirectory(name, (uint)file.UnixFileMode));
+            else
+                caller.With(name, File.ReadAllBytes(file.FullName), (uint)file.UnixFileMode);
+        }
+        return caller;
+    }
 }

@@ -1,81 +1,128 @@
 using System.Text.Json;
+using CsCheck;
+using Orchestrator.Engine.Building;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Engine.Building;
 using Xunit;
 
 namespace Orchestrator.Tests.Dockerfiles;
 
-/// <summary>Builds the cases with Debian's Docker Engine, too, and compares the configs and the files of all layers.
-/// That engine is of 2021, and does not know the later instructions.</summary>
+/// <summary>Builds with the BuildKit of Debian 13's Docker Engine, too, and compares the files and the configs. That
+/// BuildKit has no `--parents`, `--exclude` and symbolic modes.</summary>
 [Slow(Part.Peers)]
-public sealed class DockerComparisonTests
+public sealed class DockerComparisonTests : IAsyncLifetime
 {
-    /// <summary>Cases that Docker's old builder builds in another way than its present one, with the reason.</summary>
-    private static readonly Dictionary<string, string> s_other = new()
+    /// <summary>Cases that this BuildKit builds in another way than later ones, with the reason.</summary>
+    private static readonly Dictionary<string, string> s_other = new();
+
+    // A RUN of BuildKit leaves these directories in an image that lacks them.
+    private static readonly string[] s_mountPoints =
+        ["dev Directory 755 0:0 ", "proc Directory 755 0:0 ", "sys Directory 755 0:0 "];
+
+    private readonly string _context = Directory.CreateTempSubdirectory("orc-context-").FullName;
+    private BuilderLab _lab = null!;
+    private DockerEngine _docker = null!;
+    private int _compared;
+
+    public async ValueTask InitializeAsync()
     {
-        ["arg-inherited-by-child-stage"] = "it forgets the arguments of the base stage",
-        ["arg-predefined-platform"] = "it has no variables for platforms",
-        ["dockerignore-of-dockerfile"] = "it reads only .dockerignore",
-    };
+        (_lab, _docker) = (await BuilderLab.OpenAsync(), await DockerEngine.StartAsync());
+        await _docker.RunAsync(
+            "import", "--change", "CMD [\"/bin/sh\"]", "--change", $"ENV {DockerfileCase.Base.Env![0]}", _lab.BaseTar,
+            "base");
+        await _lab.MakeCaseBaseAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Directory.Delete(_context, recursive: true);
+        await _docker.DisposeAsync();
+        await _lab.DisposeAsync();
+    }
 
     [Fact]
     public async Task Docker_makes_the_same_images()
     {
-        await using var lab = await BuilderLab.OpenAsync();
-        await using var docker = await DockerEngine.StartAsync();
-        await docker.RunAsync(
-            "import", "--change", "CMD [\"/bin/sh\"]", "--change", $"ENV {DockerfileCase.Base.Env![0]}", lab.BaseTar,
-            "base");
-        await lab.MakeCaseBaseAsync();
-        var (differences, compared) = (new List<string>(), 0);
+        var results = new List<string>();
         foreach (var @case in DockerfileCase.All.Except(s_other.Keys).Select(n => new DockerfileCase(n)))
-        {
-            if (!await TryBuildAsync(docker, @case))
-                continue;
-            compared++;
-            if (await CompareAsync(lab, docker, @case) is { } difference)
-                differences.Add($"{@case.Name}: {difference}");
-        }
-        Assert.Empty(differences);
-        Assert.True(compared > 60, $"Docker built only {compared} cases");
+            results.Add(await CompareAsync(@case) is { Length: > 0 } other ? $"{@case.Name}:\n{other}" : "");
+        Check(results);
     }
 
-    private static async Task<bool> TryBuildAsync(DockerEngine docker, DockerfileCase @case)
+    [Fact]
+    public async Task Docker_copies_the_same_files_with_generated_instructions()
     {
-        var context = Directory.CreateTempSubdirectory("orc-context-").FullName;
+        GeneratedCopies.WriteContext($"{_context}/files");
+        var (results, random) = (new List<string>(), new PCG(1, 1));
+        for (var i = 0; i < 200; i++)
+        {
+            var text = GeneratedCopies.Dockerfiles.Generate(random, null, out _);
+            await File.WriteAllTextAsync($"{_context}/Dockerfile", text, TestContext.Current.CancellationToken);
+            if (await _docker.ExportAsync("-f", $"{_context}/Dockerfile", $"{_context}/files") is { } expected)
+                results.Add(await CompareAsync(text, expected) is { Length: > 0 } other
+                    ? $"{text[text.IndexOf("DIR=dir", StringComparison.Ordinal)..]}:\n{other}" : "");
+        }
+        Check(results);
+    }
+
+    private void Check(List<string> results)
+    {
+        var differences = results.Where(result => result.Length > 0).ToList();
+        Assert.True(differences.Count == 0, string.Join("\n\n", differences));
+        Assert.True(_compared > 60, $"Docker built only {_compared} files");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{_compared} images are equal");
+    }
+
+    private async Task<string> CompareAsync(string text, Stream expected)
+    {
+        _compared++;
         try
         {
-            if (Directory.Exists(@case.Context))
-                foreach (var file in Directory.EnumerateFiles(@case.Context, "*", SearchOption.AllDirectories))
-                {
-                    var copy = Path.Combine(context, Path.GetRelativePath(@case.Context, file));
-                    Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-                    File.Copy(file, copy);
-                    File.SetUnixFileMode(copy, (UnixFileMode)0x1A4);
-                }
-            var options = @case.Options.SelectMany(o => o.Split(' ', 2));
-            string[] build = ["build", "--network", "none", "-t", "built", "-f", @case.DockerfilePath, .. options];
-            return (await docker.TryRunAsync([.. build, context])).Code == 0;
+            var image = await _lab.BuildFileAsync(text, CaseContext.Read($"{_context}/files"));
+            return Difference(BuilderLab.Describe(expected), _lab.Describe(image));
         }
-        finally
+        catch (BuildException e)
         {
-            Directory.Delete(context, recursive: true);
+            return e.Message;
         }
     }
 
-    private static async Task<string?> CompareAsync(BuilderLab lab, DockerEngine docker, DockerfileCase @case)
+    private async Task<string> CompareAsync(DockerfileCase @case)
     {
-        var (config, layers) = await docker.ReadAsync("built");
-        var image = await lab.BuildFileAsync(@case.Text, CaseContext.Read(@case), r => r with
+        string[] arguments =
+            ["-f", @case.DockerfilePath, .. @case.Options.SelectMany(o => o.Split(' ', 2)), Copy(@case)];
+        if (await _docker.ExportAsync(arguments) is not { } expected)
+            return "";
+        _compared++;
+        var image = await _lab.BuildFileAsync(@case.Text, CaseContext.Read(@case), r => r with
         {
             Arguments = @case.Settings.Arguments,
             Target = @case.Settings.Target,
         });
-        var expected = string.Join('\n', layers.SelectMany(l => l).Append(Show(config.Execution!)));
-        var files = image.LayerDirectories.Reverse().SelectMany(BuilderLab.FilesOf);
-        var actual = string.Join('\n', files.Append(Show(image.Config.Execution!)));
-        return expected == actual ? null : $"Docker has\n{expected}\nbut found\n{actual}";
+        return Difference(
+            [.. BuilderLab.Describe(expected), Show(await _docker.ReadConfigAsync(arguments))],
+            [.. _lab.Describe(image), Show(image.Config.Execution!)]);
     }
+
+    // The modes of the files in a clone depend on its umask.
+    private string Copy(DockerfileCase @case)
+    {
+        var context = Directory.CreateDirectory(Path.Combine(_context, @case.Name)).FullName;
+        if (Directory.Exists(@case.Context))
+            foreach (var file in Directory.EnumerateFiles(@case.Context, "*", SearchOption.AllDirectories))
+            {
+                var copy = Path.Combine(context, Path.GetRelativePath(@case.Context, file));
+                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+                File.Copy(file, copy);
+                File.SetUnixFileMode(copy, (UnixFileMode)0x1A4);
+            }
+        return context;
+    }
+
+    private static string Difference(IReadOnlyList<string> expected, IReadOnlyList<string> actual) => string.Join(
+        '\n',
+        [.. expected.Except(actual).Except(s_mountPoints).Select(line => $"Docker: {line}"),
+            .. actual.Except(expected).Select(line => $"orc: {line}")]);
 
     // Docker writes empty values, which mean the same as none.
     private static string Show(ExecutionParameters config) => JsonSerializer.Serialize(config with

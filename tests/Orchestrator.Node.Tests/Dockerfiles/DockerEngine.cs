@@ -1,12 +1,11 @@
 using System.Diagnostics;
-using System.Formats.Tar;
 using System.Text.Json;
 using Orchestrator.Oci;
 using Xunit;
 
 namespace Orchestrator.Tests.Dockerfiles;
 
-/// <summary>Debian's Docker Engine with its own directories and socket. Its processes end with this test.</summary>
+/// <summary>Debian 13's Docker Engine with its own directories and socket. Its processes end with this test.</summary>
 internal sealed class DockerEngine : IAsyncDisposable
 {
     // The shell ends the engine when the input closes, which also happens if the test is killed.
@@ -14,20 +13,28 @@ internal sealed class DockerEngine : IAsyncDisposable
         "unshare --net --mount --pid --fork --kill-child --mount-proc --propagation private dockerd \"$@\" "
         + ">/dev/null 2>&1 & cat >/dev/null; kill -9 $!; wait";
 
+    private static readonly string s_peer = Path.Combine(SourceTree.Root, ".cache/docker");
+
     private readonly string _directory = Directory.CreateTempSubdirectory("orc-docker-").FullName;
     private readonly Process _process;
 
-    private DockerEngine() => _process = Start(
-        "sh", "-c", Script, "sh", "--data-root", $"{_directory}/data", "--exec-root", $"{_directory}/run", "--pidfile",
-        $"{_directory}/pid", "--host", Host, "--bridge", "none", "--iptables=false", "--ip-forward=false");
+    private DockerEngine()
+    {
+        // Docker ignores `COPY --link` unless containerd keeps its images.
+        File.WriteAllText($"{_directory}/daemon.json", """{"features": {"containerd-snapshotter": true}}""");
+        _process = Start(
+            "sh", "-c", Script, "sh", "--data-root", $"{_directory}/data", "--exec-root", $"{_directory}/run",
+            "--pidfile", $"{_directory}/pid", "--config-file", $"{_directory}/daemon.json", "--host", Host, "--bridge",
+            "none", "--iptables=false", "--ip-forward=false");
+    }
 
     private string Host => $"unix://{_directory}/docker.sock";
 
     public static async Task<DockerEngine> StartAsync()
     {
-        if (!File.Exists("/usr/sbin/dockerd"))
-            Assert.Skip("needs docker.io");
+        Assert.True(Directory.Exists(s_peer), "run scripts/docker-peer.sh");
         var engine = new DockerEngine();
+        File.CreateSymbolicLink($"{engine._directory}/cli-plugins", $"{s_peer}/cli-plugins");
         await Wait.UntilAsync(async () => engine._process.HasExited || (await engine.TryRunAsync("info")).Code == 0);
         Assert.False(engine._process.HasExited, "dockerd has ended");
         return engine;
@@ -41,28 +48,28 @@ internal sealed class DockerEngine : IAsyncDisposable
 
     public async Task<(int Code, string Output)> TryRunAsync(params string[] arguments)
     {
-        using var docker = Start("docker", arguments);
+        using var docker = Start($"{s_peer}/bin/docker", arguments);
         var error = docker.StandardError.ReadToEndAsync();
         var output = await docker.StandardOutput.ReadToEndAsync();
         await docker.WaitForExitAsync();
         return (docker.ExitCode, docker.ExitCode == 0 ? output : await error);
     }
 
-    /// <summary>Returns the config of an image, and the files of its layers in the form of `BuilderLab`.</summary>
-    public async Task<(ImageConfig Config, IReadOnlyList<IReadOnlyList<string>> Layers)> ReadAsync(string image)
+    /// <summary>Builds with BuildKit, and returns a tar with the files of the result, or null if the build fails.
+    /// </summary>
+    public async Task<Stream?> ExportAsync(params string[] arguments)
     {
-        var saved = Path.Combine(_directory, "saved");
-        await RunAsync("save", "-o", saved + ".tar", image);
-        Directory.CreateDirectory(saved);
-        await TarFile.ExtractToDirectoryAsync(saved + ".tar", saved, overwriteFiles: true);
-        using var manifest = JsonDocument.Parse(await File.ReadAllBytesAsync($"{saved}/manifest.json"));
-        var first = manifest.RootElement[0];
-        var document = File.ReadAllBytes($"{saved}/{first.GetProperty("Config").GetString()}");
-        var config = JsonSerializer.Deserialize(document, OciJson.Default.ImageConfig)!;
-        var layers = first.GetProperty("Layers").EnumerateArray()
-            .Select(l => Files($"{saved}/{l.GetString()}")).ToList();
-        Directory.Delete(saved, recursive: true);
-        return (config, layers);
+        var tar = $"{_directory}/result.tar";
+        var (code, _) = await TryRunAsync(["build", "--network", "none", "-o", $"type=tar,dest={tar}", .. arguments]);
+        return code == 0 ? new MemoryStream(await File.ReadAllBytesAsync(tar)) : null;
+    }
+
+    /// <summary>Builds with BuildKit, and returns the config of the image.</summary>
+    public async Task<ExecutionParameters> ReadConfigAsync(params string[] arguments)
+    {
+        await RunAsync(["build", "--network", "none", "-t", "built", .. arguments]);
+        var config = await RunAsync("inspect", "--format", "{{json .Config}}", "built");
+        return JsonSerializer.Deserialize(config, OciJson.Default.ExecutionParameters)!;
     }
 
     public async ValueTask DisposeAsync()
@@ -77,29 +84,6 @@ internal sealed class DockerEngine : IAsyncDisposable
         }
     }
 
-    private static IReadOnlyList<string> Files(string tar)
-    {
-        using var reader = new TarReader(File.OpenRead(tar));
-        var files = new List<(string Path, string Text)>();
-        while (reader.GetNextEntry() is { } entry)
-        {
-            var path = entry.Name.TrimEnd('/');
-            var name = Path.GetFileName(path);
-            var kind = entry.EntryType switch
-            {
-                TarEntryType.Directory => "d",
-                TarEntryType.SymbolicLink => "l",
-                TarEntryType.RegularFile or TarEntryType.V7RegularFile or TarEntryType.HardLink => "f",
-                _ => "o",
-            };
-            if (name.StartsWith(".wh.", StringComparison.Ordinal))
-                files.Add((path.Replace(".wh.", "", StringComparison.Ordinal), "w 0 0:0"));
-            else
-                files.Add((path, $"{kind} {Convert.ToString((int)entry.Mode, 8)} {entry.Uid}:{entry.Gid}"));
-        }
-        return [.. files.OrderBy(f => f.Path, StringComparer.Ordinal).Select(f => $"{f.Text} {f.Path}")];
-    }
-
     private Process Start(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments)
@@ -109,7 +93,7 @@ internal sealed class DockerEngine : IAsyncDisposable
             RedirectStandardError = true,
         };
         start.Environment["DOCKER_HOST"] = Host;
-        start.Environment["DOCKER_BUILDKIT"] = "0";
+        start.Environment["PATH"] = $"{s_peer}/bin:{start.Environment["PATH"]}";
         start.Environment["DOCKER_CONFIG"] = _directory;
         return Process.Start(start)!;
     }

@@ -36,13 +36,13 @@ internal sealed class AgentMachine(SimulatedAgent agent) : IReplicaMachine
     public async Task<Attachment?> CreateAsync(
         Assignment replica, Action<string> report, CancellationToken cancellationToken)
     {
-        await PullAsync(replica.Spec.Container, cancellationToken);
+        await PullAsync(new() { Image = replica.Spec.Container.Image }, cancellationToken);
         return Machine.IsDiskFull ? throw new ContainerException("no space left on device")
             : Machine.Create(replica).Attachment;
     }
 
     /// <summary>Pulls the container's image unless the machine has it.</summary>
-    public async Task PullAsync(ContainerSpec container, CancellationToken cancellationToken)
+    public async Task PullAsync(ImagePull container, CancellationToken cancellationToken)
     {
         await agent.WorkAsync(Machine.PullMs(container.Image), cancellationToken);
         if (Machine.WhyNotPulled(container.Image) is { } error)

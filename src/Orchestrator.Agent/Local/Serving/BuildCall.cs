@@ -11,10 +11,9 @@ using StepReport = Orchestrator.Engine.Building.StepReport;
 namespace Orchestrator.Agent.Local.Serving;
 
 /// <summary>Connects a build with its caller: reports go to the caller, and files come from there.</summary>
-/// <param name="isQuiet">True if the caller shows only a failed step.</param>
 internal sealed class BuildCall(
     ImageBuilder builder, IAsyncStreamReader<BuildInput> requests, IServerStreamWriter<BuildOutput> responses,
-    bool isQuiet, CancellationToken cancellation)
+    BuildOptions options, CancellationToken cancellation)
     : IBuildCaller, IAsyncDisposable
 {
     // If a client reads slowly, up to this much output of build steps waits for it. Further output is dropped, but
@@ -25,9 +24,9 @@ internal sealed class BuildCall(
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
     private readonly ReceivedContexts _contexts = new(builder);
     private readonly CallerConnections _connections = new();
-    private readonly QuietReports? _quiet = isQuiet ? new() : null;
+    private readonly QuietReports? _quiet = options.Quiet ? new() : null;
     private long _unsentBytes;
-    private int _repositories;
+    private int _requests;
 
     /// <summary>Runs the build. It is cancelled if the caller sends something invalid or disconnects.</summary>
     public async Task<StoredImage> RunAsync(Func<CancellationToken, Task<StoredImage>> build)
@@ -73,8 +72,15 @@ internal sealed class BuildCall(
 
     public void Warn(string message) => Send(new BuildOutput { Warning = message });
 
-    public Task<BuildContext> GetContextAsync(string context, CancellationToken cancellation) =>
-        _contexts.GetAsync(context, cancellation);
+    public Task<BuildContext> GetContextAsync(
+        string context, IReadOnlyList<string> sources, CancellationToken cancellation)
+    {
+        if (!options.ListedContexts.Contains(context))
+            return _contexts.GetAsync(context, cancellation);
+        var answer = $"paths:{Interlocked.Increment(ref _requests)}";
+        Send(new BuildOutput { Paths = new() { Context = context, Sources = { sources }, Answer = answer } });
+        return _contexts.GetAsync(answer, cancellation);
+    }
 
     public Task SendAsync(IReadOnlyCollection<Digest> contents, CancellationToken cancellation)
     {
@@ -93,7 +99,7 @@ internal sealed class BuildCall(
 
     public Task<BuildContext> CloneAsync(GitSource source, CancellationToken cancellation)
     {
-        var context = $"git:{Interlocked.Increment(ref _repositories)}";
+        var context = $"git:{Interlocked.Increment(ref _requests)}";
         Send(new BuildOutput
         {
             Git = new GitWanted
@@ -161,6 +167,8 @@ internal sealed class BuildCall(
                 break;
             case BuildInput.KindOneofCase.Stream:
                 _connections.Receive(input.Stream);
+                break;
+            case BuildInput.KindOneofCase.AwaitsRequests:
                 break;
             default:
                 throw LocalRefusal.Invalid("only the first message of a build may contain options");

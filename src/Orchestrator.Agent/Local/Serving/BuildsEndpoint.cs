@@ -19,7 +19,7 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
         if (!await requests.MoveNext(stop) || requests.Current.Options is not { } options)
             throw LocalRefusal.Invalid("the first message of a build must contain its options");
         var request = new RequestedBuild(options, images.Registries);
-        await using var call = new BuildCall(builder, requests, responses, options.Quiet, stop);
+        await using var call = new BuildCall(builder, requests, responses, options, stop);
         var image = await call.RunAsync(c => builder.BuildAsync(request.ToRequest(), call, c));
         await responses.WriteAsync(new BuildOutput
         {
@@ -35,9 +35,20 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
     public override async Task<PruneBuildCacheResponse> PruneCache(
         PruneBuildCacheRequest request, ServerCallContext context)
     {
-        var unused = request.UnusedMs > 0 ? TimeSpan.FromMilliseconds(request.UnusedMs)
-            : request.All || request.KeepBytes > 0 ? TimeSpan.Zero : s_recent;
-        var (count, bytes) = await Task.Run(() => builder.Prune(unused, request.KeepBytes));
+        var prune = new CachePrune(UnusedTimeOf(request))
+        {
+            KeepBytes = request.KeepBytes, KeepsShared = request.KeepsShared, OnlyMounts = request.OnlyMounts,
+        };
+        var (count, bytes) = await Task.Run(() => builder.Cache.Prune(prune));
         return new PruneBuildCacheResponse { Count = count, Bytes = bytes };
     }
+
+    private TimeSpan UnusedTimeOf(PruneBuildCacheRequest request) => request switch
+    {
+        { Until.Length: > 0 } => images.Clock.GetUtcNow()
+            - DateTimeOffset.FromUnixTimeMilliseconds(LocalTimes.ParseMs(request.Until, images.Clock)),
+        { UnusedMs: > 0 } => TimeSpan.FromMilliseconds(request.UnusedMs),
+        { All: false, KeepBytes: <= 0, KeepsShared: false, OnlyMounts: false } => s_recent,
+        _ => TimeSpan.Zero,
+    };
 }

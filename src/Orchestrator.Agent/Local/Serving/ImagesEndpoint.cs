@@ -37,7 +37,7 @@ internal sealed class ImagesEndpoint(
         Task.FromResult(images.Tag(request.Source, request.Target));
 
     public override Task<ListImagesResponse> List(ListImagesRequest request, ServerCallContext context) =>
-        Task.FromResult(new ListImagesResponse { Images = { images.List() } });
+        Task.FromResult(new ListImagesResponse { Images = { images.List(request.Filters) }, KnowsFilters = true });
 
     public override Task<LocalImage> Inspect(ImageName request, ServerCallContext context) =>
         Task.FromResult(images.Inspect(request.Name));
@@ -53,7 +53,7 @@ internal sealed class ImagesEndpoint(
 
     public override Task<PruneImagesResponse> Prune(PruneImagesRequest request, ServerCallContext context)
     {
-        var pruned = images.Prune(request.All);
+        var pruned = images.Prune(request.All, request.Filters);
         return Task.FromResult(new PruneImagesResponse { Removed = { pruned.Names }, Bytes = pruned.Bytes });
     }
 
@@ -85,6 +85,13 @@ internal sealed class ImagesEndpoint(
     {
         await using var output = CopyChunks.Write(responses, context.CancellationToken);
         await copies.ExportAsync(request.Name, output, context.CancellationToken);
+    }
+
+    public override async Task ExportImage(
+        ImageName request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context)
+    {
+        await using var output = CopyChunks.Write(responses, context.CancellationToken);
+        await images.ExportAsync(request.Name, output, context.CancellationToken);
     }
 
     public override Task<DiskUsageResponse> DiskUsage(DiskUsageRequest request, ServerCallContext context) =>

@@ -1,35 +1,41 @@
+using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.UseCases;
 
-/// <summary>Measures the disk space of images, containers and volumes of this machine.</summary>
+/// <summary>Measures the disk space of images, containers, volumes and the build cache of this machine.</summary>
 /// <param name="table">The containers.</param>
-/// <param name="isImageUsed">Tells whether a container needs an image.</param>
+/// <param name="buildCache">The results of builds.</param>
+/// <param name="isImageUsed">Tells whether a container or a service needs an image.</param>
 /// <param name="isVolumeUsed">Tells whether a container needs a volume.</param>
 internal sealed class MachineDiskUsage(
-    LocalTable table, Func<StoredImage, bool> isImageUsed, Func<string, bool> isVolumeUsed)
+    LocalTable table, BuildCache buildCache, Func<StoredImage, bool> isImageUsed, Func<string, bool> isVolumeUsed)
 {
     /// <summary>Reads the sizes of all files, which can take long.</summary>
     public Task<DiskUsageResponse> MeasureAsync(CancellationToken cancellation) =>
-        Task.Run(
-            () => new DiskUsageResponse { Images = Images(), Containers = Containers(), Volumes = Volumes() },
-            cancellation);
+        Task.Run(Measure, cancellation);
 
-    private DiskUsage Images()
+    private DiskUsageResponse Measure()
     {
-        var store = table.Around.Images;
-        var (used, unused) = (new List<StoredImage>(), new List<StoredImage>());
-        foreach (var image in store.Images)
-            (isImageUsed(image) ? used : unused).Add(image);
-        var (active, reclaimable) = (store.DiskBytes(used, []), store.DiskBytes(unused, used));
-        return new DiskUsage
+        var (store, space) = (table.Around.Images, new DiskSpace());
+        var images = store.Images.ToLookup(isImageUsed);
+        var active = space.Add(store.PathsOf([.. images[true]]));
+        var reclaimable = space.Add(store.PathsOf([.. images[false]]));
+        var cache = space.Add(buildCache.Paths);
+        // The rest of the store is mostly content that this node keeps for the cluster.
+        active += space.Add([store.Content.Root]);
+        return new()
         {
-            Total = used.Count + unused.Count,
-            Active = used.Count,
-            Bytes = active + reclaimable,
-            ReclaimableBytes = reclaimable,
+            Images = new()
+            {
+                Total = images.Sum(group => group.Count()), Active = images[true].Count(),
+                Bytes = active + reclaimable, ReclaimableBytes = reclaimable,
+            },
+            BuildCache = new() { Total = buildCache.Count, Bytes = cache, ReclaimableBytes = cache },
+            Containers = Containers(),
+            Volumes = Volumes(),
         };
     }
 

@@ -22,6 +22,14 @@ internal sealed class MachineImages(
     /// <summary>Returns the blobs that this machine keeps for the cluster's registry.</summary>
     public Func<IEnumerable<NeededBlob>> KeptBlobs { get; init; } = () => [];
 
+    /// <summary>Tells whether this machine keeps an image for a service, because no registry has it.</summary>
+    public Func<StoredImage, bool> IsKept { get; init; } = _ => false;
+
+    /// <summary>Directories whose files may also be in layers. The removal of a layer does not free these.</summary>
+    public IReadOnlyList<string> SharedFiles { get; init; } = [];
+
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <param name="name">The reference.</param>
     /// <param name="onlyIfMissing">If true, no registry is asked for an image that the machine has.</param>
     /// <param name="login">The user's login at the registry; null: the login of the cluster is used.</param>
@@ -81,8 +89,20 @@ internal sealed class MachineImages(
 
     public LocalImage Tag(string name, string newName) => Show(images.Tag(Find(name), Parse(newName)));
 
-    /// <summary>Returns all images, newest first.</summary>
-    public IReadOnlyList<LocalImage> List() => [.. images.Images.Select(Show).OrderByDescending(i => i.CreatedMs)];
+    /// <summary>Returns the images that match the filters, newest first.</summary>
+    public IReadOnlyList<LocalImage> List(params IEnumerable<string> filters)
+    {
+        var filter = new ImageFilter(new(filters, ImageFilter.OfList), Find, Clock);
+        return
+        [
+            .. images.Images.Where(filter.Matches).Select(i => Show(i with { References = [.. filter.NamesOf(i)] }))
+                .OrderByDescending(i => i.CreatedMs),
+        ];
+    }
+
+    /// <summary>Writes all files of an image as one tar.</summary>
+    public Task ExportAsync(string name, Stream output, CancellationToken cancellation) =>
+        Task.Run(() => images.WriteFiles(Find(name), output, cancellation), cancellation);
 
     public LocalImage Inspect(string name) => Show(Find(name));
 
@@ -123,17 +143,21 @@ internal sealed class MachineImages(
         return new RemovedImage(image.References, image.Digest.ToString());
     }
 
-    /// <summary>Removes images that no container needs.</summary>
-    /// <param name="all">If true, images with a name are removed, too.</param>
-    public Pruned Prune(bool all)
+    /// <summary>Removes images that no container and no version of a service needs.</summary>
+    /// <param name="all">If true, images with a name are removed, too. The filter "dangling=false" means the same.
+    /// </param>
+    public Pruned Prune(bool all, params IReadOnlyList<string> filters)
     {
-        var unneeded = images.Images.ToLookup(i => (all || i.References.Count == 0) && !usersOf(i).Any());
-        // Count only the layers that no remaining image shares, because the others are not deleted.
-        var bytes = images.DiskBytes([.. unneeded[true]], [.. unneeded[false]]);
-        foreach (var image in unneeded[true])
-            images.Remove(image.Digest);
-        return new Pruned(
-            [.. unneeded[true].Select(i => i.References is [var name, ..] ? name : i.Digest.ToString())], bytes);
+        var dangling = filters.ToLookup(f => f.StartsWith("dangling=", StringComparison.Ordinal));
+        all = dangling[true].Any() ? !dangling[true].Any(f => ImageFilter.IsTrue(f.Split('=', 2)[1])) : all;
+        var filter = new ImageFilter(new(dangling[false], ImageFilter.OfPrune), Find, Clock);
+        var unneeded = images.Images
+            .Where(i => (all || i.References.Count == 0) && filter.Matches(i) && !usersOf(i).Any() && !IsKept(i))
+            .ToList();
+        var bytes = DiskSpace.FreedBy(
+            () => unneeded.ForEach(image => images.Remove(image.Digest)),
+            [.. images.PathsOf(unneeded), .. SharedFiles]);
+        return new([.. unneeded.Select(i => i.References is [var name, ..] ? name : i.Digest.ToString())], bytes);
     }
 
     /// <summary>Verifies the store, and repairs it.</summary>

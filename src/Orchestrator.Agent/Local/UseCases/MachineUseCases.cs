@@ -1,6 +1,7 @@
+using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
-using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 
@@ -13,10 +14,11 @@ namespace Orchestrator.Agent.Local.UseCases;
 /// <param name="replicas">The replicas, for which some operations work, too.</param>
 /// <param name="registries">The settings for pulls.</param>
 /// <param name="clock">The clock.</param>
-/// <param name="keptBlobs">Returns the blobs that this machine keeps for the cluster's registry.</param>
+/// <param name="registry">Tells which content this machine keeps for the cluster.</param>
+/// <param name="buildCache">The results of builds.</param>
 internal sealed class MachineUseCases(
     LocalTable table, ReplicaTable replicas, RegistryOptions registries, TimeProvider clock,
-    Func<IEnumerable<NeededBlob>> keptBlobs)
+    RegistryNode registry, BuildCache buildCache)
 {
     public ContainerLifecycle Lifecycle { get; } = new(table);
 
@@ -46,16 +48,21 @@ internal sealed class MachineUseCases(
     public MachineImages Images { get; } = new(
         table.Around.Images, table.Around.Events, image => ImageUsers(table, image))
     {
-        Registries = registries, KeptBlobs = keptBlobs,
+        Registries = registries, KeptBlobs = () => registry.Blobs, Clock = clock,
+        IsKept = image => IsKept(registry, image), SharedFiles = [buildCache.SharedFiles],
     };
 
     public ImagePushes Pushes { get; } = new(table.Around.Images, registries);
 
     public MachineDiskUsage Disk { get; } = new(
-        table, image => ImageUsers(table, image).Any(), volume => VolumeUsers(table, volume).Any());
+        table, buildCache, image => ImageUsers(table, image).Any() || IsKept(registry, image),
+        volume => VolumeUsers(table, volume).Any());
 
     /// <summary>Cancelled when the agent stops. Containers continue to run.</summary>
     public CancellationToken Stopping { get; } = table.Around.Stopping;
+
+    private static bool IsKept(RegistryNode registry, StoredImage image) =>
+        registry.MadeImages.Contains(image.Digest.ToString());
 
     private static IEnumerable<string> VolumeUsers(LocalTable table, string volume)
     {

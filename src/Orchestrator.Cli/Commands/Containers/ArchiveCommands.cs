@@ -53,11 +53,11 @@ internal static class ArchiveCommands
         HelpName = "FILE",
     };
 
-    private static string? TargetOf(Session session, string? file) => file is null or "-" && session.Streams.Terminal
+    public static string? TargetOf(Session session, string? file) => file is null or "-" && session.Streams.Terminal
         ? throw new RefusedException("refused to write a tar to the terminal; name a file with -o FILE", ExitCode.Usage)
         : file == "-" ? null : file;
 
-    private static async Task<int> ReceiveAsync(
+    public static async Task<int> ReceiveAsync(
         Session session, IAsyncStreamReader<CopyChunk> chunks, string? path, CancellationToken cancellation)
     {
         if (path is null)
@@ -88,7 +88,7 @@ internal static class ArchiveCommands
         }
     }
 
-    private static async Task CopyAsync(
+    public static async Task CopyAsync(
         IAsyncStreamReader<CopyChunk> chunks, Stream output, CancellationToken cancellation)
     {
         await foreach (var chunk in chunks.ReadAllAsync(cancellation))

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Oci;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -11,44 +10,19 @@ internal static class LocalImageCommands
 {
     public static IEnumerable<Command> All(Shell shell) =>
     [
-        List(shell), Pull(shell, "pull"), Load(shell), Tag(shell), Remove(shell, "rm"), Prune(shell), Inspect(shell),
-        HistoryCommand.Create(shell), ArchiveCommands.Save(shell), FsckCommand.Create(shell),
+        ImageListCommand.Create(shell, "ls"), Pull(shell, "pull"), Load(shell), Tag(shell), Remove(shell, "rm"),
+        Prune(shell), Inspect(shell), HistoryCommand.Create(shell), ArchiveCommands.Save(shell),
+        FsckCommand.Create(shell),
     ];
 
     /// <summary>Returns the commands that also exist without the word "image", as in Docker: `orc pull` is the same as
     /// `orc image pull`.</summary>
     public static IEnumerable<Command> Verbs(Shell shell) =>
     [
-        List(shell, "images"), Pull(shell, "pull"), ImageCommands.Push(shell), Tag(shell), Remove(shell, "rmi"),
-        HistoryCommand.Create(shell), ArchiveCommands.Save(shell), Load(shell), ImportCommand.Create(shell),
+        ImageListCommand.Create(shell, "images"), Pull(shell, "pull"), ImageCommands.Push(shell), Tag(shell),
+        Remove(shell, "rmi"), HistoryCommand.Create(shell), ArchiveCommands.Save(shell), Load(shell),
+        ImportCommand.Create(shell),
     ];
-
-    public static Command List(Shell shell, string verb = "ls")
-    {
-        var name = new Argument<string?>("NAME")
-        {
-            Description = "only images with this name: REPOSITORY[:TAG]",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var all = Flag.Switch("--all", "ignored: all images are listed", "-a");
-        var quiet = Flag.Switch("--quiet", "print only digests", "-q");
-        return shell.On(
-            new Command(verb, "List images of this machine") { name, all, quiet },
-            async (session, parse, cancellation) =>
-        {
-            var found = await session.Images.ListAsync(new ListImagesRequest(), cancellationToken: cancellation);
-            var images = Named(found.Images, parse.GetValue(name));
-            foreach (var damaged in images.Where(i => i.Damaged))
-                session.Error.WriteLine(
-                    $"image {Text.OneLine(damaged.References.FirstOrDefault(damaged.Digest))} is damaged: `orc image "
-                    + "fsck` repairs it, and so does a container that starts with it");
-            if (!parse.GetValue(quiet))
-                return session.Show(() => JsonOutput.List(images, JsonOutput.Of), () => Table(images));
-            foreach (var image in images)
-                session.Out.WriteLine(image.Digest);
-            return ExitCode.Done;
-        });
-    }
 
     public static Command Pull(Shell shell, string verb)
     {
@@ -147,16 +121,30 @@ internal static class LocalImageCommands
     {
         var all = Flag.Switch("--all", "also remove named images that no container uses", "-a");
         var force = Flag.Switch("--force", "ignored: the command asks no question", "-f");
+        var filters = Flag.Many("--filter", "NAME=VALUE", "filter: dangling, label, until");
         return shell.On(
-            new Command("prune", "Remove images of this machine without a name") { all, force },
+            new Command("prune", "Remove images of this machine without a name") { all, filters, force },
             async (session, parse, cancellation) =>
         {
-            var answer = await session.Images.PruneAsync(new PruneImagesRequest { All = parse.GetValue(all) }, cancellationToken: cancellation);
+            var request = new PruneImagesRequest
+            {
+                All = parse.GetValue(all), Filters = { parse.GetValue(filters) ?? [] },
+            };
+            await CheckFiltersAsync(session, request.Filters, cancellation);
+            var answer = await session.Images.PruneAsync(request, cancellationToken: cancellation);
             foreach (var removed in answer.Removed)
                 session.Out.WriteLine(removed);
             session.Error.WriteLine($"{answer.Removed.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
             return ExitCode.Done;
         });
+    }
+
+    /// <summary>Refuses filters that the agent would ignore, because a prune would then remove too much.</summary>
+    public static async Task CheckFiltersAsync(
+        Session session, IReadOnlyList<string> filters, CancellationToken cancellation)
+    {
+        if (filters.Count > 0)
+            await ImageListCommand.ListAsync(session, filters, cancellation);
     }
 
     public static Option<string?> PlatformOption(string description) => Flag.Text("--platform", "OS/ARCH", description);
@@ -166,43 +154,4 @@ internal static class LocalImageCommands
         Description = "names or digests; the first characters of a digest are enough",
         Arity = ArgumentArity.OneOrMore,
     };
-
-    /// <summary>Returns the images that have the given name. If an image has other names, too, the result does not
-    /// contain them.</summary>
-    private static IReadOnlyList<LocalImage> Named(IReadOnlyList<LocalImage> images, string? name)
-    {
-        if (name is null)
-            return images;
-        if (!ImageReference.TryParse(name, out var wanted, out var error))
-            throw new RefusedException(error, ExitCode.Usage);
-        // A name without a tag means all tags of the repository. The parser has added the tag "latest" to such a name,
-        // so that tag must be ignored here.
-        var hasTag = name.LastIndexOf(':') > name.LastIndexOf('/');
-        foreach (var image in images)
-        {
-            var others = image.References.Where(r => !IsWanted(r)).ToList();
-            others.ForEach(r => image.References.Remove(r));
-        }
-        return [.. images.Where(i => i.References.Count > 0)];
-
-        bool IsWanted(string reference) => hasTag ? reference == wanted.ToString()
-            : ImageReference.TryParse(reference, out var other, out _) && other.WithoutTag() == wanted.WithoutTag();
-    }
-
-    private static Table Table(IEnumerable<LocalImage> images)
-    {
-        var table = new Table("REPOSITORY", "TAG", "DIGEST", "CREATED", "SIZE");
-        foreach (var image in images)
-            foreach (var reference in image.References.DefaultIfEmpty("<none>"))
-            {
-                var at = reference.IndexOf('@', StringComparison.Ordinal);
-                var bare = at < 0 ? reference : reference[..at];
-                var colon = bare.LastIndexOf(':');
-                var tagged = colon > bare.LastIndexOf('/');
-                table.Add(
-                    tagged ? bare[..colon] : bare, tagged ? bare[(colon + 1)..] : "<none>", image.Digest.Length > 19 ? image.Digest[..19] : image.Digest,
-                    image.CreatedMs == 0 ? "" : Text.Age(image.CreatedMs) + " ago", Amount.Bytes(image.SizeBytes));
-            }
-        return table;
-    }
 }

@@ -35,7 +35,8 @@ internal static class CachedSteps
         if (step is not RunStep { Mounts: [], Files: [], Network: RunNetwork.Default, IsPrivileged: false })
             return null;
         var all = config.History ?? [];
-        return HasAllLayers(config) && all.Count > history.Count && all[history.Count].CreatedBy == step.History
+        return config.StepKeys is null && HasAllLayers(config) && all.Count > history.Count
+            && all[history.Count].CreatedBy == step.History && !history.Any(s => IsNewerRun(s, all[history.Count]))
             && history.Zip(all).All(s => IsEqual(s.First, s.Second))
             && layers.SequenceEqual(config.DiffIds.Take(layers.Count))
             ? history.Count : null;
@@ -49,6 +50,10 @@ internal static class CachedSteps
     // history. Then it is unknown which step made which layer.
     private static bool HasAllLayers(ImageConfig config) =>
         (config.History ?? []).Count(s => !s.EmptyLayer) == config.DiffIds.Count;
+
+    // A RUN without a layer leaves no proof of its inputs. If it has run later, they may have changed.
+    private static bool IsNewerRun(HistoryEntry earlier, HistoryEntry step) => earlier.EmptyLayer
+        && earlier.CreatedBy?.StartsWith("RUN ", StringComparison.Ordinal) == true && earlier.Created > step.Created;
 
     // Returns whether two steps are equal. The step of an imported base image has no text, so it never counts as equal.
     private static bool IsEqual(HistoryEntry one, HistoryEntry other) =>

@@ -8,7 +8,7 @@ namespace Orchestrator.Engine.Building.Caching;
 /// The layers are in the image store, which asks this class before it deletes one. The class is thread-safe.</summary>
 internal sealed class StepCache
 {
-    // Update the time of the last use at most this often. Otherwise each use of a result would write to the disk.
+    // Save the time of the last use at most this often. Otherwise each use of a result would write to the disk.
     private static readonly TimeSpan s_useInterval = TimeSpan.FromMinutes(1);
 
     private readonly ImageStore _images;
@@ -22,13 +22,17 @@ internal sealed class StepCache
     {
         (_images, _directory, _mark, _clock) = (images, directory, mark, clock);
         Directory.CreateDirectory(directory);
-        foreach (var file in new DirectoryInfo(directory).GetFiles())
-            if (Read(file) is { } result && Digest.TryParse("sha256:" + file.Name, out var key))
+        var files = new DirectoryInfo(directory).GetFiles();
+        foreach (var file in files)
+            if (Read(file) is { Version: StepKey.Version } result
+                && Digest.TryParse("sha256:" + file.Name, out var key))
                 _entries[key] = new Entry(result, file.LastWriteTimeUtc);
             else
                 file.Delete();
         images.BuildLayers = () => ListContent(r => r.DiffId);
         images.Content.Protect(() => ListContent(r => r.Blob?.Digest));
+        if (files.Length > _entries.Count)
+            images.RemoveUnneeded();
     }
 
     /// <summary>Returns the result of a step, or null if it must run.</summary>
@@ -61,6 +65,7 @@ internal sealed class StepCache
     public void Put(Digest key, StepResult result)
     {
         _mark.NoteWrite();
+        result = result with { Version = StepKey.Version };
         var temporary = _images.NewTemporary();
         File.WriteAllBytes(temporary, JsonSerializer.SerializeToUtf8Bytes(result, StepResultJson.Default.StepResult));
         lock (_lock)
@@ -70,31 +75,25 @@ internal sealed class StepCache
         }
     }
 
-    /// <summary>Removes the least recently used results until the rest needs at most the given space.</summary>
-    /// <param name="unused">Results that were used within this time stay.</param>
-    /// <param name="keepBytes">The space that may remain.</param>
-    /// <returns>The number of results, and the size of the layers that only they needed.</returns>
-    public (int Count, long Bytes) Prune(TimeSpan unused, long keepBytes)
+    /// <summary>Returns all results, the least recently used one first.</summary>
+    public IReadOnlyList<CachedResult> List()
     {
-        var before = _clock.GetUtcNow().UtcDateTime - unused;
-        var removed = new List<StepResult>();
         lock (_lock)
-        {
-            var total = _entries.Values.Sum(e => e.Result.Bytes);
-            foreach (var (key, entry) in _entries.OrderBy(e => e.Value.UsedAt).ToList())
-            {
-                if (total <= keepBytes || entry.UsedAt > before)
-                    break;
-                Remove(key);
-                removed.Add(entry.Result);
-                total -= entry.Result.Bytes;
-            }
-        }
-        if (removed.Count == 0)
-            return (0, 0);
-        _images.RemoveUnneeded();
-        var gone = removed.Where(r => r.DiffId is { } layer && !_images.HasLayer(layer)).DistinctBy(r => r.DiffId);
-        return (removed.Count, gone.Sum(r => r.Bytes));
+            return
+            [
+                .. _entries.OrderBy(e => e.Value.UsedAt)
+                    .Select(e => new CachedResult(e.Key, e.Value.Result, e.Value.UsedAt)),
+            ];
+    }
+
+    /// <summary>Removes results, with the layers that nothing else needs.</summary>
+    public void Remove(IReadOnlyCollection<CachedResult> results)
+    {
+        lock (_lock)
+            foreach (var result in results)
+                Remove(result.Key);
+        if (results.Count > 0)
+            _images.RemoveUnneeded();
     }
 
     private bool IsComplete(StepResult result) =>
@@ -104,9 +103,10 @@ internal sealed class StepCache
     private void NoteUse(Digest key, Entry entry)
     {
         var now = _clock.GetUtcNow().UtcDateTime;
-        if (now - entry.UsedAt < s_useInterval)
-            return;
         entry.UsedAt = now;
+        if (now - entry.SavedAt < s_useInterval)
+            return;
+        entry.SavedAt = now;
         File.SetLastWriteTimeUtc(PathOf(key), now);
     }
 
@@ -141,5 +141,7 @@ internal sealed class StepCache
         public StepResult Result { get; } = result;
 
         public DateTime UsedAt { get; set; } = usedAt;
+
+        public DateTime SavedAt { get; set; } = usedAt;
     }
 }

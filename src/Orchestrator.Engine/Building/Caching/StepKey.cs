@@ -11,7 +11,7 @@ internal sealed class StepKey : IDisposable
 {
     // Increase this number when steps begin to create different files from the same inputs. Results of earlier versions
     // are then no longer used.
-    private const string Version = "1";
+    public const string Version = "2";
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 

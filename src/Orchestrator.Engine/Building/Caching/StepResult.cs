@@ -17,4 +17,7 @@ internal sealed record StepResult
 
     /// <summary>The size of the unpacked layer.</summary>
     public long Bytes { get; init; }
+
+    /// <summary>The version of the keys, by which results of earlier releases are found and deleted.</summary>
+    public string? Version { get; init; }
 }

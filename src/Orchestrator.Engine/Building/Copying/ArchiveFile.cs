@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Images;
+using Orchestrator.Linux;
 using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Building.Copying;
@@ -12,18 +13,18 @@ internal static class ArchiveFile
     /// <param name="open">Opens the file.</param>
     /// <param name="directory">A new directory for the content.</param>
     /// <param name="cancellation">Stops the work.</param>
-    /// <returns>False if the file is no archive. Then there is no directory.</returns>
+    /// <returns>The directories that the archive lists, or null if the file is no archive.</returns>
     /// <exception cref="BuildException">The archive is damaged.</exception>
-    public static bool TryUnpack(Func<Stream> open, string directory, CancellationToken cancellation)
+    public static HashSet<string>? Unpack(Func<Stream> open, string directory, CancellationToken cancellation)
     {
         if (!IsArchive(open))
-            return false;
+            return null;
         Directory.CreateDirectory(directory);
         try
         {
             using var plain = Decompress(open());
-            LayerUnpacker.Unpack(new TarReader(plain), directory, new UnpackLimits(), cancellation);
-            return true;
+            var listed = LayerUnpacker.Unpack(new TarReader(plain), directory, new UnpackLimits(), cancellation);
+            return [.. listed.Select(path => ByteName.FromBytes(path))];
         }
         catch (Exception e)
         {

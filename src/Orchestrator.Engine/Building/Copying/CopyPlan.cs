@@ -13,6 +13,9 @@ internal sealed class CopyPlan
     private readonly List<PlannedFile> _files = [];
     private readonly HashSet<string> _parents = new(StringComparer.Ordinal);
 
+    // The directories above the current file that are copied only if something in them is.
+    private readonly List<PlannedFile> _pending = [];
+
     private CopyPlan(SourceTree tree, Func<string, bool> isExcluded) => (_tree, _isExcluded) = (tree, isExcluded);
 
     /// <summary>The directories to make first, with their parents.</summary>
@@ -26,24 +29,26 @@ internal sealed class CopyPlan
     /// <param name="isDirectory">True if the destination is a directory or must become one.</param>
     /// <param name="keepsParents">True for `--parents`: the directories in the path of a source are copied,
     /// too.</param>
-    /// <param name="isExcluded">Tells whether `--exclude` names a path below a source.</param>
+    /// <param name="isExcluded">Tells whether `--exclude` names a path. It is relative to a source, or with
+    /// `--parents` to the destination.</param>
     public static CopyPlan Make(
         SourceTree tree, IReadOnlyList<FoundSource> found, string destination, bool isDirectory, bool keepsParents,
         Func<string, bool> isExcluded)
     {
         var plan = new CopyPlan(tree, isExcluded);
-        plan.Directories.Add(isDirectory ? destination : ByteName.Split(destination).Parent);
-        if (!isDirectory && !keepsParents && found.Count(f => f.File.Kind != FileKind.Directory) > 1)
-            throw new BuildException(
-                $"the pattern matches {found.Count} files, so the destination must be a directory; end it with /");
+        if (keepsParents || found.Any(f => f.File.Kind == FileKind.Directory))
+            plan.Directories.Add(destination);
+        else if (found.Count > 0)
+            plan.Directories.Add(isDirectory ? destination : ByteName.Split(destination).Parent);
         foreach (var source in found)
         {
             if (keepsParents)
                 plan.AddWithParents(source, destination);
             else if (source.File.Kind == FileKind.Directory)
-                plan.AddContent(source.File.Path, "", destination, isFirst: true);
+                plan.AddContent(source.File.Path, "", destination);
             else if (ByteName.Split(source.Path).Name is var name && !isExcluded(name))
-                plan.Add(source.File, isDirectory ? ByteName.Join(destination, name) : destination, isNamed: true);
+                plan.Add(
+                    new(isDirectory ? ByteName.Join(destination, name) : destination, source.File) { Name = name });
         }
         return plan;
     }
@@ -53,9 +58,11 @@ internal sealed class CopyPlan
     public void AddTo(StepKey key)
     {
         key.Add(Directories).Add(_files.Count);
-        foreach (var (target, source) in _files)
+        foreach (var file in _files)
         {
-            key.Add(target).Add((long)source.Kind | source.Mode).Add(source.Uid).Add(source.Gid);
+            var source = file.Source;
+            key.Add(file.Target).Add(file.Name ?? "").Add(file.IsParent ? 1 : 0);
+            key.Add((long)source.Kind | source.Mode).Add(source.Uid).Add(source.Gid);
             if (source.Kind == FileKind.Regular)
                 key.Add(_tree.DigestOf(source).Hex);
             else if (source.Kind != FileKind.Directory)
@@ -65,45 +72,47 @@ internal sealed class CopyPlan
         }
     }
 
-    private void AddContent(string directory, string relative, string target, bool isFirst = false)
+    private void AddContent(string directory, string relative, string target)
     {
-        if (isFirst)
-            Directories.Add(target);
         foreach (var name in _tree.List(directory))
-        {
-            var path = ByteName.Join(relative, name);
-            if (_tree.Find(ByteName.Join(directory, name)) is not { } file)
-                continue;
-            // A later pattern may include a file of an excluded directory again.
-            var isExcluded = _isExcluded(path);
-            if (!isExcluded)
-                Add(file, ByteName.Join(target, name));
-            if (file.Kind == FileKind.Directory)
-                AddContent(file.Path, path, ByteName.Join(target, name));
-        }
+            if (_tree.Find(ByteName.Join(directory, name)) is { } file)
+                AddTree(file, ByteName.Join(relative, name), ByteName.Join(target, name));
+    }
+
+    private void AddTree(SourceFile file, string relative, string target)
+    {
+        var (planned, depth) = (new PlannedFile(target, file), _pending.Count);
+        if (!_isExcluded(relative))
+            Add(planned);
+        else if (file.Kind == FileKind.Directory)
+            _pending.Add(planned with { IsParent = true });
+        // A later pattern may include a file of an excluded directory again.
+        if (file.Kind == FileKind.Directory)
+            AddContent(file.Path, relative, target);
+        _pending.RemoveRange(depth, _pending.Count - depth);
     }
 
     /// <summary>Copies a source with its directories.</summary>
     private void AddWithParents(FoundSource source, string destination)
     {
-        var parts = source.Path.Split('/');
-        var target = destination;
-        for (var i = source.Skipped; i < parts.Length - 1; i++)
-        {
-            target = ByteName.Join(target, parts[i]);
-            if (_tree.Find(string.Join('/', parts[..(i + 1)])) is { } parent && _parents.Add(target))
-                Add(parent, target);
-        }
-        target = ByteName.Join(target, parts[^1]);
-        Add(source.File, target);
-        if (source.File.Kind == FileKind.Directory)
-            AddContent(source.File.Path, "", target);
+        var parts = source.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        string Relative(int count) => string.Join('/', parts.Take(count).Skip(source.Skipped));
+        for (var count = source.Skipped + 1; count < parts.Length; count++)
+            if (_tree.Find(_tree.Resolve(string.Join('/', parts[..count]))!) is { } parent)
+                _pending.Add(new(ByteName.Join(destination, Relative(count)), parent) { IsParent = true });
+        if (parts.Length > source.Skipped)
+            AddTree(source.File, Relative(parts.Length), ByteName.Join(destination, Relative(parts.Length)));
+        else
+            AddContent(source.File.Path, "", destination);
+        _pending.Clear();
     }
 
-    private void Add(SourceFile file, string target, bool isNamed = false)
+    private void Add(PlannedFile file)
     {
         // Leave out sockets, because they are useless without the program that listens on them.
-        if (file.Kind != FileKind.Socket)
-            _files.Add(new PlannedFile(target, file) { IsNamed = isNamed });
+        if (file.Source.Kind == FileKind.Socket)
+            return;
+        _files.AddRange(_pending.Where(parent => _parents.Add(parent.Target)));
+        _files.Add(file);
     }
 }

@@ -14,13 +14,13 @@ internal sealed record CopySettings((uint Uid, uint Gid)? Owner, string? Mode, l
     public uint ModeOf(SourceFile source) =>
         Mode is null ? source.Mode : FileModeChange.Apply(Mode, source.Mode, source.Kind == FileKind.Directory);
 
-    /// <summary>Describes a directory that exists neither in the sources nor in the image. As in Docker, `--chmod`
-    /// applies to it only if the value is octal.</summary>
+    /// <summary>Describes a directory that exists neither in the sources nor in the image. Old versions of BuildKit
+    /// give it 755, and new ones an octal `--chmod`. It gets both, so that the Dockerfiles of either work.</summary>
     public SourceFile NewDirectory => new()
     {
         Path = "",
         Kind = FileKind.Directory,
-        Mode = Mode is [>= '0' and <= '7', ..] ? FileModeChange.Apply(Mode, 0, true) : NewDirectoryMode,
+        Mode = NewDirectoryMode | (Mode is [>= '0' and <= '7', ..] ? FileModeChange.Apply(Mode, 0, true) : 0),
         ModifiedSeconds = Now,
     };
 }

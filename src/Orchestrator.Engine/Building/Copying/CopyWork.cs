@@ -2,15 +2,14 @@ using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Building.Sources;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Building.Copying;
 
-/// <summary>Makes the layer of a COPY or ADD. From earlier layers, it needs only the directories on the path to the
-/// destination. So the cached layer usually stays valid when an earlier step changes.</summary>
+/// <summary>Makes the layer of a COPY or ADD. From earlier layers, it needs only the files at its
+/// destinations. So the cached layer usually stays valid when an earlier step changes.</summary>
 internal sealed class CopyWork
 {
     private readonly CopyStep _step;
@@ -22,30 +21,53 @@ internal sealed class CopyWork
     /// <param name="step">The step.</param>
     /// <param name="image">The files of the stage so far.</param>
     /// <param name="now">The time for new directories.</param>
-    /// <exception cref="BuildException">The image does not have the user of `--chown`.</exception>
-    public CopyWork(CopyStep step, LayerView image, DateTimeOffset now)
+    /// <param name="warn">Receives a warning if the image does not have the user of `--chown`.</param>
+    public CopyWork(CopyStep step, LayerView image, DateTimeOffset now, Action<string> warn)
     {
         _step = step;
-        _below = new CopyDestination(step.IsLinked ? null : image);
-        var owner = step.Owner is null ? ((uint, uint)?)null : OwnerOf(step.Owner, image);
+        // With `--chmod`, BuildKit ignores `--link`. Otherwise the mode would apply to the image's directories.
+        _below = new CopyDestination(step is { IsLinked: true, Mode: null } ? null : image);
+        var owner = step.Owner is null ? ((uint, uint)?)null : CopyOwner.Resolve(step.Owner, image, warn);
         _settings = new CopySettings(owner, step.Mode, now.ToUnixTimeSeconds());
         _destination = _below.Resolve(step.Destination);
         _isDirectory = step.Destination.EndsWith('/') || _destination.Length == 0 || _below.IsDirectory(_destination);
     }
 
-    /// <summary>Adds everything that the result depends on to the key, except the copied files. <see
-    /// cref="CopyPlan.AddTo"/> adds those.</summary>
+    /// <summary>Adds everything that the result depends on to the key, except the copied files and the
+    /// files that they replace.</summary>
     public void AddTo(StepKey key)
     {
         key.Add(_destination).Add(_isDirectory ? 1 : 0).Add(_step.Mode ?? "").Add(_step.KeepsParents ? 1 : 0);
         key.Add(_settings.Owner is { } owner ? $"{owner.Uid}:{owner.Gid}" : "").Add(_step.Excludes);
         for (var path = _destination; ; path = ByteName.Split(path).Parent)
         {
-            key.Add(_below.Status(path) is { } s ? $"{s.Kind} {s.Permissions} {s.Uid}:{s.Gid}" : "");
+            AddStatus(key, path);
             if (path.Length == 0)
                 break;
         }
     }
+
+    /// <summary>Adds the copied files to the key, and the image's files that decide whether they can be copied.
+    /// </summary>
+    public void AddTo(StepKey key, CopyPlan plan)
+    {
+        plan.AddTo(key);
+        HashSet<string> existing = _below.IsDirectory(_destination) ? [_destination] : [];
+        foreach (var file in plan.Files)
+        {
+            var (parent, name) = ByteName.Split(file.Target);
+            if (!existing.Contains(parent)
+                || (file.Source.Kind != FileKind.Directory && !_below.HasDirectory(parent, name)))
+                continue;
+            if (AddStatus(key.Add(file.Target), file.Target) is { Kind: FileKind.Directory })
+                existing.Add(file.Target);
+        }
+    }
+
+    /// <summary>Tells whether several sources are copied over each other.</summary>
+    public bool Overwrites(IReadOnlyList<CopyPart> parts) => !_isDirectory && !_step.KeepsParents
+        && parts.SelectMany(part => part.Found).ToList() is { Count: > 1 } found && !parts.Any(part => part.Unpacks)
+        && found.TrueForAll(source => source.File.Kind != FileKind.Directory);
 
     public CopyPlan Plan(CopyPart part)
     {
@@ -74,16 +96,7 @@ internal sealed class CopyWork
         {
             using var draft = new LayerDraft(directory, _below, _settings);
             foreach (var (part, plan) in plans)
-            {
-                foreach (var made in plan.Directories)
-                    draft.MakeDirectory(made);
-                foreach (var file in plan.Files)
-                {
-                    cancellation.ThrowIfCancellationRequested();
-                    if (!part.Unpacks || !file.IsNamed || !TryUnpack(images, part.Tree, file, draft, cancellation))
-                        draft.Add(file, part.Tree);
-                }
-            }
+                Add(images, part, plan, draft, cancellation);
             draft.Finish();
             return directory;
         }
@@ -94,23 +107,33 @@ internal sealed class CopyWork
         }
     }
 
+    private void Add(ImageStore images, CopyPart part, CopyPlan plan, LayerDraft draft, CancellationToken cancellation)
+    {
+        foreach (var file in plan.Files)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (part.Unpacks && file.Name is not null && TryUnpack(images, part.Tree, file, draft, cancellation))
+                continue;
+            // The directories come after the archives, because `--chmod` does not apply to an archive's destination.
+            plan.Directories.ForEach(directory => draft.MakeDirectory(directory));
+            var isInside = file.Name is not null && file.Target == _destination && draft.HasDirectory(_destination);
+            draft.Add(isInside ? file with { Target = ByteName.Join(_destination, file.Name!) } : file, part.Tree);
+        }
+        plan.Directories.ForEach(directory => draft.MakeDirectory(directory));
+    }
+
     // The files of an archive go into the destination, which becomes a directory.
     private bool TryUnpack(
         ImageStore images, SourceTree tree, PlannedFile file, LayerDraft draft, CancellationToken cancellation)
     {
         var temporary = images.NewTemporary();
         if (file.Source.Kind != FileKind.Regular
-            || !ArchiveFile.TryUnpack(() => tree.Open(file.Source), temporary, cancellation))
+            || ArchiveFile.Unpack(() => tree.Open(file.Source), temporary, cancellation) is not { } listed)
             return false;
         using var content = new DirectoryTree(ByteDirectory.Open(temporary)) { IsOwned = true };
         try
         {
-            var root = new FoundSource("", content.Find("")!);
-            var plan = CopyPlan.Make(content, [root], _destination, isDirectory: true, keepsParents: false, _ => false);
-            foreach (var made in plan.Directories)
-                draft.MakeDirectory(made);
-            foreach (var unpacked in plan.Files)
-                draft.Add(unpacked, content);
+            new UnpackedArchive(content, listed, draft, _below).AddTo(_destination);
         }
         finally
         {
@@ -119,20 +142,10 @@ internal sealed class CopyWork
         return true;
     }
 
-    /// <summary>Reads the value of `--chown`. If the value is a single number, it is used as user id and as group
-    /// id.</summary>
-    private static (uint Uid, uint Gid) OwnerOf(string owner, LayerView image)
+    private FileStatus? AddStatus(StepKey key, string path)
     {
-        if (!owner.Contains(':', StringComparison.Ordinal) && uint.TryParse(owner, out var id))
-            return (id, id);
-        try
-        {
-            var user = ImageUser.Resolve(owner, image.ReadText("/etc/passwd"), image.ReadText("/etc/group"));
-            return (user.Uid, user.Gid);
-        }
-        catch (ContainerException e)
-        {
-            throw new BuildException($"--chown={owner}: {e.Message}", e);
-        }
+        var status = _below.Status(path);
+        key.Add(status is { } s ? $"{s.Kind} {s.Permissions} {s.Uid}:{s.Gid}" : "");
+        return status;
     }
 }

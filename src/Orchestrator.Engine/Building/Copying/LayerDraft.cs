@@ -20,8 +20,18 @@ internal sealed class LayerDraft(string path, CopyDestination below, CopySetting
     private ByteDirectory? _parent;
     private string _parentPath = "";
 
+    /// <summary>The owner and permissions of the next files.</summary>
+    public CopySettings Settings { get; set; } = settings;
+
+    /// <summary>Tells whether the layer has a directory so far.</summary>
+    public bool HasDirectory(string directory) => _made.Contains(directory);
+
+    /// <summary>Tells whether a directory of the layer is also one of the image.</summary>
+    public bool IsInImage(string directory) => _existing.Contains(directory);
+
     /// <summary>Makes a directory with its parents, unless the image has it.</summary>
-    public void MakeDirectory(string directory)
+    /// <param name="replaces">True if the directory may replace another kind of file in the image.</param>
+    public void MakeDirectory(string directory, bool replaces = false)
     {
         if (_made.Contains(directory))
             return;
@@ -29,7 +39,8 @@ internal sealed class LayerDraft(string path, CopyDestination below, CopySetting
         MakeDirectory(parent);
         var known = _existing.Contains(parent) ? below.Status(directory) : null;
         if (known is { Kind: not FileKind.Directory })
-            throw new BuildException($"/{ByteName.ToText(directory)} exists in the image and is no directory");
+            known = replaces ? null
+                : throw new BuildException($"/{ByteName.ToText(directory)} exists in the image and is no directory");
         var bytes = ByteName.ToBytes(name);
         if (!Enter(parent).TryMakeDirectory(bytes, NewDirectoryMode))
             throw new BuildException($"/{ByteName.ToText(directory)} is a file and a directory in the sources");
@@ -37,7 +48,7 @@ internal sealed class LayerDraft(string path, CopyDestination below, CopySetting
         if (known is { } status)
             KeepAttributes(parent, bytes, directory, status);
         else
-            Complete(parent, bytes, settings.NewDirectory, directory, settings.NewDirectory.Mode);
+            Complete(parent, bytes, Settings.NewDirectory, directory, Settings.NewDirectory.Mode);
     }
 
     /// <summary>Makes an empty file.</summary>
@@ -49,19 +60,22 @@ internal sealed class LayerDraft(string path, CopyDestination below, CopySetting
     }
 
     /// <summary>Copies a file, or makes a directory with the attributes of the source.</summary>
-    public void Add(PlannedFile file, SourceTree tree)
+    /// <param name="replaces">True if a file may replace a directory of the image, and the other way round.</param>
+    public void Add(PlannedFile file, SourceTree tree, bool replaces = false)
     {
         var (parent, name) = ByteName.Split(file.Target);
         var bytes = ByteName.ToBytes(name);
         if (file.Source.Kind == FileKind.Directory)
         {
-            MakeDirectory(file.Target);
-            if (file.Target.Length > 0)
-                Complete(parent, bytes, file.Source, file.Target, settings.ModeOf(file.Source));
+            MakeDirectory(file.Target, replaces);
+            if (file.IsParent && IsInImage(file.Target))
+                Enter(parent).SetMode(bytes, file.Source.Mode);
+            else if (file.Target.Length > 0)
+                Complete(parent, bytes, file.Source, file.Target, Settings.ModeOf(file.Source));
             return;
         }
         MakeDirectory(parent);
-        if ((_existing.Contains(parent) && below.HasDirectory(parent, name)) || _made.Contains(file.Target))
+        if ((!replaces && IsInImage(parent) && below.HasDirectory(parent, name)) || _made.Contains(file.Target))
             throw new BuildException(
                 $"/{ByteName.ToText(file.Target)} is a directory, which a file cannot replace; end its path with /");
         var directory = Enter(parent);
@@ -75,7 +89,7 @@ internal sealed class LayerDraft(string path, CopyDestination below, CopySetting
             TryMake(directory, bytes, file, tree);
         }
         if (file.Source.Identity is not { } identity || _linked[identity] == file.Target)
-            Complete(parent, bytes, file.Source, file.Target, settings.ModeOf(file.Source));
+            Complete(parent, bytes, file.Source, file.Target, Settings.ModeOf(file.Source));
     }
 
     /// <summary>Sets the times of directories, which change while files are made in them.</summary>
@@ -126,7 +140,7 @@ internal sealed class LayerDraft(string path, CopyDestination below, CopySetting
     private void Complete(string parent, byte[] name, SourceFile source, string path, uint mode)
     {
         var directory = Enter(parent);
-        var (uid, gid) = settings.Owner ?? (source.Uid, source.Gid);
+        var (uid, gid) = Settings.Owner ?? (source.Uid, source.Gid);
         directory.SetOwner(name, uid, gid);
         if (source.Kind != FileKind.SymbolicLink)
             directory.SetMode(name, mode);

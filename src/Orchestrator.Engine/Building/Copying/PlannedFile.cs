@@ -7,7 +7,11 @@ namespace Orchestrator.Engine.Building.Copying;
 /// <param name="Source">The file to copy.</param>
 internal sealed record PlannedFile(string Target, SourceFile Source)
 {
-    /// <summary>True if the step names the file itself, and not a directory with it. Only then ADD unpacks
-    /// it.</summary>
-    public bool IsNamed { get; init; }
+    /// <summary>The name of the source if the step names the file itself, and not a directory with it. Only then ADD
+    /// unpacks it.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>True for a directory that is copied only because it leads to other files. If the image has it, it
+    /// keeps its owner.</summary>
+    public bool IsParent { get; init; }
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Linux;
 
@@ -5,8 +6,9 @@ namespace Orchestrator.Engine.Building.Copying;
 
 /// <summary>Finds the files that the sources of COPY and ADD name.</summary>
 /// <param name="tree">The files.</param>
-/// <param name="followsLinks">False: a source that is a link is copied as a link.</param>
-internal sealed class SourceSearch(SourceTree tree, bool followsLinks = true)
+/// <param name="keepsParents">True for `--parents`. A source that is a link is then copied as a link, and "**" stands
+/// for any number of directories.</param>
+internal sealed class SourceSearch(SourceTree tree, bool keepsParents = false)
 {
     /// <summary>Returns the files of a source in order. A pattern may match none.</summary>
     /// <exception cref="BuildException">The file does not exist.</exception>
@@ -32,7 +34,7 @@ internal sealed class SourceSearch(SourceTree tree, bool followsLinks = true)
         var found = new List<string>();
         try
         {
-            Match("", ByteName.ToText(ByteName.Clean(path)).Split('/'), found);
+            Match("", ByteName.ToText(ByteName.Clean(path)).Split('/'), found, isBelowWildcard: false);
         }
         catch (FormatException e)
         {
@@ -41,30 +43,31 @@ internal sealed class SourceSearch(SourceTree tree, bool followsLinks = true)
         return [.. found.Distinct().Select(Follow).OfType<FoundSource>()];
     }
 
-    private FoundSource? Follow(string path) => tree.Resolve(path, followsLinks) is { } resolved
+    private FoundSource? Follow(string path) => tree.Resolve(path, !keepsParents) is { } resolved
         && tree.Find(resolved) is { } file ? new FoundSource(path, file) : null;
 
-    private void Match(string directory, ReadOnlySpan<string> patterns, List<string> found)
+    private void Match(string directory, ReadOnlySpan<string> patterns, List<string> found, bool isBelowWildcard)
     {
         if (patterns.Length == 0)
         {
             found.Add(directory);
             return;
         }
-        if (patterns[0] == "**")
-            Match(directory, patterns[1..], found);
-        if (tree.Resolve(directory) is not { } resolved)
+        var isDeep = keepsParents && patterns[0] == "**";
+        if (isDeep)
+            Match(directory, patterns[1..], found, isBelowWildcard: true);
+        // BuildKit follows only the links before the first wildcard.
+        if (tree.Resolve(directory, followsLast: !isBelowWildcard) is not { } resolved
+            || tree.Find(resolved) is not { Kind: FileKind.Directory })
             return;
+        isBelowWildcard |= PathPattern.HasWildcard(patterns[0]);
         foreach (var name in tree.List(resolved))
         {
             var path = ByteName.Join(directory, name);
-            if (patterns[0] != "**")
-            {
-                if (PathPattern.Matches(patterns[0], ByteName.ToText(name)))
-                    Match(path, patterns[1..], found);
-            }
-            else if (tree.Find(ByteName.Join(resolved, name)) is { Kind: FileKind.Directory })
-                Match(path, patterns, found);
+            if (!isDeep && PathPattern.Matches(patterns[0], ByteName.ToText(name)))
+                Match(path, patterns[1..], found, isBelowWildcard);
+            else if (isDeep && tree.Find(ByteName.Join(resolved, name)) is { Kind: FileKind.Directory })
+                Match(path, patterns, found, isBelowWildcard);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Volumes;
@@ -63,7 +62,7 @@ internal sealed class BindSources(string directory) : IDisposable
         var (root, upper, work) = (Path.Combine(own, "root"), Path.Combine(own, "upper"), Path.Combine(own, "work"));
         foreach (var made in new[] { root, upper, work })
             Directory.CreateDirectory(made);
-        LayerTrees.Mount(layers, root, isReadOnly ? "" : $",upperdir={upper},workdir={work}");
+        MergedLayers.Mount(layers, root, isReadOnly ? "" : $",upperdir={upper},workdir={work}");
         return root;
     }
 }

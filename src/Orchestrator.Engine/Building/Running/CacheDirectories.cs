@@ -9,6 +9,7 @@ namespace Orchestrator.Engine.Building.Running;
 internal sealed class CacheDirectories
 {
     private const uint UsualMode = 0x1ED;
+    private const string Replaced = "replaced-";
 
     private readonly string _root;
     private readonly Lock _lock = new();
@@ -60,32 +61,68 @@ internal sealed class CacheDirectories
         return new CacheLease(path, () => Release(path));
     }
 
-    /// <summary>Deletes directories that no step uses, and that have not been used for the given time.</summary>
-    public (int Count, long Bytes) Prune(DateTimeOffset before)
+    /// <summary>Makes the next step begin with an empty directory. Running steps keep the old one.</summary>
+    public void Empty(RunMount mount)
     {
-        var (count, bytes) = (0, 0L);
-        foreach (var directory in new DirectoryInfo(_root).GetDirectories())
-        {
-            lock (_lock)
+        lock (_lock)
+            foreach (var path in Directory.GetDirectories(_root, NameOf(mount) + "*"))
             {
-                if (_users.GetValueOrDefault(directory.FullName) > 0 || directory.LastWriteTimeUtc > before)
-                    continue;
-                bytes += Volumes.FileTree.SizeBytes(directory.FullName);
-                // Rename the files first. If a crash interrupts the deletion, no step then uses a part of them.
-                if (Directory.Exists(CacheLease.FilesIn(directory.FullName)))
-                    FileSystem.Rename(CacheLease.FilesIn(directory.FullName), UnfinishedIn(directory.FullName));
-                UnpackedLayers.Delete(directory.FullName);
-                count++;
+                File.Delete(FillersIn(path));
+                if (Directory.Exists(CacheLease.FilesIn(path)))
+                    FileSystem.Rename(CacheLease.FilesIn(path), Path.Combine(path, $"{Replaced}{Guid.NewGuid():N}"));
             }
-        }
-        return (count, bytes);
     }
 
-    private static string NameOf(RunMount mount)
+    /// <summary>Returns the keys of the steps whose results the directory has.</summary>
+    public IReadOnlyList<string> FillersOf(RunMount mount)
+    {
+        var file = FillersIn(Path.Combine(_root, NameOf(mount)));
+        lock (_lock)
+            return File.Exists(file) ? File.ReadAllLines(file) : [];
+    }
+
+    public void ChangeFillers(RunMount mount, Func<IEnumerable<string>, IEnumerable<string>> change)
+    {
+        var path = Path.Combine(_root, NameOf(mount));
+        lock (_lock)
+            if (Directory.Exists(path) && FillersOf(mount) is var keys && !change(keys).SequenceEqual(keys))
+                File.WriteAllLines(FillersIn(path), change(keys));
+    }
+
+    /// <summary>Returns all directories with the times of their last use.</summary>
+    public IReadOnlyList<(string Path, DateTimeOffset UsedAt)> List() =>
+        [.. new DirectoryInfo(_root).GetDirectories().Select(d => (d.FullName, (DateTimeOffset)d.LastWriteTimeUtc))];
+
+    /// <summary>Deletes directories that no step uses, and that have not been used since the given time.</summary>
+    /// <returns>Their number.</returns>
+    public int Prune(DateTimeOffset before)
+    {
+        var count = 0;
+        foreach (var path in Directory.GetDirectories(_root))
+            lock (_lock)
+            {
+                if (_users.ContainsKey(path) || !Directory.Exists(path) || Directory.GetLastWriteTimeUtc(path) > before)
+                    continue;
+                // Rename the files first. If a crash interrupts the deletion, no step then uses a part of them.
+                File.Delete(FillersIn(path));
+                if (Directory.Exists(CacheLease.FilesIn(path)))
+                    FileSystem.Rename(CacheLease.FilesIn(path), UnfinishedIn(path));
+                UnpackedLayers.Delete(path);
+                count++;
+            }
+        return count;
+    }
+
+    /// <summary>Returns the name of a mount's directory. Another owner, mode or source means another directory,
+    /// because these apply only when it is made.</summary>
+    public static string NameOf(RunMount mount)
     {
         using var key = new StepKey("cache");
-        return key.Add(mount.Id.Length > 0 ? mount.Id : mount.Target!).Finish().Hex;
+        key.Add(mount.Id.Length > 0 ? mount.Id : mount.Target!).Add(mount.From?.Name ?? "").Add(mount.Source);
+        return key.Add(mount.Uid).Add(mount.Gid).Add(mount.Mode ?? UsualMode).Finish().Hex;
     }
+
+    private static string FillersIn(string path) => Path.Combine(path, "fillers");
 
     private static string UnfinishedIn(string path) => Path.Combine(path, "unfinished");
 
@@ -131,8 +168,13 @@ internal sealed class CacheDirectories
     private void Release(string path)
     {
         lock (_lock)
-            if (--_users[path] == 0)
-                _users.Remove(path);
+        {
+            if (--_users[path] > 0)
+                return;
+            _users.Remove(path);
+            if (Directory.Exists(path))
+                Directory.GetDirectories(path, Replaced + "*").ToList().ForEach(UnpackedLayers.Delete);
+        }
     }
 
     private sealed class CacheLock(SemaphoreSlim gate) : IDisposable

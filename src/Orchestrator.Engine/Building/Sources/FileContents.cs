@@ -63,9 +63,8 @@ internal sealed class FileContents : IDisposable
     public SafeFileHandle Open(Digest content) => File.OpenHandle(PathOf(content));
 
     /// <summary>Deletes contents that no layer has, and that have not been used for the given time.</summary>
-    public long Prune(DateTimeOffset before)
+    public void Prune(DateTimeOffset before)
     {
-        var bytes = 0L;
         foreach (var path in Directory.EnumerateFiles(_directory))
         {
             // Skip files that a layer still uses, which have a second link. When a layer is deleted, the kernel updates
@@ -76,10 +75,8 @@ internal sealed class FileContents : IDisposable
                     || status.ChangedSeconds > before.ToUnixTimeSeconds())
                     continue;
                 File.Delete(path);
-                bytes += (long)status.AllocatedBytes;
             }
         }
-        return bytes;
     }
 
     public void Dispose() => _contents.Dispose();

@@ -17,7 +17,11 @@ internal sealed class WebFile : IDisposable
         ConnectTimeout = TimeSpan.FromSeconds(30),
         MaxAutomaticRedirections = 10,
     })
-    { Timeout = Timeout.InfiniteTimeSpan };
+    {
+        Timeout = Timeout.InfiniteTimeSpan,
+        // GitHub's API refuses requests without this header.
+        DefaultRequestHeaders = { UserAgent = { new ProductInfoHeaderValue("orchestrator", null) } },
+    };
 
     /// <summary>Writes the file into a directory, under the last part of the URL's path.</summary>
     /// <param name="url">The URL.</param>
@@ -97,6 +101,6 @@ internal sealed class WebFile : IDisposable
     private static string NameOf(string url)
     {
         var name = Uri.UnescapeDataString(new Uri(url).AbsolutePath.TrimEnd('/').Split('/')[^1]);
-        return name is "" or "." or ".." || name.Contains('/', StringComparison.Ordinal) ? "download" : name;
+        return name is "" or "." or ".." || name.Contains('/', StringComparison.Ordinal) ? "__unnamed__" : name;
     }
 }

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Text;
 using Orchestrator.Cli.Building;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Model;
 using Xunit;
 
@@ -180,12 +181,12 @@ public sealed class BuildCommandTests : IDisposable
         for (var i = 0; i < 200; i++)
             Write($"f{i}", $"{i}");
         var cache = Path.Combine(_directory, ".cache");
-        var source = DirectoryContext.Read(_directory, IgnoreRules.None, cache, new LaterTime());
+        DigestCache Open() => DigestCache.Open(cache, _directory, new LaterTime());
+        var source = DirectoryContext.Read(_directory, IgnoreRules.None, WantedPaths.All, Open());
         Assert.Equal(201, source.Files.Count);
         Assert.NotEmpty(Directory.GetFiles(cache, "*", SearchOption.AllDirectories));
         Write("f7", "x");
-        var again = DirectoryContext.Read(
-            _directory, IgnoreRules.Of([".cache"]), cache, new LaterTime());
+        var again = DirectoryContext.Read(_directory, IgnoreRules.Of([".cache"]), WantedPaths.All, Open());
         Assert.Equal(["f7"], again.Files.Where(f => !source.Files.Any(s => s.Path == f.Path && s.Digest == f.Digest))
             .Select(f => f.Path.ToStringUtf8()));
     }

@@ -175,8 +175,8 @@ public sealed class BuildReaderTests
               b: { build: . }
               c: { build: . }
             """).Builds;
-        Assert.Equal(["b", "a", "c"], ServiceBuilds.InOrder(builds).Select(b => b.Service));
-        Assert.Equal(["b", "a"], ServiceBuilds.InOrder(builds, "a").Select(b => b.Service));
+        Assert.Equal(["b", "a", "c"], BuildOrder.Of(builds).Select(b => b.Service));
+        Assert.Equal(["b", "a"], BuildOrder.Of(builds, "a").Select(b => b.Service));
     }
 
     [Theory]

@@ -39,6 +39,9 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
     /// <summary>The received files by context and path, with their content or the target of the link.</summary>
     public Dictionary<string, string> Files { get; } = [];
 
+    /// <summary>The sources for which it asks; null: it is of an earlier release, which cannot ask.</summary>
+    public string[]? Sources { get; set; } = ["."];
+
     /// <summary>The error of the only step; null: it succeeds.</summary>
     public string? Failure { get; init; }
 
@@ -66,7 +69,7 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
         IAsyncStreamReader<BuildInput> requestStream, IServerStreamWriter<BuildOutput> responseStream,
         ServerCallContext context)
     {
-        var files = await ReadFilesAsync(requestStream);
+        var files = await ReadFilesAsync(requestStream, responseStream);
         var digests = files.Select(f => f.File.Digest).Where(d => d.Length > 0).Distinct().ToList();
         await responseStream.WriteAsync(new BuildOutput { Wanted = new ContextWanted { Digests = { digests } } });
         var contents = await ReadContentsAsync(requestStream, digests.Count);
@@ -86,7 +89,8 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
         await _host.DisposeAsync();
     }
 
-    private async Task<List<(string Context, ContextFile File)>> ReadFilesAsync(IAsyncStreamReader<BuildInput> inputs)
+    private async Task<List<(string Context, ContextFile File)>> ReadFilesAsync(
+        IAsyncStreamReader<BuildInput> inputs, IServerStreamWriter<BuildOutput> outputs)
     {
         var files = new List<(string, ContextFile)>();
         for (var left = 1; left > 0 && await inputs.MoveNext();)
@@ -94,11 +98,22 @@ internal sealed class FakeBuilder : LocalBuilds.LocalBuildsBase, IAsyncDisposabl
             var input = inputs.Current;
             if (input.KindCase == BuildInput.KindOneofCase.Options)
                 left += (Options = input.Options).FileContexts.Count;
+            else if (input.AwaitsRequests)
+                await AskAsync(outputs);
             else
                 files.AddRange(input.Files.Files.Select(f => (input.Files.Context, f)));
             left -= input.Files?.IsLast == true ? 1 : 0;
         }
         return files;
+    }
+
+    private async Task AskAsync(IServerStreamWriter<BuildOutput> outputs)
+    {
+        if (Sources is null)
+            throw new RpcException(
+                new Status(StatusCode.InvalidArgument, "only the first message of a build may contain options"));
+        foreach (var name in Options.ListedContexts)
+            await outputs.WriteAsync(new() { Paths = new() { Context = name, Answer = name, Sources = { Sources } } });
     }
 
     private static async Task<Dictionary<ByteString, string>> ReadContentsAsync(

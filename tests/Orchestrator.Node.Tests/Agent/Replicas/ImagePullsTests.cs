@@ -29,7 +29,7 @@ public sealed class ImagePullsTests : IDisposable
         Assert.Equal(2, _pulled.Count);
     }
 
-    private Task PullAsync(ContainerSpec container, CancellationToken cancellation)
+    private Task PullAsync(ImagePull container, CancellationToken cancellation)
     {
         lock (_pulled)
             _pulled.Add(container.Image);

@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Images;
@@ -84,6 +85,31 @@ internal sealed class BuilderLab : IAsyncDisposable
     /// <summary>Lists the files of all layers that the base image does not have, the lowest layer first.</summary>
     public IEnumerable<string> NewFiles(StoredImage image) => image.LayerDirectories
         .Except(Images.Find(ImageReference.Parse("busybox:1"))!.LayerDirectories).Reverse().SelectMany(FilesOf);
+
+    /// <summary>Lists all files of an image, each with its type, permissions, owner and content.</summary>
+    public IReadOnlyList<string> Describe(StoredImage image)
+    {
+        var tar = new MemoryStream();
+        Images.WriteFiles(image, tar, TestContext.Current.CancellationToken);
+        return Describe(new MemoryStream(tar.ToArray()));
+    }
+
+    /// <summary>Lists the entries of a tar in the same form. A hard link counts as a file.</summary>
+    public static IReadOnlyList<string> Describe(Stream tar)
+    {
+        using var reader = new TarReader(tar);
+        var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        while (reader.GetNextEntry() is { } entry)
+        {
+            using var content = new MemoryStream();
+            entry.DataStream?.CopyTo(content);
+            files[ByteName.Clean(entry.Name)] = entry.EntryType == TarEntryType.HardLink
+                ? files[ByteName.Clean(entry.LinkName)]
+                : $"{entry.EntryType} {Convert.ToString((int)entry.Mode, 8)} {entry.Uid}:{entry.Gid} {entry.LinkName}"
+                    + (content.Length > 0 ? Digest.Of(content.ToArray()).Hex[..8] : "");
+        }
+        return [.. files.Where(file => file.Key.Length > 0).Select(file => $"{file.Key} {file.Value}")];
+    }
 
     public static string Read(StoredImage image, string path) => new LayerView(image.LayerDirectories).ReadText(path)!;
 

@@ -18,13 +18,13 @@ public sealed class CacheImageTests
         const string steps = "ENV A=1\nCOPY x /\nRUN cat /x /proc/sys/kernel/random/uuid > /b\nWORKDIR /srv";
         var first = await lab.BuildAsync(
             steps, new TestCaller().With("x", "1"), r => r with { Names = [s_old], WritesCache = true });
-        lab.Builder.Prune(TimeSpan.Zero, 0);
+        lab.Builder.Cache.Prune(new(TimeSpan.Zero));
         var caller = new TestCaller().With("x", "1");
         var again = await lab.BuildAsync(steps, caller, r => r with { CacheImages = [s_old], WritesCache = true });
         Assert.Equal(first.Digest, again.Digest);
         Assert.Equal("Done Cached Cached Cached Cached", string.Join(' ', caller.States));
         Assert.Empty(caller.Sent);
-        lab.Builder.Prune(TimeSpan.Zero, 0);
+        lab.Builder.Cache.Prune(new(TimeSpan.Zero));
         var changed = new TestCaller().With("x", "2");
         await lab.BuildAsync(steps, changed, r => r with { CacheImages = [s_old] });
         Assert.Equal("Done Cached Done Done Cached", string.Join(' ', changed.States));

@@ -22,7 +22,8 @@ public sealed class CopyTests
     [InlineData("COPY dir /new", "d 755 0:0 new|l 777 0:0 new/inner|d 755 0:0 new/sub|f 644 0:0 new/sub/c")]
     [InlineData("COPY dir/sub a.txt /new/", "d 755 0:0 new|f 644 0:0 new/a.txt|f 644 0:0 new/c")]
     [InlineData("COPY link /new", "f 644 0:0 new")]
-    [InlineData("COPY --chown=web --chmod=640 a.txt /new/", "d 640 123:45 new|f 640 123:45 new/a.txt")]
+    [InlineData("COPY --chown=web --chmod=640 a.txt /new/", "d 755 123:45 new|f 640 123:45 new/a.txt")]
+    [InlineData("COPY --chmod=777 a.txt /new/", "d 777 0:0 new|f 777 0:0 new/a.txt")]
     [InlineData("COPY --chown=7 a.txt /", "f 644 7:7 a.txt")]
     [InlineData("COPY --chmod=u=rwX,go= --exclude=inner dir /n", "d 755 0:0 n|d 700 0:0 n/sub|f 600 0:0 n/sub/c")]
     [InlineData("COPY --parents dir/sub /n/", "d 755 0:0 n|d 700 0:0 n/dir|d 755 0:0 n/dir/sub|f 644 0:0 n/dir/sub/c")]
@@ -30,6 +31,11 @@ public sealed class CopyTests
     [InlineData("COPY --exclude=sub dir /new", "d 755 0:0 new|l 777 0:0 new/inner")]
     [InlineData("COPY --link a.txt /etc/", "d 755 0:0 etc|f 644 0:0 etc/a.txt")]
     [InlineData("COPY missing* a.txt /new/", "d 755 0:0 new|f 644 0:0 new/a.txt")]
+    [InlineData("COPY **/c dir/*/c /new/", "d 755 0:0 new|f 644 0:0 new/c")]
+    [InlineData("COPY --parents **/c /n", "d 755 0:0 n|d 700 0:0 n/dir|d 755 0:0 n/dir/sub|f 644 0:0 n/dir/sub/c")]
+    [InlineData("COPY --parents --exclude=dir/s* --exclude=b* dir b.txt /", "d 700 0:0 dir|l 777 0:0 dir/inner")]
+    [InlineData("COPY --link --chmod=600 a.txt /tmp/", "d 1777 0:0 tmp|f 600 0:0 tmp/a.txt")]
+    [InlineData("COPY --exclude=[dlo]* --exclude=b* $UNSET /n", "d 755 0:0 n|f 644 0:0 n/a.txt")]
     [InlineData("COPY <<x /new/\nhello\nx", "d 755 0:0 new|f 644 0:0 new/x")]
     public async Task A_copy_makes_the_files_that_Docker_makes(string step, string files)
     {
@@ -41,9 +47,7 @@ public sealed class CopyTests
     [InlineData("COPY missing /", "does not exist")]
     [InlineData("COPY out /x", "does not exist")]
     [InlineData("COPY ../../../etc/passwd /x", "does not exist")]
-    [InlineData("COPY *.txt /new", "end it with /")]
     [InlineData("COPY a.txt /etc/passwd/", "is no directory")]
-    [InlineData("COPY --chown=nobody a.txt /", "no user \"nobody\"")]
     [InlineData("ADD --checksum=sha256:0 https://[::1]:1/x /", "expected sha256")]
     public async Task A_wrong_copy_says_why(string step, string why)
     {
@@ -51,6 +55,50 @@ public sealed class CopyTests
         var message = await lab.FailureAsync(step, Context);
         Assert.StartsWith("Dockerfile:2: ", message, StringComparison.Ordinal);
         Assert.Contains(why, message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("COPY *.txt /new", "f 600 0:0 new", "the last one stays")]
+    [InlineData("COPY b.txt a.txt /new", "f 644 0:0 new", "the last one stays")]
+    [InlineData("COPY --chown=nobody a.txt /", "f 644 0:0 a.txt", "no user \"nobody\"")]
+    [InlineData("COPY --chown=web:none a.txt /", "f 644 123:45 a.txt", "no group \"none\"")]
+    public async Task A_doubtful_copy_works_as_in_BuildKit_and_warns(string step, string file, string warning)
+    {
+        await using var lab = await BuilderLab.OpenAsync();
+        var caller = Context;
+        Assert.Equal([file], BuilderLab.Files(await lab.BuildAsync(step, caller)));
+        Assert.Contains(warning, Assert.Single(caller.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_archive_leaves_the_directories_alone_that_it_does_not_list()
+    {
+        await using var lab = await BuilderLab.OpenAsync();
+        var caller = new TestCaller().With("a.tar", Tar(FileEntry("tmp/x"), FileEntry("run/y"), FileEntry("new/z")));
+        var image = await lab.BuildAsync("RUN ln -s /tmp /run\nADD --chown=7 --chmod=600 a.tar /", caller);
+        Assert.Equal(
+            ["d 755 0:0 new", "f 644 7:7 new/z", "d 1777 0:0 tmp", "f 644 7:7 tmp/x", "f 644 7:7 tmp/y"],
+            BuilderLab.Files(image));
+    }
+
+    [Fact]
+    public async Task A_context_is_a_base_under_each_spelling_of_its_name()
+    {
+        await using var lab = await BuilderLab.OpenAsync();
+        var image = await lab.BuildFileAsync(
+            "FROM docker.io/library/assets:latest", new TestCaller().With("logo", "1"),
+            request => request with { FileContexts = ["assets"] });
+        Assert.Equal(["f 644 0:0 logo"], BuilderLab.Files(image, layers: 9));
+    }
+
+    [Fact]
+    public async Task The_later_of_an_argument_and_a_variable_counts_in_a_step()
+    {
+        await using var lab = await BuilderLab.OpenAsync();
+        var image = await lab.BuildAsync(
+            "ENV A=env B=env C=env\nARG A=arg B C=arg # a comment\nENV C=last\nRUN echo $A $B $C >/seen");
+        Assert.Equal("arg env last\n", BuilderLab.Read(image, "/seen"));
+        Assert.Contains("A=env", image.Config.Execution!.Env!);
     }
 
     [Fact]

@@ -182,7 +182,7 @@ public sealed class ImageBuilderTests
         Assert.Equal(image.Digest, (await lab.BuildAsync("RUN echo kept > /kept", caller)).Digest);
         Assert.Equal(StepState.Cached, caller.States.Last());
         lab.Images.Remove(image.Digest);
-        var (count, bytes) = lab.Builder.Prune(TimeSpan.Zero, 0);
+        var (count, bytes) = lab.Builder.Cache.Prune(new(TimeSpan.Zero));
         Assert.Equal((1, true), (count, bytes > 0));
         Assert.False(Directory.Exists(image.LayerDirectories[0]));
     }
@@ -193,8 +193,8 @@ public sealed class ImageBuilderTests
         await using var lab = await BuilderLab.OpenAsync();
         var caller = new TestCaller
         {
-            Wrote = _ => lab.Builder.Prune(TimeSpan.Zero, 0),
-            HasSent = () => lab.Builder.Prune(TimeSpan.Zero, 0),
+            Wrote = _ => lab.Builder.Cache.Prune(new(TimeSpan.Zero)),
+            HasSent = () => lab.Builder.Cache.Prune(new(TimeSpan.Zero)),
         };
         var image = await lab.BuildAsync("RUN echo a > /a\nRUN echo b\nCOPY x /", caller.With("x", "1"));
         Assert.Equal("1", BuilderLab.Read(image, "/x"));

@@ -61,7 +61,7 @@ public sealed class RunMountTests
         var image = await lab.BuildAsync(mount + "cat /var/cache/app/x > /found");
         Assert.Equal("one\n", BuilderLab.Read(image, "/found"));
         Assert.Equal(["f 644 0:0 found"], BuilderLab.Files(image));
-        lab.Builder.Prune(TimeSpan.Zero, 0);
+        lab.Builder.Cache.Prune(new(TimeSpan.Zero));
         var message = await lab.FailureAsync(mount + "cat /var/cache/app/x");
         Assert.Contains("exit code 1", message, StringComparison.Ordinal);
     }

@@ -72,7 +72,8 @@ internal sealed class TestCaller : IBuildCaller
 
     public void Warn(string message) => Warnings.Enqueue(message);
 
-    public Task<BuildContext> GetContextAsync(string context, CancellationToken cancellation) =>
+    public Task<BuildContext> GetContextAsync(
+        string context, IReadOnlyList<string> sources, CancellationToken cancellation) =>
         Task.FromResult(Builder.MakeContext(_files));
 
     public Task SendAsync(IReadOnlyCollection<Digest> contents, CancellationToken cancellation)

@@ -1,26 +1,26 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
-namespace Orchestrator.Engine.Building.Sources;
+namespace Orchestrator.Engine.Images;
 
 /// <summary>Opens the files of layers as a container would see them. The kernel merges the layers.</summary>
-internal static class LayerTrees
+internal static class MergedLayers
 {
     /// <param name="layers">The directories of the layers, the top layer first.</param>
     /// <param name="temporary">A path that does not exist yet.</param>
-    public static DirectoryTree Open(IReadOnlyList<string> layers, string temporary)
+    public static SafeFileHandle Open(IReadOnlyList<string> layers, string temporary)
     {
         if (layers.Count == 1)
-            return new DirectoryTree(ByteDirectory.Open(layers[0]));
+            return FileSystem.Open(layers[0], OpenFlags.Directory);
         Directory.CreateDirectory(temporary);
         try
         {
             if (layers.Count == 0)
-                return new DirectoryTree(ByteDirectory.Open(temporary));
+                return FileSystem.Open(temporary, OpenFlags.Directory);
             Mount(layers, temporary);
             try
             {
-                return new DirectoryTree(ByteDirectory.Open(temporary));
+                return FileSystem.Open(temporary, OpenFlags.Directory);
             }
             finally
             {

@@ -1,4 +1,4 @@
-namespace Orchestrator.Dockerfiles.Evaluation;
+namespace Orchestrator.Dockerfiles.Matching;
 
 /// <summary>Joins paths in an image as text. Symbolic links are not followed.</summary>
 internal static class ImagePath

@@ -1,8 +1,8 @@
-namespace Orchestrator.Engine.Building.Copying;
+namespace Orchestrator.Dockerfiles.Matching;
 
 /// <summary>Matches names against the patterns of COPY: "*", "?", "[a-z]", "[^a-z]", and "\" before a character that
-/// means itself. "**" stands for any number of directories.</summary>
-internal static class PathPattern
+/// means itself.</summary>
+public static class PathPattern
 {
     public static bool HasWildcard(string pattern) => pattern.AsSpan().ContainsAny('*', '?', '[');
 
