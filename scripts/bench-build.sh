@@ -7,16 +7,17 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/isolated.sh
+docker=$(scripts/docker-peer.sh)
 isolate orc-bench-build "${BENCH_DIR:-/var/tmp}" "$@"
 
 rounds=${ROUNDS:-7}
 bin=$(realpath "${ORC_BIN:-out/bin}")
-export DOCKER_HOST=unix://$dir/docker.sock DOCKER_CONFIG=$dir/docker-config DOCKER_BUILDKIT=0
+export DOCKER_HOST=unix://$dir/docker.sock DOCKER_CONFIG=$dir/docker-config PATH=$docker/bin:$PATH
 export ORC_ENGINE=$dir/orc-run/engine.sock ORC_CONTEXT=$dir/orc/admin.json
 ip link set lo up
 mkdir -p /var/lib/containers "$dir"/{podman-cache,docker-config,base/bin,ten/src,copy,run}
 mount --bind "$dir/podman-cache" /var/lib/containers
-echo '{}' >"$dir/docker-config/config.json"
+ln -s "$docker/cli-plugins" "$dir/docker-config/"
 
 run() { # NAME CMD...
   local name=$1
