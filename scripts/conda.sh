@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs peers from conda-forge into .cache/: SeaweedFS as the S3 server for backups, and Docker Compose. Without
-# micromamba, nothing is installed, and their tests are skipped.
+# Installs peers from conda-forge into .cache/: SeaweedFS as the S3 server for backups, Docker Compose and Traefik.
+# Without micromamba, nothing is installed, and their tests are skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 command -v micromamba >/dev/null || exit 0
@@ -13,3 +13,4 @@ install_peer() { # PACKAGE VERSION PROGRAM
 
 install_peer seaweedfs 4.18 weed
 install_peer docker-compose 5.5.1 docker-compose
+install_peer traefik 3.7.1 traefik

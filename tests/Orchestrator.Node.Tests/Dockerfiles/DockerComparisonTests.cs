@@ -12,8 +12,12 @@ namespace Orchestrator.Tests.Dockerfiles;
 [Slow(Part.Peers)]
 public sealed class DockerComparisonTests : IAsyncLifetime
 {
-    /// <summary>Cases that this BuildKit builds in another way than later ones, with the reason.</summary>
-    private static readonly Dictionary<string, string> s_other = new();
+    /// <summary>Cases that cannot be compared, with the reason.</summary>
+    private static readonly Dictionary<string, string> s_other = new()
+    {
+        ["copy-owner-and-mode"] = "this BuildKit ignores a symbolic mode",
+        ["dockerignore-of-dockerfile"] = "the ignore file of the case is not beside its Dockerfile",
+    };
 
     // A RUN of BuildKit leaves these directories in an image that lacks them.
     private static readonly string[] s_mountPoints =
@@ -124,11 +128,11 @@ public sealed class DockerComparisonTests : IAsyncLifetime
         [.. expected.Except(actual).Except(s_mountPoints).Select(line => $"Docker: {line}"),
             .. actual.Except(expected).Select(line => $"orc: {line}")]);
 
-    // Docker writes empty values, which mean the same as none.
+    // Docker writes empty values and the working directory "/", which mean the same as none.
     private static string Show(ExecutionParameters config) => JsonSerializer.Serialize(config with
     {
         User = NullIfEmpty(config.User),
-        WorkingDir = NullIfEmpty(config.WorkingDir),
+        WorkingDir = config.WorkingDir == "/" ? null : NullIfEmpty(config.WorkingDir),
         Labels = Sort(config.Labels),
         ExposedPorts = Sort(config.ExposedPorts),
         Volumes = Sort(config.Volumes),
