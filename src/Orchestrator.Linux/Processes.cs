@@ -45,8 +45,9 @@ public static class Processes
             pidFd.Dispose();
             return null;
         }
-        catch (LinuxException e) when (e.Errno == Errno.ESRCH)
+        catch (LinuxException e) when (e.Errno is Errno.ESRCH or Errno.ENOENT or Errno.EINVAL)
         {
+            // The number may now belong to a thread, for which kernels give one of the last two errors.
             return null;
         }
     }

@@ -15,6 +15,14 @@ public sealed class ProcessesTests
 
     /// <summary>Each child that ends sends a signal, and the kernel gives it to any thread of this process.</summary>
     [Fact]
+    public void A_process_has_ended_if_its_pid_now_belongs_to_a_thread()
+    {
+        var threads = Directory.GetDirectories("/proc/self/task").Select(Path.GetFileName);
+
+        Assert.All(threads, id => Assert.Null(Processes.Find(int.Parse(id!, provider: null), startTime: 1)));
+    }
+
+    [Fact]
     public void Waiting_for_an_exit_goes_on_after_a_signal()
     {
         using var pipe = FileDescriptors.CreatePipe();
