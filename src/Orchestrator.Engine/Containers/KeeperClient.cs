@@ -17,6 +17,8 @@ namespace Orchestrator.Engine.Containers;
 internal sealed class KeeperClient(
     EngineOptions options, RuntimeCommand runtime, Action<IReadOnlyDictionary<string, RunningProcess>> reconcile, Action<Ended> ended) : IDisposable
 {
+    private const int FailedStartsMax = 10;
+
     private static readonly TimeSpan s_retry = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
@@ -264,8 +266,20 @@ internal sealed class KeeperClient(
                 // has released its lock.
                 if (attempt > 0)
                     Thread.Sleep(s_retry);
-                runtime.StartKeeper();
+                StartKeeper(mayFail: attempt < FailedStartsMax);
             }
+        }
+    }
+
+    private void StartKeeper(bool mayFail)
+    {
+        try
+        {
+            runtime.StartKeeper();
+        }
+        catch (ContainerException) when (mayFail)
+        {
+            // A keeper that is ending removes its cgroup, also if the next one is about to enter it.
         }
     }
 }

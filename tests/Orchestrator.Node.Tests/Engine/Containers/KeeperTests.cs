@@ -43,6 +43,20 @@ public sealed class KeeperTests
         Assert.Contains("held", await EngineLab.LogAsync(terminal), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_engine_starts_while_the_idle_keeper_of_its_predecessor_ends()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        for (var i = 0; i < Scaled("ORC_IDLE_ENDS", 6); i++)
+        {
+            var keeper = lab.Engine.KeeperPid;
+            lab.Engine.Dispose();
+            var socket = Path.Combine(lab.Options.RuntimeRoot, KeeperProtocol.SocketName);
+            Assert.True(SpinWait.SpinUntil(() => !File.Exists(socket), s_long));
+            Assert.NotEqual(keeper, (await lab.ReopenAsync()).KeeperPid);
+        }
+    }
+
     /// <summary>The keeper's launcher processes end after a second without work. The next start may come at that
     /// moment.</summary>
     [Fact]
