@@ -28,12 +28,7 @@ end() {
 }
 trap end EXIT
 
-# Returns the text of a page's example.
-example() { # PAGE NUMBER
-  awk -v wanted="$2" '
-    /^```/ { if (inside || other) inside = other = 0; else if ($0 == "```sh") inside = ++count; else other = 1; next }
-    inside == wanted' "$root/$1"
-}
+. "$root/integration/example.sh"
 
 make_machine() { # HOST
   mkdir -p "$LAB/$1"/{etc,lib,run,home}

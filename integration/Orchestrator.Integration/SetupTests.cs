@@ -2,17 +2,25 @@ using Xunit;
 
 namespace Orchestrator.Integration;
 
-/// <summary>Sets up machines with systemd and sshd from a laptop.</summary>
+/// <summary>Sets up machines with systemd and sshd from a laptop, and repairs them.</summary>
 [Slow(Part.Release)]
 public sealed class SetupTests
 {
     [Fact]
-    public async Task Three_commands_make_a_cluster_of_new_machines_and_a_fourth_deploys_a_project()
+    public Task Three_commands_make_a_cluster_of_new_machines_and_a_fourth_deploys_a_project() =>
+        RunAsync("machines.sh", "all machines are set up");
+
+    [Fact]
+    public Task Each_recipe_for_a_failure_keeps_the_files_of_a_volume() =>
+        RunAsync("recover.sh", "all recipes keep the files");
+
+    private static async Task RunAsync(string name, string success)
     {
         Lab.NeedsRoot();
+        TestCommands.SetLimit(TimeSpan.FromMinutes(16));
         var directory = $"/tmp/orc-machines-{Guid.NewGuid():N}"[..26];
-        var script = Path.Combine(SourceTree.Root, "integration/machines.sh");
-        var result = await TestCommands.RunAsync("timeout", ["450", script, directory]);
-        Assert.Contains("all machines are set up", result.Succeeded(), StringComparison.Ordinal);
+        var script = Path.Combine(SourceTree.Root, "integration", name);
+        var result = await TestCommands.RunAsync("timeout", ["900", script, directory]);
+        Assert.Contains(success, result.Succeeded(), StringComparison.Ordinal);
     }
 }
