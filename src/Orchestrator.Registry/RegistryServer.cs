@@ -25,7 +25,6 @@ public sealed class RegistryServer : IAsyncDisposable
 
     private readonly ContentStore _store;
     private readonly UploadList _uploads;
-    private readonly Authentication? _authentication;
     private readonly CacheStorage? _cache;
     private readonly WebApplication _app;
     private readonly CancellationTokenSource _stop = new();
@@ -33,7 +32,7 @@ public sealed class RegistryServer : IAsyncDisposable
     private RegistryServer(RegistryServerOptions options, ContentStore store, TimeProvider time, ILoggerFactory loggers)
     {
         var logger = loggers.CreateLogger("registry");
-        _authentication = options.Users is { } users ? new Authentication(users, logger) : null;
+        var authentication = options.Users is { } users ? new Authentication(users, logger) : null;
         if (options.Tls is null && !IPAddress.IsLoopback(options.Listen.Address))
             logger.LogWarning("the registry uses no TLS, so others in the network can read the passwords of users; "
                 + "add --tls-cert and --tls-key");
@@ -42,7 +41,7 @@ public sealed class RegistryServer : IAsyncDisposable
         _store = store;
         _uploads = new UploadList(store.NewTemporary, options.Limits.UploadsMax, time);
         Cleaning = new Cleaning(repositories, _uploads, store, options.Limits, time, logger);
-        IRegistryStorage storage = new DirectoryStorage(_authentication, repositories, store);
+        IRegistryStorage storage = new DirectoryStorage(authentication, repositories, store);
         if (options.Cache is { } cache)
             storage = _cache = new CacheStorage(storage, cache, store, options.Limits, time, logger);
         var handler = new RequestHandler(storage, _uploads, options.Limits, logger);
@@ -96,7 +95,6 @@ public sealed class RegistryServer : IAsyncDisposable
         await _app.DisposeAsync();
         _cache?.Dispose();
         _uploads.Dispose();
-        _authentication?.Dispose();
         _store.Dispose();
         _stop.Dispose();
     }

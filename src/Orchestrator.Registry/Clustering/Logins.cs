@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
+using Orchestrator.Passwords;
 using Orchestrator.Registry.Serving;
 using Orchestrator.Registry.Storing;
-using Orchestrator.Registry.Users;
 
 namespace Orchestrator.Registry.Clustering;
 

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Passwords;
 using Orchestrator.Registry;
 using Orchestrator.Registry.Users;
 using Xunit;

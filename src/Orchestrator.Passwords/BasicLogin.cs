@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
-namespace Orchestrator.Registry.Users;
+namespace Orchestrator.Passwords;
 
 /// <summary>Reads the header Authorization with a name and a password.</summary>
-internal static class BasicLogin
+public static class BasicLogin
 {
     private const string Scheme = "Basic ";
 
