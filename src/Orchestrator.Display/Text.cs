@@ -75,7 +75,8 @@ public static class Text
         message.Length is > 0 and <= ShortMessageLength && !message.Any(char.IsControl);
 
     private static string Route(HttpRoute route) =>
-        $"{(route.HasTls() ? "https" : "http")}://{HttpRoutes.Name(route)}->{route.Port}";
+        $"{(route.HasTls() ? "https" : "http")}://{HttpRoutes.Name(route)}->"
+        + (route.Port == 0 ? route.Options?.Redirect?.Url?.To : $"{route.Port}");
 
     private static string Port(PortSpec port) =>
         $"{(port.HostIp.Length > 0 ? port.HostIp + ":" : "")}{port.Published}->{port.Target}"

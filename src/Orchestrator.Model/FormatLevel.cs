@@ -19,7 +19,7 @@ public static class FormatLevel
 
     /// <summary>
     /// The third level. It adds the operations SetPathKind, InheritVolume and SetSurroundings. It also adds records of
-    /// bind mounts, replicas that return with their node, the pool of subnets, and new fields of mounts.
+    /// bind mounts, replicas that return with their node, the pool of subnets, and new fields of mounts and routes.
     /// </summary>
     public const int Third = 3;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Indexes;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Routes;
 
 namespace Orchestrator.Model;
 
@@ -15,14 +16,16 @@ public static class SecretUsers
         return services.Where(s => Names(s.Spec, versions) || s.Certificates.Values.Any(versions.Contains) || replicasOf(s.Id).All.Any(r => r.IsLive() && Names(r.Spec, versions))).Select(s => s.Id);
     }
 
-    /// <summary>Returns the versions of the secrets and configs that a spec uses, as files in its containers or as
-    /// certificates of its routes.</summary>
+    /// <summary>Returns the versions of the secrets and configs that a spec uses, as files in its containers or
+    /// for its routes.</summary>
     internal static IEnumerable<string> VersionsIn(ServiceSpec? spec)
     {
         var files = spec?.Container is { Secrets.Count: > 0 } container ? container.Secrets.Select(s => s.Version) : [];
         if (spec?.Container is { Mounts.Count: > 0 })
             files = files.Concat(SentMounts.Of(spec).Select(sent => sent.Version));
-        return spec is { Http.Count: > 0 } ? files.Concat(spec.Http.Select(r => r.CertificateVersion)).Where(v => v.Length > 0) : files.Where(v => v.Length > 0);
+        if (spec is { Http.Count: > 0 })
+            files = files.Concat(spec.Http.SelectMany(r => r.SecretVersions()));
+        return files.Where(v => v.Length > 0);
     }
 
     private static bool Names(ServiceSpec? spec, HashSet<string> versions) => VersionsIn(spec).Any(versions.Contains);

@@ -64,7 +64,7 @@ public readonly record struct Ipv6Subnet(UInt128 Start, int PrefixLength)
 
     private bool Contains(UInt128 address) => (address >> (128 - PrefixLength)) == (Start >> (128 - PrefixLength));
 
-    private static UInt128? ParseAddress(string text)
+    internal static UInt128? ParseAddress(string text)
     {
         var halves = text.Split("::");
         var (before, after) = (ParseGroups(halves[0]), halves.Length == 2 ? ParseGroups(halves[1]) : []);

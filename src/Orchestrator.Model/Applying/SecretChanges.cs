@@ -1,4 +1,5 @@
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 
@@ -22,6 +23,9 @@ internal static class SecretChanges
                 return Refuse.Conflict($"service {service.Name}: the files of {files.Path} were removed; apply again");
             if (service.Http.FirstOrDefault(r => r.CertificateVersion.Length > 0 && draft.Secrets.Find(r.CertificateVersion) is null) is { } route)
                 return Refuse.Conflict($"service {service.Name}: the content of secret {route.Certificate} was removed meanwhile; apply again");
+            foreach (var secret in service.Http.SelectMany(r => r.OptionSecrets()))
+                if (secret.Version.Length > 0 && draft.Secrets.Find(secret.Version) is null)
+                    return Refuse.Conflict($"service {service.Name}: secret {secret.Name} was removed; apply again");
         }
         return null;
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 
@@ -59,6 +60,11 @@ internal static class ServerChanges
             next.SubnetPool = update.SubnetPool;
         if (next.SubnetPool.Length > 0 && !SubnetPool.IsValid(next.SubnetPool))
             return Refuse.Invalid($"cluster: subnet-pool is '{next.SubnetPool}'; it must be {SubnetPool.Accepted}");
+        if (update.HasTraefikLabels && draft.Level >= FormatLevel.Third)
+            next.TraefikLabels = update.TraefikLabels;
+        if (next.TraefikLabels.Length > 0 && !RouteFacts.LabelModes.Contains(next.TraefikLabels))
+            return Refuse.Invalid(
+                $"cluster: traefik-labels is '{next.TraefikLabels}'; it must be warn, routes or ignore");
         if (update.HasRegistryCopies)
             next.RegistryCopies = update.RegistryCopies;
         if (update.HasNeededLoginsOnly)

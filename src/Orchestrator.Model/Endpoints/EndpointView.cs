@@ -1,4 +1,5 @@
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Templating;
 
@@ -30,7 +31,7 @@ public static class EndpointView
             foreach (var network in endpoint.Networks)
                 network.Outward = network.NetworkId == outward;
         endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
-        endpoint.Http.AddRange(spec.Http.Select(r => r.Ordered ? WithCertificate(r, service) : r));
+        endpoint.Http.AddRange(spec.Http.Select(r => (r.Ordered ? WithCertificate(r, service) : r).ForAgents(spec)));
         endpoint.InnerPorts.AddRange(spec.Ports.Where(p => !IsPublished(p)));
         (endpoint.DnsRoundRobin, endpoint.PreferLocal, endpoint.Sticky, endpoint.Guarded) = (spec.DnsRoundRobin, spec.PreferLocal, spec.Sticky, spec.Allow is not null);
         if (CanaryPercentOf(service) is > 0 and var percent)

@@ -1,4 +1,7 @@
+using System.Collections;
+using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Planning;
 
@@ -35,8 +38,31 @@ internal static class HiddenFields
             .. Words("healthcheck.test", false, container.Healthcheck?.Test ?? []),
             .. Probe("startup", container.Probes?.Startup), .. Probe("readiness", container.Probes?.Readiness), .. Probe("liveness", container.Probes?.Liveness),
             .. container.Mounts.DistinctBy(m => m.Target).SelectMany(m => Named($"volumes.{m.Target}.driver_opts", m.DriverOptions)),
+            .. spec.Http.DistinctBy(HttpRoutes.Name).SelectMany(Options),
         ];
     }
+
+    private static IEnumerable<(string Name, string Value)> Options(HttpRoute route) =>
+        route.Options is not { } options ? [] :
+        from option in new (string Key, object? Value)[]
+        {
+            ("allow", options.Allow), ("rate_limit", options.RateLimit), ("redirect", options.Redirect),
+            ("cors", options.Cors), ("max_body", options.MaxBodyBytes), ("basic_auth", options.BasicAuth),
+            ("forward_auth", options.ForwardAuth), ("strip_prefix", options.StripPrefix), ("rewrite", options.Rewrite),
+            ("add_prefix", options.AddPrefix), ("request_headers", options.RequestHeaders), ("hsts", options.Hsts),
+            ("response_headers", options.ResponseHeaders), ("compress", options.Compress), ("sticky", options.Sticky),
+            ("scheme", options.Scheme), ("backend_tls", options.BackendTls),
+        }
+        where option.Value is not (null or false or 0L or "" or BackendScheme.Http or ICollection { Count: 0 })
+        select ($"x-orc-http {HttpRoutes.Name(route)} {option.Key}", Flatten(option.Value));
+
+    private static string Flatten(object value) => value switch
+    {
+        IMessage message => message.ToByteString().ToBase64(),
+        RepeatedField<string> items => string.Join('\0', items),
+        MapField<string, string> map => string.Join('\0', map.OrderBy(e => e.Key, StringComparer.Ordinal)),
+        _ => $"{value}",
+    };
 
     private static IEnumerable<(string Name, string Value)> Probe(string name, Probe? probe) =>
     [

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Routes;
 
 namespace Orchestrator.Model.Validation;
 
@@ -14,13 +15,20 @@ public static class HttpRoutes
     private const int PathMax = 1024;
 
     /// <summary>Returns the host and path of a route, such as "shop.example.com/cart".</summary>
-    public static string Name(HttpRoute route) => route.Host + route.Path;
+    public static string Name(HttpRoute route) => route.Host + route.Path + route.Match() switch
+    {
+        PathMatch.Prefix when route.Path != "/" => " (prefix)",
+        PathMatch.Exact => " (exact)",
+        _ => "",
+    };
 
     public static bool HasTls(this HttpRoute route) => route.Certificate.Length > 0 || route.Ordered;
 
     /// <summary>Returns the name of the cluster's secret that contains a host's certificate, if the cluster ordered
     /// this certificate from an authority.</summary>
-    public static string CertificateName(string host) => "acme." + host;
+    public static string CertificateName(string host) => IsWildcard(host) ? "acme-all" + host[1..] : "acme." + host;
+
+    public static bool IsWildcard(string host) => host.StartsWith("*.", StringComparison.Ordinal);
 
     /// <summary>Returns the hosts for which the cluster orders certificates. During a blue-green rollout, this includes
     /// the hosts of the version that still has the traffic.</summary>
@@ -40,6 +48,10 @@ public static class HttpRoutes
         var name = text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text;
         return text == "*" || (text.Length <= 253 && !name.Any(char.IsAsciiLetterUpper) && name.Split('.').All(Names.IsGood));
     }
+
+    /// <summary>A slash at the end of the path has a meaning only if the route does not compare segments.</summary>
+    public static bool HasGoodPath(HttpRoute route) =>
+        IsPath(route.Match() != PathMatch.Segments && route.Path is [.., not '/', '/'] ? route.Path[..^1] : route.Path);
 
     public static bool IsPath(string text) =>
         text == "/" || (text.Length is > 1 and <= PathMax && text[0] == '/' && text[1..].Split('/').All(part => part is not ("" or "." or ".."))
@@ -66,23 +78,32 @@ public static class HttpRoutes
             : null;
     }
 
-    /// <summary>Returns the spec of an earlier version with the newest certificates for its routes, because the
-    /// certificates from then may have expired.</summary>
+    /// <summary>Returns the spec of an earlier version with the newest secrets for its routes. The certificates
+    /// from then may have expired, and users may have been removed.</summary>
     internal static ServiceSpec KeepCertificates(ServiceSpec current, ServiceSpec next)
     {
         string Newest(HttpRoute route) => current.Http.FirstOrDefault(r => r.Certificate == route.Certificate)?.CertificateVersion ?? route.CertificateVersion;
-        if (next.Http.All(r => r.CertificateVersion == Newest(r)))
+        if (next.Http.All(r => r.CertificateVersion == Newest(r) && !r.OptionSecrets().Any()))
             return next;
         next = next.Clone();
         foreach (var route in next.Http)
             route.CertificateVersion = Newest(route);
+        var secrets = current.Http.SelectMany(r => r.OptionSecrets()).ToList();
+        foreach (var secret in next.Http.SelectMany(r => r.OptionSecrets()))
+            secret.Version = secrets.Find(s => s.Name == secret.Name)?.Version ?? secret.Version;
         return next;
     }
 
     /// <summary>Returns the reason why no certificate can be ordered for a host, or null if it can.</summary>
-    public static string? OrderError(string host) => host.Contains('*', StringComparison.Ordinal)
-        ? $"tls auto cannot be had for {host}: an authority gives a certificate for many names only by a proof in DNS; write the name of a secret with one"
+    public static string? OrderError(string host) => host == "*"
+        ? "tls auto cannot be had for *, because no certificate is for all names; write the name of a secret with one"
         : SecretRules.IsName(CertificateName(host)) ? null : $"tls auto cannot be had for {host}: it is too long; write the name of a secret with a certificate";
+
+    internal static IEnumerable<string> OptionErrors(StackSpec stack) =>
+        from service in stack.Services
+        from route in service.Http
+        from error in OptionRules.Check(route.Options)
+        select $"service {service.Name}: x-orc-http {Name(route)}: {error.Key}: {error.Message}";
 
     internal static IEnumerable<string> Errors(StackSpec stack, ServiceSpec service)
     {
@@ -104,9 +125,9 @@ public static class HttpRoutes
     {
         if (!IsHost(route.Host))
             yield return $"host is '{route.Host}'; it must be {HostAccepted}";
-        if (!IsPath(route.Path))
+        if (!HasGoodPath(route))
             yield return $"path is '{route.Path}'; it must be {PathAccepted}";
-        if (route.Port is < 1 or > 65535)
+        if (route.Port is < 0 or > 65535 || (route.Port == 0 && route.NeedsPort()))
             yield return Text($"port is {route.Port}; it must be 1 to 65535");
         if (route.Ordered && OrderError(route.Host) is { } error)
             yield return error;
@@ -115,6 +136,9 @@ public static class HttpRoutes
                 + "the cluster orders by ACME; keep one of them";
         if (route.Certificate.Length > 0 && !stack.Secrets.Any(s => s.Kind == SecretKind.Secret && s.Name == route.Certificate))
             yield return $"tls: secret {route.Certificate} is not defined; add it to the stack's secrets";
+        foreach (var secret in route.OptionSecrets())
+            if (!stack.Secrets.Any(s => s.Kind == SecretKind.Secret && s.Name == secret.Name))
+                yield return $"{Name(route)}: secret {secret.Name} is not defined; add it to the stack's secrets";
     }
 
     /// <summary>Returns the TCP ports on which every node answers the service's routes.</summary>

@@ -26,6 +26,7 @@ public static class LevelRules
     /// can.</summary>
     public static string? Error(UpdateCluster update, int level) =>
         level < FormatLevel.Third && update.HasSubnetPool ? TooEarly("subnet-pool")
+        : level < FormatLevel.Third && update.HasTraefikLabels ? TooEarly("traefik-labels")
         : level >= FormatLevel.Second ? null
         : update.HasRegistryCopies ? RegistryError
         : update.HasNeededLoginsOnly ? AccessError
@@ -59,6 +60,8 @@ public static class LevelRules
         .. service.Container?.Mounts.Where(m => m.Shared).Select(_ => "x-orc-shared") ?? [],
         .. service.Container?.Mounts.SelectMany(m => m.TmpfsOptions).Select(option => $"tmpfs option {option}") ?? [],
         .. SidecarLinks.OwnersOf(service).Select(owner => $"joining the service {owner}"),
+        .. service.Http.Where(r => r.Options is not null).Select(_ => "an option of x-orc-http"),
+        .. service.Http.Where(r => r.Ordered && HttpRoutes.IsWildcard(r.Host)).Select(r => $"tls auto for {r.Host}"),
     ];
 
     private static IEnumerable<string> Parts(StackSpec spec) =>

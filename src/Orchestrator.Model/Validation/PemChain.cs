@@ -48,6 +48,21 @@ public sealed class PemChain : IDisposable
         }
     }
 
+    /// <summary>Reads certificates without their keys. The result is empty if one of them is damaged.</summary>
+    public static X509Certificate2Collection ParseAll(string pem)
+    {
+        try
+        {
+            var all = new X509Certificate2Collection();
+            all.ImportFromPem(pem.TrimStart(ByteOrderMark));
+            return all;
+        }
+        catch (CryptographicException)
+        {
+            return [];
+        }
+    }
+
     public void Dispose()
     {
         Certificate.Dispose();

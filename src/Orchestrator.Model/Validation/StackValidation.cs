@@ -13,6 +13,8 @@ public static class StackValidation
             return errors;
         if (TemplateCheck.Errors(spec.Services).ToList() is { Count: > 0 } unknown)
             return unknown;
+        if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
+            return options;
         if (LevelRules.Errors(spec, state.FormatLevel).ToList() is { Count: > 0 } early)
             return early;
         var ports = ClusterPorts.Of(state.Cluster);
