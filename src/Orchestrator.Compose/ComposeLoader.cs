@@ -38,9 +38,21 @@ public static class ComposeLoader
         return tree.Merge(roots, []) is { } merged ? Read(merged, request, name, Lookup, report) : new ComposeResult(null, report.Errors, report.Warnings);
     }
 
+    /// <summary>Reads a file in the format of <c>.env</c>. Warnings count as errors, because a dollar sign in a
+    /// password must not vanish as an unknown variable.</summary>
+    public static (IReadOnlyDictionary<string, string> Variables, IReadOnlyList<Diagnostic> Errors) ReadVariables(
+        string path, Func<string, Stream?> open)
+    {
+        var report = new Report(path);
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (name, value) in EnvironmentFile.Read(SourceFile.Read(open, path).Text ?? "", _ => null, report))
+            variables[name] = value;
+        return (variables, [.. report.Errors, .. report.Warnings]);
+    }
+
     private static ComposeResult Read(YamlMapping merged, ComposeRequest request, string name, Func<string, string?> lookup, Report report)
     {
-        var draft = new StackDraft(request.Open) { Spec = { Name = name } };
+        var draft = new StackDraft(request.Open) { Spec = { Name = name }, TraefikMode = request.TraefikLabels };
         var asked = request.Profiles.Count > 0 ? request.Profiles
             : (lookup(Profiles.Variable) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         // Read the values only if there is no error yet. Otherwise a value with an invalid variable would be reported

@@ -41,4 +41,8 @@ public sealed record ComposeRequest(string Directory, Func<string, Stream?> Open
     /// key <c>name</c> of the files, and else from the directory.
     /// </summary>
     public string? StackName { get; init; }
+
+    /// <summary>Returns the cluster's default for <c>x-orc-traefik</c>, or an empty text. It is called only for files
+    /// that need it.</summary>
+    public Func<string> TraefikLabels { get; init; } = () => "";
 }

@@ -13,6 +13,7 @@ internal static class OwnKeyPlaces
     private static readonly Lazy<ILookup<string, string>> s_places = new(() =>
         new (string Place, IEnumerable<string> Keys)[]
         {
+            ("the top level", StackReader.Keys),
             ("services.NAME", ServiceReader.Keys),
             ("services.NAME.build", BuildReader.Keys),
             ("services.NAME.deploy", DeployReader.Keys),

@@ -2,6 +2,7 @@ using Orchestrator.Compose.Builds;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 
 namespace Orchestrator.Compose;
 
@@ -20,6 +21,11 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     /// <summary>All HTTP routes of the stack (<c>x-orc-http</c>), to find a host and path that two services
     /// use.</summary>
     public List<(HttpRoute Route, ServiceSpec Service, Field Field)> HttpRoutes { get; } = [];
+
+    public List<(ServiceDraft Draft, Field Field)> Services { get; } = [];
+
+    /// <summary>Returns how Traefik's labels are treated.</summary>
+    public Func<string> TraefikMode { get; set; } = () => "";
 
     public List<LinkReader.Link> Links { get; } = [];
 
@@ -74,7 +80,8 @@ internal sealed class StackDraft(Func<string, Stream?> open)
     private void RemoveBuildSecrets()
     {
         var mounted = Spec.Services.SelectMany(s => s.Container.Secrets).Where(m => m.Kind == SecretKind.Secret);
-        var used = mounted.Select(m => m.Source).Concat(HttpRoutes.Select(r => r.Route.Certificate)).ToHashSet();
+        var used = mounted.Select(m => m.Source).Concat(HttpRoutes.Select(r => r.Route.Certificate))
+            .Concat(HttpRoutes.SelectMany(r => r.Route.OptionSecrets()).Select(s => s.Name)).ToHashSet();
         foreach (var secret in Spec.Secrets.Where(s => s.Kind == SecretKind.Secret).ToList())
             if (BuildSecrets.Contains(secret.Name) && !used.Contains(secret.Name))
                 Spec.Secrets.Remove(secret);

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Compose;
@@ -17,13 +18,17 @@ internal static partial class StackReader
         { "networks", ReadNetworks },
         { "secrets", (f, s) => SecretReader.Read(f, s, SecretKind.Secret) },
         { "configs", (f, s) => SecretReader.Read(f, s, SecretKind.Config) },
+        { "x-orc-traefik", ReadTraefikMode },
     };
+
+    public static IEnumerable<string> Keys => s_keys;
 
     public static void Read(Field root, StackDraft draft)
     {
         s_keys.Read(root, draft);
         if (root.Entries().All(e => e.Key != "services" || e.IsNull))
             root.Refuse("has no services; add the key `services:` with at least one service");
+        TraefikReader.Read(draft);
         draft.RunChecks();
         if (draft.Spec.Services.Any(s => s.Networks.Any(n => n.Network == NetworkReader.Default)) && draft.Spec.Networks.All(n => n.Name != NetworkReader.Default))
             draft.Spec.Networks.Add(new NetworkSpec { Name = NetworkReader.Default });
@@ -41,6 +46,12 @@ internal static partial class StackReader
         field.Key.StartsWith("x-", StringComparison.Ordinal) && !field.IsMapping && !field.IsNull;
 
     public static bool IsName(string name) => Name().IsMatch(name);
+
+    private static void ReadTraefikMode(Field field, StackDraft draft)
+    {
+        var mode = field.OneOf([.. RouteFacts.LabelModes]) ?? "";
+        draft.TraefikMode = () => mode;
+    }
 
     private static void ReadServices(Field services, StackDraft draft)
     {

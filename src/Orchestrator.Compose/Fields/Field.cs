@@ -134,6 +134,20 @@ internal readonly record struct Field(string Path, string Key, Position KeyAt, Y
         return [];
     }
 
+    /// <summary>Follows keys and indexes such as "cors/origins/2" as far as they exist.</summary>
+    public Field Nearest(string keys)
+    {
+        var field = this;
+        foreach (var key in keys.Split('/'))
+            field = field.Find(key) ?? field;
+        return field;
+    }
+
+    /// <summary>Returns the entry of a mapping or the item of a list, or null. It reports no error.</summary>
+    public Field? Find(string key) => (IsMapping ? Entries() : IsList ? Items() : [])
+        .Where((child, index) => (child.Key.Length > 0 ? child.Key : $"{index}") == key)
+        .Select(child => (Field?)child).FirstOrDefault();
+
     private string Got => Node switch
     {
         YamlScalar { IsNull: true } => "nothing",

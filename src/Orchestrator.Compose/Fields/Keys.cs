@@ -47,6 +47,16 @@ internal sealed class Keys<T>(string owner, IReadOnlyDictionary<string, string>?
         }
     }
 
+    /// <summary>Reads a mapping, or else the value of its most important key.</summary>
+    public T ReadShort(Field field, T target, string key)
+    {
+        if (field.IsMapping)
+            Read(field, target);
+        else
+            _readers[key](field, target);
+        return target;
+    }
+
     public IEnumerator<string> GetEnumerator() => _readers.Keys.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
@@ -59,7 +69,7 @@ internal sealed class Keys<T>(string owner, IReadOnlyDictionary<string, string>?
             field.RefuseKey($"unknown key \"{field.Key}\"; did you mean \"{nearest}\"?");
         else if (OwnKeyPlaces.Advice(field.Key) is { } advice)
             field.RefuseKey(advice);
-        else if (_readers.Count > KeysListedMost)
+        else if (_readers.Count > KeysListedMost && !OwnKeyPlaces.IsOwn(owner))
             field.RefuseKey(
                 $"unknown key \"{field.Key}\": the Compose specification has no such key for {owner}; keys of your own "
                 + "must begin with x-");

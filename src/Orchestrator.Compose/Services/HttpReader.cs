@@ -1,6 +1,8 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
+using Orchestrator.Passwords;
 
 namespace Orchestrator.Compose.Services;
 
@@ -11,35 +13,52 @@ internal static class HttpReader
 
     private static readonly Keys<HttpRoute> s_keys = new("x-orc-http")
     {
-        { "host", ReadHost },
-        { "path", ReadPath },
+        { "host", (_, _) => { } },
+        { "path", (f, r) => r.Path = f.Text(HttpRoutes.PathAccepted) ?? "/" },
         { "port", (f, r) => r.Port = f.Integer(1, 65535) ?? 1 },
         { "tls", ReadTls },
+        RouteOptionReader.Keys,
     };
 
     public static void Read(Field field, ServiceDraft service)
     {
         foreach (var item in field.OneOrMany())
-        {
-            var before = item.Report.ErrorCount;
-            var route = new HttpRoute { Path = "/" };
-            s_keys.Read(item, route);
-            if (item.Report.ErrorCount > before)
-                continue;
-            var port = route.Port == 0 ? "" : "set";
-            var missing = new[] { (route.Host, "`host:`"), (port, "`port:` (in the container)") }
-                .Where(m => m.Item1.Length == 0).Select(m => m.Item2).ToList();
-            if (missing.Count > 0)
-                item.Refuse($"is not complete; add {string.Join(", and ", missing)}");
-            else if (route.Ordered && HttpRoutes.OrderError(route.Host) is { } error)
-                item.Refuse(error);
-            else
+            foreach (var route in ReadRoutes(item))
                 Add(item, route, service);
-        }
         service.Afterwards(() => field.RefuseIf(
             service.Spec.NetworkMode.Length > 0,
             $"cannot be used with `network_mode: {service.Spec.NetworkMode}`, because HTTP routes reach replicas "
             + "through a network; leave `network_mode` out"));
+    }
+
+    /// <summary>Reads an item of x-orc-http, which is one route for each of its hosts.</summary>
+    public static List<HttpRoute> ReadRoutes(Field item)
+    {
+        var before = item.Report.ErrorCount;
+        var route = new HttpRoute { Path = "/" };
+        s_keys.Read(item, route);
+        var hosts = item.Find("host") is { IsNull: false } host ? host.OneOrMany().Select(ReadHost).ToList() : [];
+        if (route.Match() == PathMatch.Segments && route.Path is [_, .., '/'])
+            route.Path = route.Path[..^1];
+        if (!HttpRoutes.HasGoodPath(route))
+            item.Nearest("path").Expected(HttpRoutes.PathAccepted);
+        if (item.Report.ErrorCount == before)
+            Check(item, route, hosts);
+        return item.Report.ErrorCount > before ? [] : hosts.ConvertAll(name => new HttpRoute(route) { Host = name });
+    }
+
+    private static void Check(Field item, HttpRoute route, List<string> hosts)
+    {
+        RouteOptionReader.Finish(item, route);
+        List<string> missing = hosts.Count == 0 ? ["`host:`"] : [];
+        if (route.Port == 0 && route.NeedsPort())
+            missing.Add("`port:` (in the container)");
+        if (missing.Count > 0)
+            item.Refuse($"is not complete; add {string.Join(", and ", missing)}");
+        else if (hosts.Count > HttpRoutes.RoutesMax)
+            item.Nearest("host").Refuse($"has {hosts.Count} hosts; a service may have {HttpRoutes.RoutesMax}");
+        else if (route.Ordered && hosts.Select(HttpRoutes.OrderError).FirstOrDefault(e => e is not null) is { } error)
+            item.Refuse(error);
     }
 
     private static void Add(Field item, HttpRoute route, ServiceDraft service)
@@ -48,12 +67,28 @@ internal static class HttpReader
         service.Stack.HttpRoutes.Add((route, service.Spec, item));
         service.Stack.Afterwards(() =>
         {
-            if (route.Certificate.Length > 0 && !service.Stack.Spec.Secrets.Any(s => s.Kind == SecretKind.Secret && s.Name == route.Certificate))
-                item.Refuse(
-                    $"`tls` names the secret \"{route.Certificate}\", which the file does not have; add it under "
-                    + "`secrets:` at the top level");
+            CheckSecrets(item, route, service.Stack.Spec);
             Compare(item, route, service);
         });
+    }
+
+    private static void CheckSecrets(Field item, HttpRoute route, StackSpec stack)
+    {
+        SecretSpec? Find(Field place, string key, string? name)
+        {
+            var secret = stack.Secrets.FirstOrDefault(s => s.Kind == SecretKind.Secret && s.Name == name);
+            if (secret is null && name is { Length: > 0 })
+                place.Refuse(
+                    $"`{key}` names the secret \"{name}\", which the file does not have; add it under `secrets:` at "
+                    + "the top level");
+            return secret;
+        }
+        Find(item, "tls", route.Certificate);
+        Find(item.Nearest("backend_tls/ca"), "ca", route.Options?.BackendTls?.Ca?.Name);
+        var auth = item.Nearest("basic_auth/users");
+        if (Find(auth, "basic_auth", route.Options?.BasicAuth?.Users.Name) is { ExternalName: "" } users
+            && UserTable.ParseForRoute(users.Name, users.Content.Span).Problems is [var problem, ..])
+            auth.Refuse($"secret {problem}");
     }
 
     private static void Compare(Field item, HttpRoute route, ServiceDraft service)
@@ -75,19 +110,12 @@ internal static class HttpReader
 
     private static string Place(Field field) => $"{field.Node.At.Origin?.File}:{field.Node.At.Line}";
 
-    private static void ReadHost(Field field, HttpRoute route)
+    private static string ReadHost(Field field)
     {
-        route.Host = field.Text(HttpRoutes.HostAccepted)?.ToLowerInvariant() ?? "*";
-        if (!HttpRoutes.IsHost(route.Host))
+        var host = field.Text(HttpRoutes.HostAccepted)?.ToLowerInvariant() ?? "*";
+        if (!HttpRoutes.IsHost(host))
             field.Expected(HttpRoutes.HostAccepted);
-    }
-
-    private static void ReadPath(Field field, HttpRoute route)
-    {
-        var path = field.Text(HttpRoutes.PathAccepted) ?? "/";
-        route.Path = path.Length > 1 && path.EndsWith('/') ? path[..^1] : path;
-        if (!HttpRoutes.IsPath(route.Path))
-            field.Expected(HttpRoutes.PathAccepted);
+        return host;
     }
 
     private static void ReadTls(Field field, HttpRoute route)

@@ -105,6 +105,7 @@ internal static partial class ServiceReader
     public static ServiceSpec Read(Field field, StackDraft stack)
     {
         var draft = new ServiceDraft(stack, field.Key);
+        stack.Services.Add((draft, field));
         s_keys.Read(field, draft);
         if (field.IsNull
             || (field.IsMapping && field.Entries().All(e => e.Key is not ("image" or "build") || e.IsNull)))

@@ -7,7 +7,7 @@ services:
       - {host: shop.example.com, path: /, port: 8081}
       - {host: "https://shop.example.com", port: 8080}
       - {host: shop.example.com, path: cart, port: 0}
-      - {host: "*.example.com", port: 80, tls: auto}
+      - {host: "*", port: 80, tls: auto}
       - {host: b.example.com, port: 80, tls: nowhere}
       - {path: /x}
       - {host: c.example.com, port: 80, strip: true}

@@ -1,0 +1,88 @@
+using System.Text.Json;
+using CsCheck;
+using Orchestrator.Compose;
+using Orchestrator.Model.Routes;
+using Xunit;
+
+namespace Orchestrator.Tests.Compose;
+
+public sealed class TraefikLabelTests
+{
+    private const string Service = "services:\n  web:\n    image: a\n    expose: [80]\n";
+    private const string Allow = "middlewares.m.ipallowlist.sourcerange=10.0.0.0/8", Uses = "routers.r.middlewares=m";
+
+    [Theory]
+    [InlineData("ClientIP", "routers.r.rule=Host(`a`) && ClientIP(`10.0.0.0/8`)")]
+    [InlineData("\"!\"", "routers.r.rule=Host(`a`) && !PathPrefix(`/admin`)")]
+    [InlineData("HostRegexp", "routers.r.rule=HostRegexp(`^a.+`)")]
+    [InlineData("incomplete", "routers.r.rule=(Host(`a`)")]
+    [InlineData("\"vpn\"", "routers.r.entrypoints=web,vpn")]
+    [InlineData("tls.options", "routers.r.tls.options=clients@file")]
+    [InlineData("api@internal", "routers.r.service=api@internal")]
+    [InlineData("r.middleware ", "routers.r.middleware=m", Allow)]
+    [InlineData("m@file", "routers.r.middlewares=m@file", Allow)]
+    [InlineData("m.digestauth", Uses, "middlewares.m.digestauth.users=a:b:c")]
+    [InlineData("m.plugin", Uses, "middlewares.m.plugin.bouncer.enabled=true")]
+    [InlineData("ipstrategy.depth", Uses, Allow, "middlewares.m.ipallowlist.ipstrategy.depth=2")]
+    [InlineData("no sourceRange", Uses, "middlewares.m.ipallowlist.sourcerange=")]
+    [InlineData("\"office\"", Uses, "middlewares.m.ipallowlist.sourcerange=office")]
+    [InlineData("a chain of more", Uses, "middlewares.m.chain.middlewares=m")]
+    [InlineData("after another", "routers.r.middlewares=m,m", Allow)]
+    [InlineData(
+        "after stripprefix", "routers.r.middlewares=s,m", "middlewares.s.stripprefix.prefixes=/a",
+        "middlewares.m.forwardauth.address=http://auth")]
+    [InlineData("priority", Uses, Allow, "routers.r.priority=99", "routers.open.rule=Host(`a`) && Path(`/x`)")]
+    [InlineData("entrypoints=web", Uses, Allow, "routers.open.rule=Host(`a`)", "routers.open.entrypoints=websecure")]
+    public void A_router_without_an_equal_route_is_refused_by_name(string named, params string[] labels)
+    {
+        var (refused, warned) = (Load("routes", labels), Load("", labels));
+
+        Assert.Contains(named, Assert.Single(refused.Errors).Message, StringComparison.Ordinal);
+        Assert.Contains("\"r\"", refused.Errors[0].Message, StringComparison.Ordinal);
+        Assert.Equal(5, refused.Errors[0].Line);
+        Assert.Contains(named, Assert.Single(warned.Warnings).Message, StringComparison.Ordinal);
+        Assert.Empty(warned.Spec!.Services[0].Http);
+    }
+
+    [Fact]
+    public void The_printed_advice_gives_the_same_routes_as_the_labels()
+    {
+        var cases = File.ReadAllText(
+            Path.Combine(SourceTree.Root, "tests/Orchestrator.Http.Tests/Http/traefik-cases.txt")).Split("\n\n");
+        foreach (var text in cases.Where(text => !text.Contains("basicauth")))
+        {
+            var labels = text.Trim().Split('\n').Skip(1).Where(line => line[0] != '>')
+                .Concat(text.Contains("\nmiddlewares.") ? [Uses] : []).ToArray();
+            var advice = Load("", labels).Warnings.Single().Message.Split('\n', 2)[1];
+            var pasted = ComposeFiles.Of(("compose.yaml", Service + advice)).Load();
+            Assert.Equal(Load("routes", labels).Spec!.Services[0].Http, pasted.Spec?.Services[0].Http);
+        }
+    }
+
+    [Fact]
+    public void The_stack_has_precedence_over_the_cluster()
+    {
+        var result = Load("routes", [], "x-orc-traefik: ignore");
+
+        Assert.Empty(result.Warnings);
+        Assert.Empty(result.Spec!.Services[0].Http);
+    }
+
+    [Fact]
+    public void Any_rule_is_refused_or_keeps_its_protection()
+    {
+        var words = "Host(`a`) Host(`b`,`c`) Path(`/x/`) PathPrefix(`/`) && || ( ) ` \" ! Host Host(``)".Split(' ');
+        Gen.Int[0, words.Length - 1].Select(i => words[i]).Array[1, 5].Seeded().Sample(
+            rule => Load("routes", [$"routers.r.rule={string.Concat(rule)}", Uses, Allow]).Spec is not { } spec
+                || (spec.Services[0].Http.Count > 0 && spec.Services[0].Http.All(route => route.IsProtected())),
+            iter: 2000);
+    }
+
+    private static ComposeResult Load(string mode, string[] labels, string more = "")
+    {
+        var all = labels.Append("routers.r.rule=Host(`a`)").DistinctBy(label => label.Split('=')[0])
+            .Select(label => "traefik.http." + label.Replace("$", "$$"));
+        return ComposeFiles.Of(("compose.yaml", $"{Service}    labels: {JsonSerializer.Serialize(all)}\n{more}"))
+            .Load(request => request with { TraefikLabels = () => mode });
+    }
+}
