@@ -8,9 +8,9 @@ using Orchestrator.Model.Validation;
 namespace Orchestrator.Http;
 
 /// <summary>
-/// Keeps the certificates of all current HTTP routes ready for TLS handshakes. Each is the content of a secret, and is
-/// identified by the version of that secret. <paramref name="fetch"/> returns the content of a version, or null if it
-/// no longer exists. If the set of versions changes, <paramref name="forget"/> gets those that are still needed.
+/// Keeps the certificates and other secrets of all current HTTP routes, by their versions. <paramref name="fetch"/>
+/// returns the content of a version, or null if it no longer exists. If the set of versions changes,
+/// <paramref name="forget"/> gets those that are still needed.
 /// </summary>
 public sealed class CertificateStore(Func<string, CancellationToken, Task<byte[]?>> fetch, Action<IReadOnlySet<string>> forget, ILogger logger) : IDisposable
 {
@@ -19,19 +19,20 @@ public sealed class CertificateStore(Func<string, CancellationToken, Task<byte[]
     private readonly ConcurrentDictionary<string, Loading> _all = new(StringComparer.Ordinal);
     private IReadOnlySet<string>? _kept;
 
-    /// <summary>
-    /// Loads missing certificates in the background, with new attempts after errors, and removes those that are not
-    /// needed any more.
-    /// </summary>
-    public void Keep(IReadOnlySet<string> versions)
+    /// <summary>Loads missing secrets in the background, with new attempts after errors.</summary>
+    public void Load(IReadOnlySet<string> versions)
+    {
+        foreach (var version in versions)
+            if (!_all.ContainsKey(version))
+                _all[version] = new Loading(stop => LoadAsync(version, stop), Parse);
+    }
+
+    public void RemoveOthers(IReadOnlySet<string> versions)
     {
         // Do nothing if the certificates are the same, because routes are updated each time a replica starts or ends.
         if (_kept?.SetEquals(versions) == true)
             return;
         _kept = versions;
-        foreach (var version in versions)
-            if (!_all.ContainsKey(version))
-                _all[version] = new Loading(stop => LoadAsync(version, stop));
         foreach (var version in _all.Keys)
             if (!versions.Contains(version) && _all.TryRemove(version, out var gone))
                 gone.Dispose();
@@ -39,17 +40,12 @@ public sealed class CertificateStore(Func<string, CancellationToken, Task<byte[]
     }
 
     /// <summary>Waits a short time until the certificate is loaded. Returns null if it is not loaded by then.</summary>
-    public async Task<SslStreamCertificateContext?> GetAsync(string version, CancellationToken cancellation)
-    {
-        try
-        {
-            return _all.TryGetValue(version, out var loading) ? await loading.Result.WaitAsync(s_patience, cancellation) : null;
-        }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
-        {
-            return null;
-        }
-    }
+    public Task<SslStreamCertificateContext?> GetAsync(string version, CancellationToken cancellation) =>
+        WaitAsync(_all.GetValueOrDefault(version)?.Certificate.Value, cancellation);
+
+    /// <summary>Waits a short time until the secret is loaded. Returns null if it is not loaded by then.</summary>
+    public Task<byte[]?> GetContentAsync(string version) =>
+        WaitAsync(_all.GetValueOrDefault(version)?.Content, CancellationToken.None);
 
     public void Dispose()
     {
@@ -57,22 +53,43 @@ public sealed class CertificateStore(Func<string, CancellationToken, Task<byte[]
             loading.Dispose();
     }
 
-    private async Task<SslStreamCertificateContext?> LoadAsync(string version, CancellationToken stop)
+    private static async Task<T?> WaitAsync<T>(Task<T?>? loading, CancellationToken cancellation) where T : class
+    {
+        try
+        {
+            return loading is null ? null : await loading.WaitAsync(s_patience, cancellation);
+        }
+        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private SslStreamCertificateContext? Parse(byte[] content)
+    {
+        try
+        {
+            var chain = PemChain.Parse(Encoding.UTF8.GetString(content));
+            // .NET ends the chain at the first root that it trusts, but old clients need the links to older roots.
+            // An empty list would mean the roots of the machine.
+            var noRoot = SslCertificateTrust.CreateForX509Collection([chain.Certificate]);
+            return SslStreamCertificateContext.Create(chain.Certificate, chain.Issuers, offline: true, noRoot);
+        }
+        catch (CryptographicException e)
+        {
+            logger.LogError("a certificate for HTTP routes cannot be used: {Message}", e.Message);
+            return null;
+        }
+    }
+
+    private async Task<byte[]?> LoadAsync(string version, CancellationToken stop)
     {
         for (var isFirst = true; ; isFirst = false)
         {
             try
             {
                 if (await fetch(version, stop) is { } content)
-                {
-                    var chain = PemChain.Parse(Encoding.UTF8.GetString(content));
-                    return SslStreamCertificateContext.Create(chain.Certificate, chain.Issuers, offline: true);
-                }
-            }
-            catch (CryptographicException e)
-            {
-                logger.LogError("a certificate for HTTP routes cannot be used: {Message}", e.Message);
-                return null;
+                    return content;
             }
 #pragma warning disable CA1031 // Try again after any error. The server may be unreachable, or memory short.
             catch (Exception e) when (!stop.IsCancellationRequested)
@@ -89,9 +106,16 @@ public sealed class CertificateStore(Func<string, CancellationToken, Task<byte[]
     {
         private readonly CancellationTokenSource _stop = new();
 
-        public Loading(Func<CancellationToken, Task<SslStreamCertificateContext?>> load) => Result = Task.Run(() => load(_stop.Token));
+        public Loading(Func<CancellationToken, Task<byte[]?>> load, Func<byte[], SslStreamCertificateContext?> parse)
+        {
+            var stop = _stop.Token;
+            Content = Task.Run(() => load(stop));
+            Certificate = new(() => Task.Run(async () => parse(await Content ?? [])));
+        }
 
-        public Task<SslStreamCertificateContext?> Result { get; }
+        public Task<byte[]?> Content { get; }
+
+        public Lazy<Task<SslStreamCertificateContext?>> Certificate { get; }
 
         public void Dispose()
         {

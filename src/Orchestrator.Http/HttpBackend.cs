@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Net;
+using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Http.Http1;
 
@@ -11,22 +13,10 @@ internal sealed class HttpBackend(IPEndPoint address) : IDisposable
     // take the whole timeout.
     private const int ShunnedMs = 2000;
 
-    private readonly Lock _lock = new();
     private readonly ConnectionPool _connections = new();
-    private readonly Lazy<HttpMessageInvoker> _http2 = new(() => new HttpMessageInvoker(new SocketsHttpHandler
-    {
-        ConnectCallback = async (_, cancellation) => await Connecting.OpenAsync(address, cancellation),
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(1),
-        EnableMultipleHttp2Connections = true,
-        ActivityHeadersPropagator = null,
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = false,
-        RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
-        ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
-    }));
+    private readonly ConcurrentDictionary<BackendProtocol, ConnectionPool> _others = [];
     private int _active;
-    private bool _isDisposed;
+    private volatile bool _isDisposed;
     private long _shunnedUntil;
 
     public IPEndPoint Address => address;
@@ -34,10 +24,9 @@ internal sealed class HttpBackend(IPEndPoint address) : IDisposable
     /// <summary>The address as the access log shows it.</summary>
     public byte[] Name { get; } = Encoding.ASCII.GetBytes(address.ToString());
 
-    public ConnectionPool Connections => _connections;
-
-    /// <summary>The HTTP/2 connections to the replica, which only gRPC uses.</summary>
-    public HttpMessageInvoker Http2 => _http2.Value;
+    /// <summary>The value of sticky cookies, which is the same on all nodes.</summary>
+    public string Token =>
+        field ??= Convert.ToHexStringLower(SHA256.HashData(address.Address.GetAddressBytes()), 0, 8);
 
     /// <summary>
     /// The number of open requests, or a very high number after a failed connection. Replicas with a lower load are
@@ -45,24 +34,34 @@ internal sealed class HttpBackend(IPEndPoint address) : IDisposable
     /// </summary>
     public int Load => Volatile.Read(ref _active) + (IsShunned ? int.MaxValue / 2 : 0);
 
-    private bool IsShunned => Volatile.Read(ref _shunnedUntil) is > 0 and var until && Environment.TickCount64 < until;
+    public bool IsShunned => Volatile.Read(ref _shunnedUntil) is > 0 and var until && Environment.TickCount64 < until;
 
     /// <summary>Adds a request to the open requests of this replica, until <see cref="Leave"/> is called.</summary>
     /// <returns>False if the replica must not get requests any more.</returns>
     public bool TryEnter()
     {
-        lock (_lock)
-        {
-            _active += _isDisposed ? 0 : 1;
-            return !_isDisposed;
-        }
+        if (_isDisposed)
+            return false;
+        Interlocked.Increment(ref _active);
+        return true;
     }
 
-    public void Leave()
+    public void Leave() => Interlocked.Decrement(ref _active);
+
+    public ConnectionPool PoolFor(BackendProtocol protocol)
     {
-        lock (_lock)
-            if (--_active == 0 && _isDisposed)
-                End();
+        if (protocol.IsPlain)
+            return _connections;
+        var pool = _others.GetOrAdd(protocol, p => new ConnectionPool(announcesEnd: p.IsHttp2));
+        if (_isDisposed)
+            pool.Dispose();
+        return pool;
+    }
+
+    public void CloseIdle()
+    {
+        foreach (var pool in _others.Values.Append(_connections))
+            pool.CloseIdle();
     }
 
     /// <summary>Prefers other replicas for some time, because connecting to this one failed.</summary>
@@ -74,18 +73,8 @@ internal sealed class HttpBackend(IPEndPoint address) : IDisposable
     /// </summary>
     public void Dispose()
     {
-        lock (_lock)
-        {
-            _isDisposed = true;
-            if (_active == 0)
-                End();
-        }
-        _connections.Dispose();
-    }
-
-    private void End()
-    {
-        if (_http2.IsValueCreated)
-            _http2.Value.Dispose();
+        _isDisposed = true;
+        foreach (var pool in _others.Values.Append(_connections))
+            pool.Dispose();
     }
 }

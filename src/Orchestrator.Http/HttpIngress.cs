@@ -9,8 +9,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Http.Contexts;
 using Orchestrator.Http.Http1;
+using Orchestrator.Http.Options;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Http;
@@ -31,6 +33,7 @@ public sealed class HttpIngress : IAsyncDisposable
     private readonly SemaphoreSlim _changed = new(0, 1);
     private readonly CancellationTokenSource _stop = new();
     private readonly CertificateStore _certificates;
+    private readonly RouteSteps _steps;
     private readonly ILogger _logger;
     private readonly HttpPort _plain, _tls;
     private readonly Http3Port _http3;
@@ -53,6 +56,7 @@ public sealed class HttpIngress : IAsyncDisposable
             Func<int, Socket>? listen = null)
     {
         (_certificates, _logger) = (certificates, loggers.CreateLogger("http"));
+        _steps = new RouteSteps(certificates.GetContentAsync);
         settings ??= new HttpSettings();
         listen ??= ListeningSocket.Open;
         var gateway = new Gateway(() => _routes, challenge, records, settings)
@@ -107,12 +111,16 @@ public sealed class HttpIngress : IAsyncDisposable
         lock (_updating)
         {
             var next = new RouteTable<HttpBackend>(endpoints, networks, address => _backends.GetOrAdd(address, a => new HttpBackend(a)));
+            _steps.Attach(next);
+            var secrets = next.Destinations.SelectMany(d => d.Route.SecretVersions()).ToHashSet();
+            // Requests run meanwhile, so the secrets of both tables must be there when the table is replaced.
+            _certificates.Load(secrets);
             _routes = next;
+            _certificates.RemoveOthers(secrets);
             var kept = next.Backends.ToHashSet();
             foreach (var (address, backend) in _backends)
                 if (!kept.Contains(backend) && _backends.TryRemove(address, out _))
                     backend.Dispose();
-            _certificates.Keep(next.Certificates);
             if (_changed.CurrentCount == 0)
                 _changed.Release();
         }
@@ -194,7 +202,7 @@ public sealed class HttpIngress : IAsyncDisposable
     private void CloseIdle()
     {
         foreach (var backend in _backends.Values)
-            backend.Connections.CloseIdle();
+            backend.CloseIdle();
     }
 
     private async ValueTask<SslStreamCertificateContext?> ChooseAsync(string name, CancellationToken cancellation) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Http;
@@ -25,9 +26,13 @@ public sealed class RouteTable<T>
         // If two services have the same host and path, the one with the lower id gets the requests. This is rare,
         // because the control plane refuses such routes.
         _hosts = endpoints.Where(e => e.Http.Count > 0).OrderBy(e => e.ServiceId, StringComparer.Ordinal)
-            .SelectMany(e => e.Http.Select(r => Lead(e, r, networks, backend)))
+            .SelectMany(e => e.Http.Select(r => Lead(e, r, networks, backend) with
+            {
+                Auth = LeadToAuth(AuthServices.Named(endpoints, e, r), r, networks, backend),
+            }))
             .GroupBy(d => d.Route.Host, StringComparer.OrdinalIgnoreCase)
-            .ToDictionary(g => g.Key, g => g.OrderByDescending(d => d.Route.Path.Length).ToArray(), StringComparer.OrdinalIgnoreCase);
+            .ToDictionary(
+                g => g.Key, g => g.OrderByDescending(d => d.Route.Rank()).ToArray(), StringComparer.OrdinalIgnoreCase);
         _byText = _hosts.GetAlternateLookup<ReadOnlySpan<char>>();
     }
 
@@ -41,7 +46,14 @@ public sealed class RouteTable<T>
     /// </summary>
     public bool IsOrdered(string host) => _hosts.TryGetValue(host, out var destinations) && destinations.Any(d => d.Route.Ordered);
 
-    public IEnumerable<T> Backends => _hosts.Values.SelectMany(h => h).SelectMany(d => d.Backends);
+    public IEnumerable<Destination<T>> Destinations => _hosts.Values.SelectMany(h => h);
+
+    public IEnumerable<T> Backends => Destinations.SelectMany(d => d.Backends.Concat(d.Auth?.Backends ?? []));
+
+    /// <summary>Returns all routes that may get requests for a host, in the order of their precedence.</summary>
+    public IEnumerable<HttpRoute> RoutesOf(string host) =>
+        new[] { host, Pattern(host, stackalloc char[HostMax + 1]).ToString(), "*" }.Distinct()
+            .SelectMany(name => _hosts.GetValueOrDefault(name, [])).Select(d => d.Route);
 
     /// <summary>
     /// The versions of all certificates that the routes use. A new certificate is a new version of a secret.
@@ -83,7 +95,7 @@ public sealed class RouteTable<T>
     {
         if (hosts.TryGetValue(pattern, out var destinations))
             foreach (var destination in destinations)
-                if (IsBelow(path, destination.Route.Path))
+                if (destination.Route.Covers(path))
                     return destination;
         return null;
     }
@@ -100,37 +112,28 @@ public sealed class RouteTable<T>
         return buffer[..(host.Length - dot + 1)];
     }
 
-    // Compares whole segments of the path, so that the route "/cart" does not match "/cartoons".
-    private static bool IsBelow(ReadOnlySpan<char> path, string prefix) =>
-        prefix == "/" || (path.StartsWith(prefix, StringComparison.Ordinal) && (path.Length == prefix.Length || path[prefix.Length] == '/'));
+    // A name that several services have leads to none of them.
+    private static Destination<T>? LeadToAuth(
+        IReadOnlyList<ServiceEndpoint> named, HttpRoute route, IReadOnlyList<string> networks,
+        Func<IPEndPoint, T> backend) => named switch
+        {
+            [] => null,
+            [var service] =>
+                Lead(service, new() { Port = new Uri(route.Options.ForwardAuth.Url).Port }, networks, backend),
+            _ => new(route, "", []),
+        };
 
     private static Destination<T> Lead(ServiceEndpoint endpoint, HttpRoute route, IReadOnlyList<string> networks, Func<IPEndPoint, T> backend)
     {
         var all = networks.Select(id => endpoint.Networks.FirstOrDefault(n => n.NetworkId == id)).FirstOrDefault(n => n is not null)?.Backends ?? [];
-        T[] Of(IEnumerable<Backend> some) => [.. some.Select(b => IPAddress.TryParse(b.Address, out var a) ? new IPEndPoint(a, route.Port) : null).OfType<IPEndPoint>().Select(backend)];
+        T[] Of(IEnumerable<Backend> some) =>
+        [
+            .. some.Select(b => IPAddress.TryParse(b.Address, out var a) ? a : null).OfType<IPAddress>()
+                .Select(address => backend(new IPEndPoint(address, route.ContainerPort()))),
+        ];
         return new Destination<T>(route, endpoint.ServiceId, Of(all))
         {
             CanaryPercent = endpoint.CanaryPercent, Canaries = Of(all.Where(b => b.Canary)), Others = endpoint.CanaryPercent > 0 ? Of(all.Where(b => !b.Canary)) : [],
         };
     }
-}
-
-/// <summary>The service that gets the requests for one host and path. <c>Backends</c> are its ready replicas.</summary>
-public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnlyList<T> Backends)
-{
-    /// <summary>
-    /// The percentage of requests that the canaries get together. Canaries are replicas with a new version. It is 0 if
-    /// there are none.
-    /// </summary>
-    public int CanaryPercent { get; init; }
-
-    public IReadOnlyList<T> Canaries { get; init; } = [];
-
-    public IReadOnlyList<T> Others { get; init; } = [];
-
-    /// <summary>
-    /// Returns the replicas that may get a request: canaries or others, depending on a random number.
-    /// </summary>
-    /// <param name="draw">A random number from 0 to 99.</param>
-    public IReadOnlyList<T> For(int draw) => Canaries.Count == 0 || Others.Count == 0 ? Backends : draw < CanaryPercent ? Canaries : Others;
 }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Agent.Http;
@@ -119,7 +120,8 @@ internal sealed class Ingress : IAsyncDisposable
             started = Current is null && HasRoutes(next) && !HasRoutes(_setup) ? _nextStep.Task : Task.CompletedTask;
             (_setup, processes) = (next, [.. _processes]);
         }
-        var certificates = next.Endpoints.SelectMany(e => e.Http).Select(r => r.CertificateVersion).Where(v => v.Length > 0).ToHashSet(StringComparer.Ordinal);
+        var certificates = next.Endpoints.SelectMany(e => e.Http).SelectMany(r => r.SecretVersions())
+            .ToHashSet(StringComparer.Ordinal);
         var hasChanged = _certificates.Keep(certificates);
         Wake();
         await Task.WhenAll(processes.Select(p => p.ApplyAsync(next)));

@@ -3,6 +3,7 @@ using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Http;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Agent.Networking;
@@ -108,7 +109,7 @@ internal sealed class EndpointPublisher(
         var published = containers.All.SelectMany(c => c.Value.Ports)
             .Where(p => p.Protocol == Protocol.Tcp).Select(p => p.Published);
         return http.UpdateAsync(
-            [.. assigned.Endpoints.Where(e => e.Http.Count > 0).Select(containers.WithoutEnded)],
+            [.. AuthServices.WithRouted(assigned.Endpoints).Select(containers.WithoutEnded)],
             [.. networks.Networks.OrderBy(n => n.Network.Internal).Select(n => n.Network.Id)], published,
             IsPublished(Protocol.Udp, "", HttpRoutes.TlsPort, ""));
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
@@ -26,20 +25,10 @@ internal static class ContextAnswer
                     Encoding.Latin1.GetString(trailers.Value(line)));
     }
 
-    public static async Task WriteAsync(HttpContext context, OwnAnswer answer)
+    public static async Task WriteAsync(HttpResponse response, OwnAnswer answer, Request request)
     {
-        var response = context.Response;
-        response.StatusCode = answer.Status;
-        var body = Encoding.UTF8.GetBytes(answer.Text);
-        response.ContentLength = body.Length;
-        if (body.Length > 0)
-            response.ContentType = "text/plain; charset=utf-8";
-        if (answer.Location is not null)
-            response.Headers.Location = answer.Location;
-        if (answer.RetryAfter > 0)
-            response.Headers.RetryAfter = answer.RetryAfter.ToString(CultureInfo.InvariantCulture);
-        if (!HttpMethods.IsHead(context.Request.Method))
-            await response.Body.WriteAsync(body);
+        WriteHead(response, answer.HeadFor(request));
+        await response.Body.WriteAsync(answer.BodyFor(request));
     }
 
     private static void Append(IHeaderDictionary headers, MessageHead answer, in HeaderLine line)

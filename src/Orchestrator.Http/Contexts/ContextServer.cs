@@ -18,35 +18,25 @@ internal sealed class ContextServer(Gateway gateway)
         var own = Read(context, request);
         if (gateway.Invitation() is { Length: > 0 } invitation && isTls)
             context.Response.Headers.AltSvc = Encoding.ASCII.GetString(invitation);
-        var destination = own is null ? gateway.Find(request.Host, request.Path) : null;
-        own ??= await gateway.AnswerAsync(request, destination, isTls || forwarding.SaysTls(request.Head));
-        var grpc = own is null && IsGrpc(request.Head.Value(HeaderKind.ContentType))
-            ? new GrpcExchange(new ContextCaller(context), gateway, forwarding, request, exchange.BackendSelection)
-                : null;
+        own ??= await exchange.AdmitAsync(isTls);
         var selection = own is null ? exchange.BackendSelection : null;
         try
         {
             if (selection is not null)
-                own = grpc is not null ? await grpc.RunAsync() : await exchange.RunAsync(default);
+                own = await exchange.RunAsync(default);
             if (own is not null)
-                await ContextAnswer.WriteAsync(context, own);
+                await ContextAnswer.WriteAsync(context.Response, own, request);
         }
         finally
         {
-            var sent = own is null ? grpc?.Sent ?? exchange.Sent : Encoding.UTF8.GetByteCount(own.Text);
+            var sent = own?.BodyFor(request).Length ?? exchange.Sent;
             RecordRequest(
                 context, request,
                 own?.Status ?? (exchange.Status > 0 ? exchange.Status : context.Response.StatusCode),
-                sent, destination?.ServiceId ?? "", selection, began);
+                sent, exchange.Service, selection, began);
             await exchange.FinishAsync();
         }
     }
-
-    // Returns whether a request with this content type is a gRPC call, which needs HTTP/2 up to the replica. gRPC-Web
-    // also works over HTTP/1, so such requests are passed on like all others.
-    public static bool IsGrpc(ReadOnlySpan<byte> contentType) =>
-        contentType.Length >= 16 && Ascii.EqualsIgnoreCase(contentType[..16], "application/grpc"u8)
-        && (contentType.Length == 16 || contentType[16] is (byte)'+' or (byte)';');
 
     /// <summary>Converts the request to the form of HTTP/1.1, and checks it.</summary>
     /// <returns>The response that refuses the request; null if the request is valid.</returns>

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace Orchestrator.Http.Http1;
 
 /// <summary>
@@ -37,11 +34,10 @@ internal struct AnswerBody(Framing from, Framing to)
         if (_removesChunks)
             return RemoveChunks(writer, data);
         var taken = _meter.Take(data);
-        if (_addsChunks && taken > 0)
-            writer.Write(Encoding.ASCII.GetBytes(taken.ToString("x", CultureInfo.InvariantCulture) + "\r\n"));
-        writer.Write(data[..taken]);
-        if (_addsChunks && taken > 0)
-            writer.Write("\r\n"u8);
+        if (_addsChunks)
+            writer.WriteChunk(data[..taken]);
+        else
+            writer.Write(data[..taken]);
         return taken;
     }
 

@@ -14,6 +14,8 @@ internal sealed class AnswerReader(BackendConnection connection, Framing framing
     /// <summary>True if the whole content has been read.</summary>
     public bool IsDone => _hasEnded || (IsChunked ? _chunks.IsDone : _meter.IsDone);
 
+    public Framing Framing => framing;
+
     private bool IsChunked => framing.Kind == BodyKind.Chunked;
 
     /// <summary>Reads the next part of the response's body.</summary>

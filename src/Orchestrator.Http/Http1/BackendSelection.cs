@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using System.Security.Authentication;
 
 namespace Orchestrator.Http.Http1;
 
@@ -14,6 +15,8 @@ internal sealed class BackendSelection
         s_connectingAlone = TimeSpan.FromSeconds(3.5);
 
     private bool _isAlone;
+    private BackendProtocol _protocol;
+    private HttpBackend? _preferred;
 
     /// <summary>The replica that handles the request, or has handled it last; null if no replica was ready.</summary>
     public HttpBackend? Backend { get; private set; }
@@ -21,8 +24,14 @@ internal sealed class BackendSelection
     /// <summary>The number of times that a replica was chosen for the request.</summary>
     public int Attempts { get; private set; }
 
+    /// <summary>True if a replica accepted the connection, but its TLS handshake or its certificate failed.</summary>
+    public bool HasTlsFailed { get; private set; }
+
+    public ConnectionPool Pool => Backend!.PoolFor(_protocol);
+
     /// <summary>Resets the state for the next request.</summary>
-    public void Begin() => (Backend, Attempts) = (null, 0);
+    public void Begin(BackendProtocol protocol, HttpBackend? preferred) =>
+        (Backend, Attempts, HasTlsFailed, _protocol, _preferred) = (null, 0, false, protocol, preferred);
 
     /// <summary>Chooses a replica for the request, and returns a connection to it.</summary>
     /// <param name="find">Returns the current destination of the request, or null if it has none any more.</param>
@@ -40,7 +49,7 @@ internal sealed class BackendSelection
                 await Task.Delay(10 << failures);
             if (!TryEnter(find))
                 return null;
-            if (!isFresh && Backend!.Connections.TryTake(mayRepeat) is { } kept)
+            if (!isFresh && Pool.TryTake(mayRepeat) is { } kept)
                 return kept;
             if (await TryConnectAsync(_isAlone ? s_connectingAlone : s_connecting) is { } made)
                 return made;
@@ -65,8 +74,10 @@ internal sealed class BackendSelection
     public bool TryEnter(Func<Destination<HttpBackend>?> find)
     {
         var all = Candidates(find());
-        (Backend, _isAlone) = (null, all.Count == 1);
-        Attempts++;
+        _isAlone = all.Count == 1;
+        Backend = ++Attempts == 1 && _preferred is { IsShunned: false } && _preferred.TryEnter() ? _preferred : null;
+        if (Backend is not null)
+            return true;
         for (var tries = 0; tries < FailuresMax && Choose(all) is { } chosen; tries++)
             if (chosen.TryEnter())
             {
@@ -92,10 +103,11 @@ internal sealed class BackendSelection
     {
         try
         {
-            return await Connecting.ConnectAsync(Backend!.Address, within);
+            return await Connecting.ConnectAsync(Backend!.Address, within, _protocol);
         }
-        catch (SocketException)
+        catch (Exception e) when (e is SocketException or AuthenticationException)
         {
+            HasTlsFailed |= e is AuthenticationException;
             Backend!.Shun();
             return null;
         }

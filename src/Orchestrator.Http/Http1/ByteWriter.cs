@@ -33,6 +33,26 @@ internal sealed class ByteWriter
     public void WriteLatin1(ReadOnlySpan<char> text) =>
         Length += System.Text.Encoding.Latin1.GetBytes(text, Room(text.Length));
 
+    public void WriteHeader(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        Write(name);
+        Write(": "u8);
+        Write(value);
+        Write("\r\n"u8);
+    }
+
+    /// <summary>Writes a part of a chunked body. An empty part is left out, because it would end the body.</summary>
+    public void WriteChunk(ReadOnlySpan<byte> data)
+    {
+        if (data.IsEmpty)
+            return;
+        Utf8Formatter.TryFormat(data.Length, Room(8), out var written, 'x');
+        Length += written;
+        Write("\r\n"u8);
+        Write(data);
+        Write("\r\n"u8);
+    }
+
     /// <summary>Reserves bytes that the caller must fill.</summary>
     public Span<byte> Reserve(int size)
     {

@@ -50,6 +50,9 @@ internal sealed class Client : IDisposable
     /// </summary>
     public Action? Ending { get; set; }
 
+    /// <summary>Checks the time limits of HTTP/2 streams. <see cref="Check"/> calls it with the time.</summary>
+    public Action<long>? Checking { get; set; }
+
     /// <summary>
     /// True for errors that only mean the end of a connection. They are no bugs, because clients may disconnect at any
     /// time.
@@ -92,6 +95,7 @@ internal sealed class Client : IDisposable
     /// </summary>
     public void Check(long now)
     {
+        Checking?.Invoke(now);
         if (now > Volatile.Read(ref _deadline))
             EndReading();
         else if (Volatile.Read(ref _waitingFor) is not null && _connection.HasPeerEnded())
@@ -125,6 +129,19 @@ internal sealed class Client : IDisposable
 
     /// <summary>Tells the client that no more data follows. The client can still send.</summary>
     public void EndWriting() => _connection.Shutdown(SocketShutdown.Send);
+
+    /// <summary>Discards what the client still sends. If unread data is left when a connection is closed, the client
+    /// may lose the response.</summary>
+    public async ValueTask LingerAsync()
+    {
+        Expect(TimeSpan.FromSeconds(5));
+        EndWriting();
+        var buffer = new byte[16 << 10];
+        while (await ReadAsync(buffer) > 0)
+        {
+            // The loop only discards the data.
+        }
+    }
 
     public void Dispose() => _connection.Dispose();
 }

@@ -1,5 +1,9 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Http.Http2;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Http.Http1;
@@ -7,28 +11,18 @@ namespace Orchestrator.Http.Http1;
 /// <summary>Opens connections to replicas.</summary>
 internal static class Connecting
 {
-    private static readonly TimeSpan s_opening = TimeSpan.FromSeconds(1);
-
-    /// <summary>Opens an HTTP/1.1 connection to a replica.</summary>
-    /// <exception cref="SocketException">The address refuses the connection or does not answer in time.</exception>
-    public static async ValueTask<BackendConnection> ConnectAsync(IPEndPoint address, TimeSpan within) =>
-        new(await LoopSocket.ConnectAsync(address, within, KeepAlive));
+    private static readonly TimeSpan s_handshake = TimeSpan.FromSeconds(10);
 
     /// <exception cref="SocketException">The address refuses the connection or does not answer in time.</exception>
-    public static async ValueTask<Stream> OpenAsync(IPEndPoint address, CancellationToken cancellation)
+    /// <exception cref="AuthenticationException">The TLS handshake has failed.</exception>
+    public static async ValueTask<BackendConnection> ConnectAsync(
+        IPEndPoint address, TimeSpan within, BackendProtocol protocol)
     {
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await WaitAsync(socket, socket.ConnectAsync(address, cancellation).AsTask(), s_opening);
-            KeepAlive(socket);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        var socket = await LoopSocket.ConnectAsync(address, within, KeepAlive);
+        if (protocol.IsPlain)
+            return new(socket);
+        Stream stream = protocol.TlsName is null ? new SocketStream(socket) : await BeginTlsAsync(socket, protocol);
+        return new(socket, protocol.IsHttp2 ? new Http2Backend(stream) : stream);
     }
 
     /// <summary>
@@ -42,17 +36,35 @@ internal static class Connecting
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
     }
 
-    private static async Task WaitAsync(Socket socket, Task connecting, TimeSpan within)
+    private static async Task<SslStream> BeginTlsAsync(LoopSocket socket, BackendProtocol protocol)
     {
+        var stream = new SslStream(new SocketStream(socket));
         try
         {
-            await connecting.WaitAsync(within);
+            await stream.AuthenticateAsClientAsync(TlsOptions(protocol)).WaitAsync(s_handshake);
+            return stream;
         }
-        catch (TimeoutException)
+        catch (Exception e) when (e is TimeoutException || Client.IsEnd(e))
         {
-            socket.Dispose();
-            await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw new SocketException((int)SocketError.TimedOut);
+            await stream.DisposeAsync();
+            throw new AuthenticationException(e.Message, e);
         }
+    }
+
+    private static SslClientAuthenticationOptions TlsOptions(BackendProtocol protocol)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.AddRange(protocol.Roots ?? []);
+        return new SslClientAuthenticationOptions
+        {
+            TargetHost = protocol.TlsName, CertificateChainPolicy = policy,
+            ApplicationProtocols = [protocol.IsHttp2 ? SslApplicationProtocol.Http2 : SslApplicationProtocol.Http11],
+            RemoteCertificateValidationCallback = (_, _, _, errors) =>
+                protocol.Roots is null || errors == SslPolicyErrors.None,
+        };
     }
 }

@@ -3,7 +3,8 @@ using Orchestrator.Linux;
 namespace Orchestrator.Http.Http1;
 
 /// <summary>The open connections to one replica that no request uses at present.</summary>
-internal sealed class ConnectionPool : IDisposable
+/// <param name="announcesEnd">True for HTTP/2, whose servers announce the end of a connection.</param>
+internal sealed class ConnectionPool(bool announcesEnd = false) : IDisposable
 {
     // Many servers close idle connections after two seconds or later. Close them before that, because a request fails
     // if the server closes its connection at the same moment.
@@ -90,7 +91,7 @@ internal sealed class ConnectionPool : IDisposable
     private BackendConnection? TakeFrom(List<BackendConnection> idle, bool mayRepeat, long now)
     {
         for (var i = idle.Count - 1; i >= 0; i--)
-            if (idle[i] is var next && (mayRepeat || IsSure(next, now)))
+            if (idle[i] is var next && (mayRepeat || announcesEnd || IsSure(next, now)))
             {
                 idle.RemoveAt(i);
                 if (next.TryWake())

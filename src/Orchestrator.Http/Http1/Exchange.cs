@@ -11,6 +11,9 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     private const int AnswerHeadMax = 256 << 10, BrokenMax = 3;
 
     private Func<Destination<HttpBackend>?>? _find;
+    private Destination<HttpBackend>? _destination;
+    private RouteTable<HttpBackend>? _routes;
+    private RouteEdits? _edits;
     private bool _isSilent;
 
     public Request Request { get; } = new();
@@ -22,6 +25,12 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
 
     /// <summary>The size of the response's body in bytes.</summary>
     public long Sent { get; protected set; }
+
+    /// <summary>The id of the service that <see cref="AdmitAsync"/> has found; empty if no route fits.</summary>
+    public string Service => _destination?.ServiceId ?? "";
+
+    /// <summary>True if the request must go to the replica by HTTP/2, whatever its route says.</summary>
+    protected virtual bool NeedsHttp2 => Request.IsGrpc;
 
     protected Gateway Gateway => gateway;
 
@@ -37,6 +46,17 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     // something on the server, because the change could happen twice.
     private bool MayRepeat => Request.IsSafe && Request.Body.Kind == BodyKind.None && !Request.IsUpgrade;
 
+    /// <summary>Finds the route of the request, and runs the steps of its options.</summary>
+    /// <returns>The node's own response, or null if a replica must answer.</returns>
+    public ValueTask<OwnAnswer?> AdmitAsync(bool isTls)
+    {
+        (_routes, Status, Sent) = (gateway.Routes, 0, 0);
+        _destination = _routes.Find(Request.Host, Request.Path);
+        isTls |= forwarding.SaysTls(Request.Head);
+        return _destination is { Steps.Length: > 0 } destination
+            ? RunStepsAsync(destination, isTls) : gateway.AnswerAsync(Request, _destination, isTls);
+    }
+
     /// <summary>Passes the request to a replica, and the response to the client.</summary>
     /// <param name="arrived">The part of the request's body that has already arrived.</param>
     /// <returns>An error response that the caller must send; null if the client has got the replica's
@@ -44,15 +64,17 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<OwnAnswer?> RunAsync(ReadOnlyMemory<byte> arrived)
     {
-        BackendSelection.Begin();
-        (Status, Sent) = (0, 0);
-        _find ??= () => gateway.Find(Request.Host, Request.Path);
+        var protocol = Request.Edits?.Protocol ?? default;
+        BackendSelection.Begin(
+            protocol with { IsHttp2 = (protocol.IsHttp2 || NeedsHttp2) && !Request.IsUpgrade },
+            Request.Edits?.Preferred);
+        if (Request.Edits?.BodyLimit is { } limit && !limit.TryCount(arrived.Span))
+            return limit.Refusal;
+        _find ??= FindAgain;
         for (var broken = 0; broken < BrokenMax; broken++)
         {
             if (await BackendSelection.ConnectAsync(_find, MayRepeat, isFresh: broken > 0) is not { } connection)
-                return OwnAnswer.Because(503,
-                    "no replica of the service "
-                    + (BackendSelection.Backend is null ? "is ready" : "can be connected to"), 1);
+                return ExplainNoReplica();
             var error = await TryAsync(connection, arrived);
             if (error is null || !MayRepeat || !_isSilent)
                 return error;
@@ -61,7 +83,12 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     }
 
     /// <summary>Returns the buffers to the pool. The next request takes new ones.</summary>
-    public void Release() => Writer.Release();
+    public void Release()
+    {
+        Writer.Release();
+        _edits?.Release();
+        (_routes, _destination) = (null, null);
+    }
 
     /// <summary>Begins to send the rest of the request's body to the replica.</summary>
     protected abstract void BeginBody(BackendConnection connection);
@@ -101,36 +128,88 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<OwnAnswer?> RunStepsAsync(Destination<HttpBackend> destination, bool isTls)
+    {
+        var own = await gateway.AnswerAsync(Request, destination, isTls);
+        Request.Edits = _edits ??= new RouteEdits(forwarding);
+        _edits.Begin(Request, destination, isTls);
+        for (var i = 0; own is null && i < destination.Steps.Length; i++)
+            own = await destination.Steps[i].RunAsync(Request, _edits);
+        return own;
+    }
+
+    // The routes may change while a request waits. Steps of one service must neither be skipped nor reach another.
+    private Destination<HttpBackend>? FindAgain() => gateway.Routes == _routes ? _destination
+        : gateway.Routes.Find(Request.Host, Request.Path) is { } now
+            && (now.ServiceId == Service || (now.Steps.Length == 0 && Request.Edits is null)) ? now : null;
+
+    private OwnAnswer ExplainNoReplica() => BackendSelection switch
+    {
+        { HasTlsFailed: true } => OwnAnswer.Because(502, "the replica has no TLS, or its certificate is refused"),
+        { Backend: null } => OwnAnswer.Because(503, "no replica of the service is ready", 1),
+        _ => OwnAnswer.Because(503, "no replica of the service can be connected to", 1),
+    };
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<OwnAnswer?> TryAsync(BackendConnection connection, ReadOnlyMemory<byte> arrived)
     {
         var isReusable = false;
         _isSilent = true;
         try
         {
-            Writer.Clear();
-            RequestWriter.Write(Writer, Request, forwarding);
-            Writer.Write(arrived.Span);
+            WaitFor(connection);
             // Ignore a failed write. The replica may have sent a response before it closed its side, and this response
             // is read below.
-            await connection.TryWriteAsync(Writer.Written);
+            await connection.TryWriteAsync(WriteRequest(arrived.Span));
+            connection.BodyLimit = Request.Edits?.BodyLimit;
             BeginBody(connection);
-            WaitFor(connection);
-            var isAnswered = await ReadHeadAsync(connection);
-            if (!StopWaiting())
-                return EndWithoutClient();
-            if (!isAnswered)
-                return Explain();
-            isReusable = await RelayAsync(connection);
+            if (!await ReadHeadAsync(connection))
+                return !StopWaiting() ? EndWithoutClient()
+                    : connection.BodyLimit is { IsExceeded: true } limit ? limit.Refusal : Explain();
+            // A tunnel passes the end of the client's data on, and the replica may still answer.
+            if (Answer.Status == 101)
+                StopWaiting();
+            isReusable = await (Request.Edits is { } edits ? RelayAsync(connection, edits) : RelayAsync(connection));
             return null;
         }
         finally
         {
-            if (EndBody() && isReusable)
-                BackendSelection.Backend!.Connections.Return(connection);
+            if (StopWaiting() & EndBody() && isReusable)
+                BackendSelection.Pool.Return(connection);
             else
                 connection.Close();
             BackendSelection.Leave();
         }
+    }
+
+    private ReadOnlyMemory<byte> WriteRequest(ReadOnlySpan<byte> arrived)
+    {
+        Writer.Clear();
+        if (Request.Edits is { Target: not null } or { RequestHeaders.IsEmpty: false })
+            Request.Edits.WriteRequest(Writer, Request);
+        else
+            RequestWriter.Write(Writer, Request, forwarding);
+        Writer.Write(arrived);
+        return Writer.Written;
+    }
+
+    private ValueTask<bool> RelayAsync(BackendConnection connection, RouteEdits edits)
+    {
+        if (edits.Cookie is { } cookie && BackendSelection.Backend != edits.Preferred)
+            edits.ResponseHeaders.Add(cookie(BackendSelection.Backend!, edits.IsTls));
+        var reader = edits.Encode is null ? null : new AnswerReader(connection, Framing);
+        var encoded = edits.Encode?.Invoke(Request, Answer, reader!);
+        edits.Change(Answer);
+        return encoded is null ? RelayAsync(connection) : RelayEncodedAsync(connection, reader!, encoded);
+    }
+
+    private async ValueTask<bool> RelayEncodedAsync(BackendConnection connection, AnswerReader reader, Stream encoded)
+    {
+        var isLast = IsLast();
+        Framing = new Framing(BodyKind.UntilClose);
+        await using (encoded)
+            await RelayAsync(connection.Through(encoded));
+        return reader.IsDone && !isLast && connection.Unread.IsEmpty;
     }
 
     // The client has disconnected. The access log gets the status 499, as in nginx.

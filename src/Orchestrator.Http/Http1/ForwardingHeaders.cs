@@ -14,7 +14,7 @@ internal sealed class ForwardingHeaders
 
     public ForwardingHeaders(IPAddress? address, bool isTls, HttpSettings settings)
     {
-        (_peer, _settings) = (address, settings);
+        (_peer, _settings) = (Plain(address), settings);
         var writer = new ByteWriter();
         AccessLine.WriteAddress(writer, address);
         (_address, _scheme, IsTrusted) = (writer.Written.ToArray(), isTls ? "https"u8.ToArray() : "http"u8.ToArray(),
@@ -46,19 +46,16 @@ internal sealed class ForwardingHeaders
 
     /// <summary>
     /// Returns the address from which the request comes. If trusted proxies have passed it on, this is the address that
-    /// they report.
+    /// they report. It is null if their report is no address, because a proxy's own address may have more rights.
     /// </summary>
     public IPAddress? Origin(MessageHead head)
     {
         var origin = _peer;
         if (!IsTrusted)
             return origin;
-        var earlier = Earlier(head).Split(',', StringSplitOptions.TrimEntries);
+        var earlier = Earlier(head).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         for (var i = earlier.Length - 1; i >= 0 && _settings.IsTrusted(origin); i--)
-            if (IPAddress.TryParse(earlier[i], out var before))
-                origin = before;
-            else
-                break;
+            origin = IPEndPoint.TryParse(earlier[i], out var before) ? Plain(before.Address) : null;
         return origin;
     }
 
@@ -71,6 +68,9 @@ internal sealed class ForwardingHeaders
     /// <summary>True if a trusted proxy reports that its client used TLS.</summary>
     public bool SaysTls(MessageHead head) =>
         IsTrusted && System.Text.Ascii.EqualsIgnoreCase(Find(head, "x-forwarded-proto"u8), "https"u8);
+
+    private static IPAddress? Plain(IPAddress? address) =>
+        address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
 
     private static string Earlier(MessageHead head)
     {

@@ -25,8 +25,7 @@ internal sealed class Gateway(
     /// <summary>The value of the header Alt-Svc, which offers HTTP/3 to clients with TLS; empty for none.</summary>
     public Func<byte[]> Invitation { get; init; } = () => [];
 
-    public Destination<HttpBackend>? Find(ReadOnlySpan<char> host, ReadOnlySpan<char> path) =>
-        routes().Find(host, path);
+    public RouteTable<HttpBackend> Routes => routes();
 
     /// <summary>
     /// Returns the node's own response, such as a redirect or an error. Returns null if a replica must answer.
@@ -41,7 +40,7 @@ internal sealed class Gateway(
     // own certificates.
     private async ValueTask<OwnAnswer?> AnswerChallengeAsync(Request request, Destination<HttpBackend>? destination) =>
         await challenge(request.Path[Challenges.Length..].ToString(), default) is { } proof
-            ? new OwnAnswer(200, proof) : Refuse(request, destination, isTls: false);
+            ? OwnAnswer.Text(200, proof) : Refuse(request, destination, isTls: false);
 
     private OwnAnswer? Refuse(Request request, Destination<HttpBackend>? destination, bool isTls)
     {

@@ -34,11 +34,15 @@ internal static class HeaderKinds
 
     // Treat an underscore as a hyphen, because CGI and WSGI programs cannot distinguish X_Forwarded_For from
     // X-Forwarded-For. A client could otherwise forge this header.
-    private static bool IsLike(ReadOnlySpan<byte> name, ReadOnlySpan<byte> lower)
+    public static bool IsLike(ReadOnlySpan<byte> name, ReadOnlySpan<byte> other)
     {
-        for (var i = 0; i < lower.Length; i++)
-            if ((name[i] == '_' ? (byte)'-' : name[i] | 0x20) != lower[i] && name[i] != lower[i])
+        if (name.Length != other.Length)
+            return false;
+        for (var i = 0; i < name.Length; i++)
+            if (Fold(name[i]) != Fold(other[i]))
                 return false;
         return true;
     }
+
+    private static int Fold(byte letter) => letter == '_' ? '-' : letter | 0x20;
 }

@@ -111,27 +111,27 @@ internal sealed class Http1Connection
         if (_request.Begin(_gateway.Settings) is > 0 and var status)
             return await RefuseAsync(status);
         _request.KeepAlive &= !_client.IsEnding;
-        var destination = _gateway.Find(_request.Host, _request.Path);
-        var isTls = _client.IsTls || _forwarding.SaysTls(_request.Head);
-        var own = await _gateway.AnswerAsync(_request, destination, isTls);
+        var own = await _exchange.AdmitAsync(_client.IsTls);
         var isPassed = own is null;
         if (isPassed && !TryBeginBody())
             return await RefuseAsync(400);
         try
         {
             own = isPassed ? await ForwardAsync() : own;
-            var sent = own is null ? _exchange.Sent : await SendAsync(own, isPassed);
-            RecordRequest(own?.Status ?? _exchange.Status, sent, destination?.ServiceId ?? "", isPassed);
+            var sent = own is null ? _exchange.Sent : await SendAsync(own);
+            RecordRequest(own?.Status ?? _exchange.Status, sent, _exchange.Service, isPassed);
         }
         catch (Exception e) when (Client.IsEnd(e))
         {
             RecordRequest(
-                _exchange.Status is > 0 and var last ? last : 499, _exchange.Sent, destination?.ServiceId ?? "",
+                _exchange.Status is > 0 and var last ? last : 499, _exchange.Sent, _exchange.Service,
                 isPassed);
             return false;
         }
         if (isPassed)
             await _exchange.FinishAsync();
+        if (own is not null && _request.Body.Kind != BodyKind.None)
+            await _client.LingerAsync();
         return _request.KeepAlive;
     }
 
@@ -153,14 +153,14 @@ internal sealed class Http1Connection
 
     /// <summary>Sends a response that this node makes itself.</summary>
     /// <returns>The size of the response's body in bytes.</returns>
-    private async ValueTask<int> SendAsync(OwnAnswer answer, bool isPassed)
+    private async ValueTask<int> SendAsync(OwnAnswer answer)
     {
-        // If this node has not read the request's body, the connection must end, because the next request would begin
-        // after that body.
-        _request.KeepAlive &= isPassed || _request.Body.Kind == BodyKind.None;
+        // The node may not have read the whole body, so it does not know where the next request begins.
+        _request.KeepAlive &= _request.Body.Kind == BodyKind.None;
         _start = Math.Max(_start, _request.Head.End);
         _writer.Clear();
-        var sent = answer.Write(_writer, _request.KeepAlive, _request.IsHead, _request.Head.Minor == 0);
+        var sent = answer.Write(_writer, _request);
+        _client.ExpectWriting(_gateway.Settings.StallTimeout);
         await _client.WriteAsync(_writer.Written);
         return sent;
     }
@@ -179,23 +179,11 @@ internal sealed class Http1Connection
         _request.KeepAlive = false;
         var reason = status == 408 ? "the request did not arrive in time" : _request.Head.Error;
         _writer.Clear();
-        var sent = OwnAnswer.Because(status, reason).Write(_writer, false, _request.IsHead, false);
+        var sent = OwnAnswer.Because(status, reason).Write(_writer, _request);
         RecordRequest(status, sent, "", false);
         await _client.WriteAsync(_writer.Written);
-        await LingerAsync();
+        await _client.LingerAsync();
         return false;
-    }
-
-    // Reads and discards what the client still sends. If unread data is left when a connection is closed, the client
-    // may lose the response.
-    private async ValueTask LingerAsync()
-    {
-        _client.Expect(TimeSpan.FromSeconds(5));
-        _client.EndWriting();
-        while (await _client.ReadAsync(_buffer) > 0)
-        {
-            // The loop only discards the data.
-        }
     }
 
     private void RecordRequest(int status, long sent, string service, bool isPassed)

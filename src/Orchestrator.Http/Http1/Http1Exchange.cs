@@ -20,6 +20,8 @@ internal sealed class Http1Exchange(Client client, Gateway gateway, ForwardingHe
     /// </summary>
     public ReadOnlyMemory<byte> Early { get; set; }
 
+    protected override bool NeedsHttp2 => false;
+
     private bool IsOld => Request.Head.Minor == 0;
 
     /// <summary>
@@ -69,7 +71,6 @@ internal sealed class Http1Exchange(Client client, Gateway gateway, ForwardingHe
 
     protected override OwnAnswer Explain()
     {
-        Request.KeepAlive &= Request.Body.Kind == BodyKind.None;
         return Body.IsBad ? OwnAnswer.Because(400, RequestBody.BadChunks)
             : Body.IsCut && client.IsLate ? OwnAnswer.Because(408, "the body did not arrive in time")
             : OwnAnswer.Because(502, "the replica sent no valid response");

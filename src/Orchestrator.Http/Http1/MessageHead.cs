@@ -57,6 +57,15 @@ internal sealed class MessageHead
         return default;
     }
 
+    /// <summary>Returns the value of the first header with this name, or an empty span if there is none.</summary>
+    public ReadOnlySpan<byte> Value(ReadOnlySpan<byte> name)
+    {
+        foreach (ref readonly var line in Lines)
+            if (System.Text.Ascii.EqualsIgnoreCase(Name(line), name))
+                return Value(line);
+        return default;
+    }
+
     public int CountOf(HeaderKind kind)
     {
         var count = 0;

@@ -3,38 +3,49 @@ using System.Text;
 
 namespace Orchestrator.Http.Http1;
 
-/// <summary>
-/// A response that this node makes itself, such as a redirect or an error. <c>Text</c> is the whole body.
-/// <c>Location</c> is the target of a redirect. <c>RetryAfter</c> is in seconds; 0 leaves out the header.
-/// </summary>
-internal sealed record OwnAnswer(int Status, string Text, string? Location = null, int RetryAfter = 0)
+/// <summary>A response that does not come from a replica of the route, such as a redirect or an error.</summary>
+internal sealed record OwnAnswer(int Status, byte[] Body, params HeaderEdit[] Headers)
 {
-    /// <summary>Makes an error response. <paramref name="sentence"/> explains the reason to the user.</summary>
-    public static OwnAnswer Because(int status, string sentence, int retryAfter = 0) =>
-        new(status, $"{status}: {sentence}\n", null, retryAfter);
+    private static readonly HeaderEdit s_text = HeaderEdit.Set("Content-Type", "text/plain; charset=utf-8");
 
-    public static OwnAnswer Redirect(string location) => new(308, "", location);
+    public static OwnAnswer Text(int status, string text, params HeaderEdit[] headers) =>
+        new(status, Encoding.UTF8.GetBytes(text), [s_text, .. headers]);
+
+    /// <summary>Makes an error response. <paramref name="retryAfter"/> is in seconds; 0 leaves it out.</summary>
+    public static OwnAnswer Because(int status, string sentence, long retryAfter = 0) => Text(
+        status, $"{status}: {sentence}\n", retryAfter > 0 ? [HeaderEdit.Set("Retry-After", $"{retryAfter}")] : []);
+
+    public static OwnAnswer Redirect(string location, int status = 308) =>
+        new(status, [], HeaderEdit.Set("Location", Encoding.Latin1.GetBytes(location)));
+
+    public byte[] BodyFor(Request request) => request.IsHead ? [] : Body;
+
+    /// <summary>Returns the status and the headers, with the changes that the request's route makes.</summary>
+    public MessageHead HeadFor(Request request)
+    {
+        var (writer, head) = (new ByteWriter(), new MessageHead());
+        writer.WriteLatin1($"HTTP/1.1 {Status} {Reason(Status)}\r\nContent-Length: {Body.Length}\r\n");
+        foreach (var header in Headers)
+            writer.WriteHeader(header.Name, header.Value);
+        writer.Write("\r\n"u8);
+        HeadParser.ParseResponse(head, writer.Written.ToArray(), 0, writer.Length);
+        writer.Release();
+        request.Edits?.Change(head);
+        return head;
+    }
 
     /// <summary>Writes the whole response for an HTTP/1 client.</summary>
     /// <returns>The size of the body in bytes.</returns>
-    public int Write(ByteWriter writer, bool keepAlive, bool isHead, bool isOld)
+    public int Write(ByteWriter writer, Request request)
     {
-        var body = Encoding.UTF8.GetBytes(Text);
-        var head = new StringBuilder($"HTTP/1.1 {Status} {Reason(Status)}\r\nContent-Length: {body.Length}\r\n");
-        if (body.Length > 0)
-            head.Append("Content-Type: text/plain; charset=utf-8\r\n");
-        if (Location is not null)
-            head.Append("Location: ").Append(Location).Append("\r\n");
-        if (RetryAfter > 0)
-            head.Append("Retry-After: ").Append(RetryAfter).Append("\r\n");
-        head.Append(!keepAlive ? "Connection: close\r\n\r\n" : isOld ? "Connection: keep-alive\r\n\r\n" : "\r\n");
-        writer.WriteLatin1(head.ToString());
-        writer.Write(isHead ? [] : body);
-        return isHead ? 0 : body.Length;
+        ResponseWriter.Write(writer, HeadFor(request), default, request.KeepAlive, request.Head.Minor == 0, default);
+        writer.Write(BodyFor(request));
+        return BodyFor(request).Length;
     }
 
     private static string Reason(int status) => status switch
     {
+        200 => "OK",
         414 => "URI Too Long",
         431 => "Request Header Fields Too Large",
         _ => string.Concat(((HttpStatusCode)status).ToString().Select((c, i) =>

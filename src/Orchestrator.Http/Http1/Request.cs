@@ -61,6 +61,20 @@ internal sealed class Request
     /// <summary>True if the client may send another request on this connection.</summary>
     public bool KeepAlive { get; set; }
 
+    /// <summary>The path as the client sent it, without the query.</summary>
+    public ReadOnlySpan<byte> RawPath => Target.StartsWith("/"u8) ? Target[..^Query.Length] : "/"u8;
+
+    /// <summary>The query with its question mark; empty if there is none.</summary>
+    public ReadOnlySpan<byte> Query => Target.IndexOf((byte)'?') is >= 0 and var start ? Target[start..] : default;
+
+    /// <summary>The changes that the options of the route make; null if it has none.</summary>
+    public RouteEdits? Edits { get; set; }
+
+    /// <summary>True for gRPC, which needs HTTP/2 up to the replica. gRPC-Web also works over HTTP/1.</summary>
+    public bool IsGrpc => Head.Value(HeaderKind.ContentType) is { Length: >= 16 } type
+        && Ascii.EqualsIgnoreCase(type[..16], "application/grpc"u8)
+        && (type.Length == 16 || type[16] is (byte)'+' or (byte)';');
+
     /// <summary>Checks the parsed headers, and reads the target and the host from them.</summary>
     /// <returns>0 if the request is valid, or else the status code of the error response, see
     /// <see cref="MessageHead.Error"/>.</returns>
@@ -84,6 +98,7 @@ internal sealed class Request
     {
         (TargetAt, AuthorityAt, HasWholeUrl, _hostLength, _pathLength) = (default, default, false, 0, 0);
         (IsHead, IsSafe, IsUpgrade, ExpectsContinue, KeepAlive) = (false, false, false, false, false);
+        Edits = null;
     }
 
     private void ReadMethod()

@@ -41,7 +41,7 @@ internal static class ResponseWriter
         writer.Write("\r\n"u8);
     }
 
-    private static void WriteStatus(ByteWriter writer, MessageHead head)
+    public static void WriteStatus(ByteWriter writer, MessageHead head)
     {
         writer.Write("HTTP/1.1 "u8);
         writer.Write(head.Status);

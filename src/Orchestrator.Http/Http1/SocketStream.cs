@@ -4,24 +4,10 @@ namespace Orchestrator.Http.Http1;
 
 /// <summary>A stream over a client's socket. Bytes that were read too early, for example to detect the client's
 /// protocol, can be put back.</summary>
-internal sealed class SocketStream(LoopSocket socket) : Stream
+internal sealed class SocketStream(LoopSocket socket) : AsyncStream
 {
     private ReadOnlyMemory<byte> _unread;
     private Task<int>? _readiness;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Puts bytes back, so that the next read begins with them.</summary>
     public void Unread(ReadOnlySpan<byte> bytes)
@@ -47,26 +33,6 @@ internal sealed class SocketStream(LoopSocket socket) : Stream
             return FinishAsync(writing);
         return writing.Result ? ValueTask.CompletedTask : ValueTask.FromException(Closed());
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush()
-    {
-    }
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

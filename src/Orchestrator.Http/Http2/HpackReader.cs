@@ -1,7 +1,7 @@
 namespace Orchestrator.Http.Http2;
 
 /// <summary>
-/// Decompresses the headers of HTTP/2 requests (HPACK, RFC 7541). Blocks must be read in the order of their arrival,
+/// Decompresses the headers of HTTP/2 messages (HPACK, RFC 7541). Blocks must be read in the order of their arrival,
 /// because a block can refer to headers in earlier ones.
 /// </summary>
 internal sealed class HpackReader
@@ -12,26 +12,30 @@ internal sealed class HpackReader
     /// <summary>Reads one block of compressed headers.</summary>
     /// <returns>False if the block is invalid. The later blocks of the connection cannot be read then, because they
     /// refer to headers of earlier blocks.</returns>
-    public bool TryRead(ReadOnlySpan<byte> block, Http2Head head)
+    public bool TryRead(ReadOnlySpan<byte> block, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> add)
     {
+        while (block is [>= 0x20 and < 0x40, ..])
+            if (!TryNumber(ref block, 5, out var size) || !_table.TryLimit(size))
+                return false;
         while (!block.IsEmpty)
-            if (!TryReadNext(ref block, head))
+            if (!TryReadNext(ref block, add))
                 return false;
         return true;
     }
 
-    private bool TryReadNext(scoped ref ReadOnlySpan<byte> block, Http2Head head)
+    private bool TryReadNext(scoped ref ReadOnlySpan<byte> block, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> add)
     {
         var first = block[0];
         if (first >= 0x80)
         {
             if (!TryNumber(ref block, 7, out var number) || _table.Find(number) is not { } known)
                 return false;
-            head.Add(known.Name, known.Value);
+            add(known.Name, known.Value);
             return true;
         }
+        // The size of the table may change only at the beginning of a block.
         if (first is >= 0x20 and < 0x40)
-            return TryNumber(ref block, 5, out var size) && _table.TryLimit(size);
+            return false;
         var isKept = first >= 0x40;
         if (!TryNumber(ref block, isKept ? 6 : 4, out var index))
             return false;
@@ -39,7 +43,7 @@ internal sealed class HpackReader
         if ((index == 0 && !TryText(ref block, ref _name, out name)) || name.IsEmpty
             || !TryText(ref block, ref _value, out var value))
             return false;
-        head.Add(name, value);
+        add(name, value);
         if (isKept)
             _table.Add(new HpackEntry(name.ToArray(), value.ToArray()));
         return true;

@@ -7,27 +7,13 @@ namespace Orchestrator.Http.Http2;
 /// The body of an HTTP/2 request, as a stream. It contains the data that has arrived and was not read yet. After each
 /// read, <paramref name="taken"/> is called with the number of bytes, so that the client is allowed to send more.
 /// </summary>
-internal sealed class Http2Body(Action<int> taken) : Stream
+internal sealed class Http2Body(Action<int> taken) : AsyncStream
 {
     private readonly Lock _lock = new();
     private readonly LoopSignal _arrived = new();
     private readonly ByteWriter _bytes = new();
     private int _start;
     private bool _hasEnded, _isCut;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => false;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>True if the whole body has arrived and was read.</summary>
     public bool IsDone
@@ -38,6 +24,19 @@ internal sealed class Http2Body(Action<int> taken) : Stream
                 return _hasEnded && _start == _bytes.Length;
         }
     }
+
+    /// <summary>The number of bytes that wait for a read.</summary>
+    public int Buffered
+    {
+        get
+        {
+            lock (_lock)
+                return _bytes.Length - _start;
+        }
+    }
+
+    /// <summary>A read has waited since this <see cref="Environment.TickCount64"/>; 0 if none waits.</summary>
+    public long WaitingSince { get; private set; }
 
     public void Begin(bool hasEnded)
     {
@@ -90,7 +89,9 @@ internal sealed class Http2Body(Action<int> taken) : Stream
         {
             if (TryTake(buffer.Span) is not { } count)
             {
+                WaitingSince = Environment.TickCount64;
                 await _arrived.WaitAsync();
+                WaitingSince = 0;
                 continue;
             }
             if (count > 0)
@@ -98,21 +99,6 @@ internal sealed class Http2Body(Action<int> taken) : Stream
             return count;
         }
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     /// <summary>Copies data that has arrived into the buffer.</summary>
     /// <returns>Null if no data has arrived; 0 at the end.</returns>

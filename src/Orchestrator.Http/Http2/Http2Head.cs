@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Orchestrator.Http.Http1;
 
 namespace Orchestrator.Http.Http2;
@@ -17,7 +18,7 @@ internal sealed class Http2Head(int sizeMax)
 
     private readonly ByteWriter _fields = new(), _cookies = new();
     private byte[] _method = [], _path = [], _authority = [];
-    private bool _hasHost, _hasLength;
+    private bool _hasHost, _hasLength, _hasScheme, _hasFields;
     private int _size;
 
     /// <summary>The reason to refuse the request; null if no problem was found.</summary>
@@ -26,16 +27,24 @@ internal sealed class Http2Head(int sizeMax)
     /// <summary>True if the headers are too long. Those beyond the limit were discarded.</summary>
     public bool IsTooLong => _size > sizeMax;
 
+    /// <summary>True if the headers may follow a body.</summary>
+    public bool AreTrailers => Error is null && !_hasScheme && _method.Length + _path.Length + _authority.Length == 0;
+
+    /// <summary>True if the header can be written as a line of HTTP/1.1 without changing its meaning.</summary>
+    public static bool IsField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
+        !name.ContainsAnyExcept(s_inNames) && !value.ContainsAny(s_notInValues);
+
     public void Begin()
     {
         _fields.Clear();
         _cookies.Clear();
         (_method, _path, _authority, _hasHost, _hasLength, _size, Error) = ([], [], [], false, false, 0, null);
+        (_hasScheme, _hasFields) = (false, false);
     }
 
     public void Add(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
-        _size += name.Length + value.Length + 4;
+        _size += IsTooLong ? 0 : name.Length + value.Length + 4;
         if (IsTooLong)
             return;
         if (value.ContainsAny(s_notInValues))
@@ -51,17 +60,17 @@ internal sealed class Http2Head(int sizeMax)
     /// <summary>Writes the request. If <paramref name="hasBody"/> is true, a body follows the headers.</summary>
     public void Write(ByteWriter writer, bool hasBody)
     {
-        if (_method.Length == 0 || _path.Length == 0)
-            Error ??= "the method or the path is missing";
+        if (_method.Length == 0 || !_hasScheme || _path is not ([(byte)'/', ..] or [(byte)'*']))
+            Error ??= "the method, the scheme or the path is missing";
         writer.Write(_method);
         writer.Write(" "u8);
         writer.Write(_path);
         writer.Write(" HTTP/1.1\r\n"u8);
         if (!_hasHost)
-            WriteField(writer, "host"u8, _authority);
+            writer.WriteHeader("host"u8, _authority);
         writer.Write(_fields.Written.Span);
         if (_cookies.Length > 0)
-            WriteField(writer, "cookie"u8, _cookies.Written.Span);
+            writer.WriteHeader("cookie"u8, _cookies.Written.Span);
         if (hasBody && !_hasLength)
             writer.Write("transfer-encoding: chunked\r\n"u8);
         else if (!hasBody && !_hasLength && !IsUsuallyWithoutBody())
@@ -77,7 +86,7 @@ internal sealed class Http2Head(int sizeMax)
 
     private void AddPseudo(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
-        if (_fields.Length > 0)
+        if (_hasFields)
             Error ??= "a header that begins with a colon comes too late";
         else if (name.SequenceEqual(":method"u8) && _method.Length == 0)
             _method = Known(value, "GET"u8, s_get);
@@ -85,7 +94,9 @@ internal sealed class Http2Head(int sizeMax)
             _path = Known(value, "/"u8, s_root);
         else if (name.SequenceEqual(":authority"u8) && _authority.Length == 0)
             _authority = value.ToArray();
-        else if (!name.SequenceEqual(":scheme"u8))
+        else if (name.SequenceEqual(":scheme"u8) && !_hasScheme)
+            _hasScheme = true;
+        else
             Error ??= "a header that begins with a colon is unknown or comes twice";
     }
 
@@ -94,9 +105,11 @@ internal sealed class Http2Head(int sizeMax)
 
     private void AddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
+        _hasFields = true;
         switch (HeaderKinds.Of(name))
         {
             case HeaderKind.Connection or HeaderKind.TransferEncoding or HeaderKind.Upgrade:
+            case HeaderKind.HopByHop when name.Length > 2 || !Ascii.EqualsIgnoreCase(value, "trailers"u8):
                 Error ??= "a header is not allowed in HTTP/2";
                 return;
             case HeaderKind.Host when _authority.Length > 0:
@@ -115,14 +128,6 @@ internal sealed class Http2Head(int sizeMax)
             default:
                 break;
         }
-        WriteField(_fields, name, value);
-    }
-
-    private static void WriteField(ByteWriter writer, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
-    {
-        writer.Write(name);
-        writer.Write(": "u8);
-        writer.Write(value);
-        writer.Write("\r\n"u8);
+        _fields.WriteHeader(name, value);
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Orchestrator.Http.Http1;
 using Orchestrator.Linux;
 
@@ -10,54 +9,75 @@ namespace Orchestrator.Http.Http2;
 /// </summary>
 internal sealed class Http2Output(Client client, HttpSettings settings)
 {
-    private const int PendingMax = 128 << 10, ControlMax = 1 << 20, WindowFirst = 65_535;
+    private const int PendingMax = 128 << 10, ControlMax = 4 << 20;
 
     private readonly Lock _lock = new();
+    private readonly Http2Settings _peer = new();
     private ByteWriter _filling = new(), _sending = new();
     private TaskCompletionSource? _drained;
-    private long _window = WindowFirst;
+    private long _window = Http2Settings.WindowFirst;
     private Action? _send;
-    private bool _isSending, _isPlanned;
+    private bool _isSending, _isPlanned, _hasFailed;
 
     /// <summary>The number of bytes that a new stream may send before the client allows more.</summary>
-    public int StreamWindow { get; set; } = WindowFirst;
+    public int StreamWindow => _peer.StreamWindow;
 
     public void Write(FrameType type, FrameFlags flags, int stream, ReadOnlySpan<byte> payload)
     {
         lock (_lock)
-        {
-            new FrameHeader(payload.Length, type, flags, stream).Write(_filling.Reserve(FrameHeader.Size));
-            _filling.Write(payload);
-            // This client causes responses but does not read them. Close the connection, because the unsent responses
-            // would fill the memory.
-            if (_filling.Length > ControlMax)
-                client.Dispose();
-        }
+            _filling.WriteFrame(type, flags, stream, payload);
+        Flush();
     }
 
-    public void WriteNumber(FrameType type, int stream, int number)
+    public void Write(FrameType type, int stream, params ReadOnlySpan<int> numbers)
     {
-        Span<byte> payload = stackalloc byte[4];
-        BinaryPrimitives.WriteInt32BigEndian(payload, number);
-        Write(type, FrameFlags.None, stream, payload);
+        lock (_lock)
+            _filling.WriteFrame(type, stream, numbers);
+        Flush();
+    }
+
+    /// <summary>Writes all frames of a block at once, because no other frame may come between them.</summary>
+    public void WriteHeaders(int stream, ReadOnlySpan<byte> block, bool isLast)
+    {
+        lock (_lock)
+            _filling.WriteHeaderFrames(stream, _peer.Confirm(block), isLast);
+        Flush();
+    }
+
+    /// <summary>Applies and confirms the client's settings in one step, so that all later frames obey them.</summary>
+    public Http2Error Apply(ReadOnlySpan<byte> payload, Http2Stream[] streams)
+    {
+        lock (_lock)
+        {
+            var before = StreamWindow;
+            if (_peer.Read(payload) is not Http2Error.None and var error)
+                return error;
+            if (!streams.All(stream => TryWiden(stream, StreamWindow - before)))
+                return Http2Error.FlowControl;
+            _filling.WriteFrame(FrameType.Settings, FrameFlags.Ack, 0, default);
+        }
+        Flush();
+        return Http2Error.None;
     }
 
     /// <summary>Writes as much of the data as the client's flow control allows now.</summary>
     /// <returns>The number of bytes that were written.</returns>
     public int WriteData(Http2Stream stream, ReadOnlySpan<byte> data, bool isLast)
     {
+        int length;
         lock (_lock)
         {
-            var length = (int)Math.Max(0,
-                Math.Min(Math.Min(_window, stream.Window), Math.Min(data.Length, FrameHeader.LengthMax)));
+            var allowed = Math.Clamp(Math.Min(_window, stream.Window), 0, FrameHeader.LengthMax);
+            length = (int)Math.Min(allowed, data.Length);
             if (length == 0 && data.Length > 0)
                 return 0;
             _window -= length;
             stream.Window -= length;
-            Write(FrameType.Data, isLast && length == data.Length ? FrameFlags.EndStream : FrameFlags.None, stream.Id,
-                data[..length]);
-            return length;
+            var flags = isLast && length == data.Length ? FrameFlags.EndStream : FrameFlags.None;
+            _filling.WriteFrame(FrameType.Data, flags, stream.Id, data[..length]);
         }
+        Flush();
+        return length;
     }
 
     /// <summary>
@@ -82,16 +102,20 @@ internal sealed class Http2Output(Client client, HttpSettings settings)
     public Task DrainAsync()
     {
         lock (_lock)
-            return _filling.Length < PendingMax ? Task.CompletedTask : (_drained ??= new TaskCompletionSource()).Task;
+            return _filling.Length < PendingMax || _hasFailed ? Task.CompletedTask
+                : (_drained ??= new TaskCompletionSource()).Task;
     }
 
     /// <summary>
     /// Sends all written frames soon, together with frames that other streams write at the same moment.
     /// </summary>
-    public void Flush()
+    private void Flush()
     {
         lock (_lock)
         {
+            // This client causes responses but does not read them, so they would fill the memory.
+            if (_filling.Length > ControlMax)
+                client.Dispose();
             if (_isSending || _isPlanned || _filling.Length == 0)
                 return;
             _isPlanned = true;
@@ -109,7 +133,7 @@ internal sealed class Http2Output(Client client, HttpSettings settings)
     private bool IsBusy()
     {
         lock (_lock)
-            return _isSending || _isPlanned;
+            return (_isSending || _isPlanned) && !_hasFailed;
     }
 
     private void Send()
@@ -136,6 +160,7 @@ internal sealed class Http2Output(Client client, HttpSettings settings)
         catch (Exception e) when (Client.IsEnd(e))
         {
             client.Dispose();
+            _hasFailed = true;
             EndDraining();
         }
     }

@@ -14,19 +14,27 @@ internal sealed class Http2Sender(Http2Body body, bool inChunks)
     // The space before a chunk in the buffer, for its size in four digits and a line break.
     private const int BufferSize = 32 << 10, Before = 6;
 
-    public async Task SendAsync(BackendConnection to)
+    private static ReadOnlySpan<byte> End => "\r\n0\r\n\r\n"u8;
+
+    /// <returns>True if the replica has got the whole body.</returns>
+    public async Task<bool> SendAsync(BackendConnection to)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
         try
         {
-            while (await SendNextAsync(to, buffer))
+            for (var isLast = false; !isLast;)
             {
-                // The loop needs no statement, because each call sends the next part of the request's body.
+                var count = await body.ReadAsync(buffer.AsMemory(Before, BufferSize - Before - End.Length));
+                isLast = body.IsDone;
+                if (!await to.TryWriteAsync(inChunks ? Wrap(buffer, count, isLast) : buffer.AsMemory(Before, count)))
+                    return false;
             }
+            return true;
         }
         catch (IOException)
         {
             to.Close();
+            return false;
         }
         finally
         {
@@ -34,20 +42,12 @@ internal sealed class Http2Sender(Http2Body body, bool inChunks)
         }
     }
 
-    /// <summary>Sends the next part of the request's body.</summary>
-    /// <returns>False at the end of the body, or if the replica accepts no more data.</returns>
-    private async ValueTask<bool> SendNextAsync(BackendConnection to, byte[] buffer)
+    private static Memory<byte> Wrap(byte[] buffer, int count, bool isLast)
     {
-        var count = await body.ReadAsync(buffer.AsMemory(Before, Math.Min(buffer.Length, BufferSize) - Before - 2));
-        if (!inChunks)
-            return count > 0 && await to.TryWriteAsync(buffer.AsMemory(Before, count));
         if (count == 0)
-        {
-            await to.TryWriteAsync("0\r\n\r\n"u8.ToArray());
-            return false;
-        }
+            return End[2..].ToArray();
         Encoding.ASCII.GetBytes(count.ToString("x4", CultureInfo.InvariantCulture) + "\r\n", buffer);
-        "\r\n"u8.CopyTo(buffer.AsSpan(Before + count));
-        return await to.TryWriteAsync(buffer.AsMemory(0, Before + count + 2));
+        End.CopyTo(buffer.AsSpan(Before + count));
+        return buffer.AsMemory(0, Before + count + (isLast ? End.Length : 2));
     }
 }

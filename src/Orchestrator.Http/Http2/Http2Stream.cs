@@ -1,8 +1,5 @@
 using System.Buffers;
 using System.Diagnostics;
-using System.Globalization;
-using System.Text;
-using Orchestrator.Http.Contexts;
 using Orchestrator.Http.Http1;
 using Orchestrator.Linux;
 
@@ -13,16 +10,19 @@ namespace Orchestrator.Http.Http2;
 /// </summary>
 internal sealed class Http2Stream : Exchange
 {
-    private const int BufferSize = 32 << 10;
+    private const int BufferSize = 32 << 10, NewMs = 20, LingerMs = 5000;
+    private const long Never = long.MaxValue;
 
     private readonly Http2Connection _connection;
     private readonly ForwardingHeaders _forwarding;
     private readonly ByteWriter _head = new();
-    private readonly LoopSignal _writable = new();
+    private readonly LoopSignal _changed = new();
     private BackendConnection? _waitingFor;
-    private CancellationTokenSource? _left;
-    private Task? _sending;
-    private long _began;
+    private Task<bool>? _sending;
+    private long _began, _deadline;
+    // The bytes that the Content-Length still promises; null if there is none.
+    private long? _missing;
+    private bool _isGrpc;
     private volatile bool _isReset;
 
     public Http2Stream(Http2Connection connection, Gateway gateway, ForwardingHeaders forwarding)
@@ -53,27 +53,28 @@ internal sealed class Http2Stream : Exchange
     /// <summary>True if the client or this node has ended the stream early.</summary>
     public bool IsReset => _isReset;
 
-    /// <summary>True if the object cannot be reused, because a gRPC call may still read the request's body.</summary>
-    public bool IsSpent { get; private set; }
+    public bool HasRequestEnded { get; private set; }
 
-    /// <summary>
-    /// The number of bytes of the request's body that have not arrived yet, by its Content-Length. It is null if the
-    /// length is unknown.
-    /// </summary>
-    public long? Missing { get; set; }
+    /// <summary>True as soon as the last frame of the response is being written.</summary>
+    public bool HasResponseEnded { get; private set; }
 
-    /// <summary>
-    /// Is cancelled when the client ends the stream. Only gRPC uses it, so it is created only when it is needed.
-    /// </summary>
-    public CancellationToken Left => (_left ??= new CancellationTokenSource()).Token;
+    public bool IsOpen => !_isReset && !(HasRequestEnded && HasResponseEnded);
+
+    /// <summary>True if the client could not have expected an answer yet.</summary>
+    public bool IsNew => Status == 0 && Stopwatch.GetElapsedTime(_began).TotalMilliseconds < NewMs;
+
+    /// <summary>True if the client has exceeded a time limit. The object is not reused then.</summary>
+    public bool IsLate { get; private set; }
 
     private Http2Output Output => _connection.Output;
 
+    private long StallMs => (long)Gateway.Settings.StallTimeout.TotalMilliseconds;
+
     public void Begin(int id, int window, int receivable, bool hasEnded)
     {
-        (Id, Window, Receivable, Accepted, _isReset, _sending, Missing) = (id, window, receivable, 0, false, null,
-            null);
-        (Status, Sent, _began) = (0, 0, Stopwatch.GetTimestamp());
+        (Id, Window, Receivable, Accepted, _isReset, _sending) = (id, window, receivable, 0, false, null);
+        (HasRequestEnded, HasResponseEnded, _missing, _isGrpc) = (hasEnded, false, null, false);
+        (Status, Sent, _began, _deadline) = (0, 0, Stopwatch.GetTimestamp(), Never);
         Body.Begin(hasEnded);
         _head.Clear();
         Request.Clear();
@@ -83,91 +84,71 @@ internal sealed class Http2Stream : Exchange
     /// exception.</summary>
     public async Task AnswerAsync(Http2Head head)
     {
-        var refusal = Read(head);
-        var destination = refusal is null ? Gateway.Find(Request.Host, Request.Path) : null;
-        var own = refusal ?? await Gateway.AnswerAsync(Request, destination, _connection.IsTls
-            || _forwarding.SaysTls(Request.Head));
+        var own = Read(head) ?? await AdmitAsync(_connection.IsTls);
         var selection = own is null ? BackendSelection : null;
         try
         {
-            IsSpent = own is null && IsGrpc();
-            if (IsSpent)
-                own = await new GrpcExchange(new Http2Caller(this), Gateway, _forwarding, Request, BackendSelection)
-                    .RunAsync();
-            else if (own is null)
-                own = await RunAsync(default);
-            if (own is not null)
-                Write(own);
+            if ((own ?? await RunAsync(default)) is { } answer)
+                await WriteAsync(answer);
         }
         catch (Exception e) when (Client.IsEnd(e))
         {
             Status = Status > 0 ? Status : 499;
             Reset(Http2Error.Internal);
         }
-        RecordRequest(destination?.ServiceId ?? "", selection);
+        RecordRequest(Service, selection);
         await FinishAsync();
     }
 
-    /// <summary>Ends the stream, because the client has ended it or the whole connection.</summary>
+    /// <summary>Takes a part of the request's body.</summary>
+    public Http2Error Receive(ReadOnlySpan<byte> data, bool isLast)
+    {
+        _missing -= data.Length;
+        // With a wrong Content-Length, the replica would look for the next request at the wrong place. But a client may
+        // end its body early when it has got an answer.
+        var isShort = isLast && _missing > 0;
+        if (_missing < 0 || (isShort && Status == 0))
+            return Http2Error.Protocol;
+        HasRequestEnded = isLast;
+        // curl 7.88 notices that its own frame has closed the stream only when another frame arrives.
+        if (isLast && HasResponseEnded && !_isGrpc)
+            Output.Write(FrameType.Ping, 0, [0, 0]);
+        if (!Body.TryAdd(data, isLast && !isShort))
+            _connection.Accept(this, data.Length);
+        if (isLast)
+            Wake();
+        return Http2Error.None;
+    }
+
+    /// <summary>Ends the work for the stream without telling the client.</summary>
     public void Cancel()
     {
         _isReset = true;
-        _connection.AcceptAll(Body.Cut());
-        _writable.Set();
         Interlocked.Exchange(ref _waitingFor, null)?.Close();
-        _left?.Cancel();
+        _connection.Accept(null, Body.Cut());
+        Wake();
+    }
+
+    public void Reset(Http2Error error)
+    {
+        if (!_isReset)
+            _connection.WriteReset(Id, error);
+        Cancel();
     }
 
     /// <summary>Lets a waiting write continue, because the client may accept more data now.</summary>
-    public void Widen() => _writable.Set();
+    public void Wake() => _changed.Set();
 
-    /// <summary>
-    /// Writes a part of the response's body. If <paramref name="isLast"/> is true, neither data nor trailers follow.
-    /// </summary>
-    /// <exception cref="IOException">The client has ended the stream.</exception>
-    public async ValueTask WriteAsync(ReadOnlyMemory<byte> data, bool isLast)
-    {
-        while (true)
-        {
-            if (_isReset)
-                throw new IOException("the client has ended the stream");
-            var length = Output.WriteData(this, data.Span, isLast);
-            Sent += length;
-            data = data[length..];
-            Output.Flush();
-            if (data.IsEmpty)
-                break;
-            if (length == 0)
-                await _writable.WaitAsync();
-        }
-        if (Output.DrainAsync() is { IsCompleted: false } draining)
-            await draining;
-    }
-
-    /// <summary>
-    /// Writes the headers or the trailers of the response. <paramref name="block"/> has them in the format of HPACK.
-    /// </summary>
-    public void WriteHeaders(ReadOnlySpan<byte> block, bool isLast)
-    {
-        var flags = isLast ? FrameFlags.EndStream : FrameFlags.None;
-        var type = FrameType.Headers;
-        for (; block.Length > FrameHeader.LengthMax; block = block[FrameHeader.LengthMax..])
-        {
-            Output.Write(type, flags, Id, block[..FrameHeader.LengthMax]);
-            (type, flags) = (FrameType.Continuation, FrameFlags.None);
-        }
-        Output.Write(type, flags | FrameFlags.EndHeaders, Id, block);
-        Output.Flush();
-    }
-
-    /// <summary>Records the status code with which the response began.</summary>
-    public void Start(int status) => Status = status;
+    /// <summary>A gRPC client may be silent for any time, because its body is a stream of messages.</summary>
+    public bool MarkIfLate(long now) => IsLate |= now > Volatile.Read(ref _deadline)
+        || (!_isGrpc && Body.WaitingSince is > 0 and var since && now - since > StallMs);
 
     protected override void BeginBody(BackendConnection connection) =>
-        _sending = Body.IsDone ? null
+        _sending = Request.Body.Kind == BodyKind.None ? null
             : new Http2Sender(Body, Request.Body.Kind == BodyKind.Chunked).SendAsync(connection);
 
-    protected override bool EndBody() => _sending is null or { IsCompletedSuccessfully: true } && !_isReset;
+    protected override bool EndBody() =>
+        _sending is null or { IsCompletedSuccessfully: true, Result: true } && !_isReset;
 
     protected override void WaitFor(BackendConnection connection)
     {
@@ -181,7 +162,7 @@ internal sealed class Http2Stream : Exchange
     protected override ValueTask RelayInterimAsync()
     {
         if (Answer.Status != 100 || Request.ExpectsContinue)
-            WriteHead(isLast: false);
+            WriteHead(Answer, isLast: false);
         return ValueTask.CompletedTask;
     }
 
@@ -191,7 +172,7 @@ internal sealed class Http2Stream : Exchange
     protected override async ValueTask<bool> RelayAsync(BackendConnection connection)
     {
         (Status, var isLast) = (Answer.Status, IsLast());
-        WriteHead(isLast: Framing.Kind == BodyKind.None);
+        WriteHead(Answer, isLast: Framing.Kind == BodyKind.None);
         var isWhole = Framing.Kind == BodyKind.None || (HasAll(connection) ? await WriteAllAsync(connection)
             : await CopyAsync(connection));
         return isWhole && !isLast && connection.Unread.IsEmpty;
@@ -226,7 +207,8 @@ internal sealed class Http2Stream : Exchange
                     return false;
                 }
                 var trailers = reader.IsDone ? reader.TakeTrailers() : null;
-                await WriteAsync(data, isLast: reader.IsDone && trailers is null);
+                if (!data.IsEmpty || trailers is null)
+                    await WriteAsync(data, isLast: reader.IsDone && trailers is null);
                 if (trailers is not null)
                     WriteTrailers(trailers);
             }
@@ -238,18 +220,53 @@ internal sealed class Http2Stream : Exchange
         }
     }
 
-    private void WriteHead(bool isLast)
+    /// <exception cref="IOException">The stream was reset.</exception>
+    private async ValueTask WriteAsync(ReadOnlyMemory<byte> data, bool isLast)
+    {
+        do
+        {
+            while (Output.DrainAsync() is { IsCompleted: false } draining)
+                await draining;
+            if (_isReset)
+                throw new IOException("the stream was reset");
+            HasResponseEnded = isLast;
+            var length = Output.WriteData(this, data.Span, isLast);
+            Sent += length;
+            data = data[length..];
+            HasResponseEnded &= data.IsEmpty;
+            if (length > 0 || data.IsEmpty)
+                _deadline = Never;
+            else
+                await WaitAsync(_isGrpc ? Never : Environment.TickCount64 + StallMs);
+        }
+        while (!data.IsEmpty);
+    }
+
+    private ValueTask WaitAsync(long deadline)
+    {
+        Volatile.Write(ref _deadline, Math.Min(_deadline, deadline));
+        return _changed.WaitAsync();
+    }
+
+    private void WriteHeaders(bool isLast)
+    {
+        HasResponseEnded = isLast;
+        if (!_isReset)
+            Output.WriteHeaders(Id, Writer.Written.Span, isLast);
+    }
+
+    private void WriteHead(MessageHead head, bool isLast)
     {
         Writer.Clear();
-        HpackWriter.WriteStatus(Writer, Answer.Status);
-        var hasNames = Tokens.ReadConnection(Answer).HasFlag(ConnectionTokens.Names);
-        foreach (ref readonly var line in Answer.Lines)
-            if (Passes(line, hasNames))
-                HpackWriter.Write(Writer, Answer.Name(line), Answer.Value(line));
+        HpackWriter.WriteStatus(Writer, head.Status);
+        var hasNames = Tokens.ReadConnection(head).HasFlag(ConnectionTokens.Names);
+        foreach (ref readonly var line in head.Lines)
+            if (Passes(head, line, hasNames))
+                HpackWriter.Write(Writer, head.Name(line), head.Value(line));
         if (_connection.IsTls && Gateway.Invitation() is { Length: > 0 } invitation
-            && Answer.CountOf(HeaderKind.AltSvc) == 0)
+            && head.CountOf(HeaderKind.AltSvc) == 0)
             HpackWriter.Write(Writer, "alt-svc"u8, invitation);
-        WriteHeaders(Writer.Written.Span, isLast);
+        WriteHeaders(isLast);
     }
 
     private void WriteTrailers(MessageHead trailers)
@@ -258,13 +275,14 @@ internal sealed class Http2Stream : Exchange
         foreach (ref readonly var line in trailers.Lines)
             if (line.Kind == HeaderKind.Other)
                 HpackWriter.Write(Writer, trailers.Name(line), trailers.Value(line));
-        WriteHeaders(Writer.Written.Span, isLast: true);
+        WriteHeaders(isLast: true);
     }
 
-    private bool Passes(in HeaderLine line, bool hasNames) => line.Kind switch
+    private bool Passes(MessageHead head, in HeaderLine line, bool hasNames) => line.Kind switch
     {
         HeaderKind.Connection or HeaderKind.HopByHop or HeaderKind.TransferEncoding or HeaderKind.Upgrade => false,
-        HeaderKind.Other => !hasNames || !Tokens.IsNamed(Answer, Answer.Name(line)),
+        HeaderKind.Other => !hasNames || !Tokens.IsNamed(head, head.Name(line)),
+        HeaderKind.ContentLength => !_isGrpc && head.Status is >= 200 and not 204,
         _ => true,
     };
 
@@ -279,58 +297,36 @@ internal sealed class Http2Stream : Exchange
         if (head.Error is not null || !isParsed)
             return OwnAnswer.Because(400, head.Error ?? Request.Head.Error);
         var status = Request.Begin(Gateway.Settings);
-        Missing = Request.Body.Kind == BodyKind.Chunked ? null : Request.Body.Length;
+        _missing = status > 0 || Request.Body.Kind == BodyKind.Chunked ? null : Request.Body.Length;
+        _isGrpc = Request.IsGrpc;
         return status > 0 ? OwnAnswer.Because(status, Request.Head.Error)
-            : Missing > 0 && Body.IsDone ? OwnAnswer.Because(400, "the body is shorter than its Content-Length") : null;
+            : _missing > 0 && Body.IsDone
+                ? OwnAnswer.Because(400, "the body is shorter than its Content-Length") : null;
     }
 
-    // Returns whether the request is a gRPC call, which needs HTTP/2 up to the replica. gRPC-Web also works over
-    // HTTP/1, so such requests are passed on like all others.
-    private bool IsGrpc() => ContextServer.IsGrpc(Request.Head.Value(HeaderKind.ContentType));
-
-    private void Write(OwnAnswer answer)
+    private ValueTask WriteAsync(OwnAnswer answer)
     {
-        var body = Request.IsHead ? [] : Encoding.UTF8.GetBytes(answer.Text);
+        // A gRPC client would take a text for a damaged message, so it gets a status of its own protocol.
+        var sent = _isGrpc ? GrpcRefusal.Of(answer) : answer;
+        var body = sent.BodyFor(Request);
         Status = answer.Status;
-        Writer.Clear();
-        HpackWriter.WriteStatus(Writer, answer.Status);
-        HpackWriter.Write(Writer, "content-length"u8,
-            Encoding.ASCII.GetBytes(Encoding.UTF8.GetByteCount(answer.Text).ToString(CultureInfo.InvariantCulture)));
-        if (answer.Text.Length > 0)
-            HpackWriter.Write(Writer, "content-type"u8, "text/plain; charset=utf-8"u8);
-        if (answer.Location is not null)
-            HpackWriter.Write(Writer, "location"u8, Encoding.Latin1.GetBytes(answer.Location));
-        if (answer.RetryAfter > 0)
-            HpackWriter.Write(Writer, "retry-after"u8,
-                Encoding.ASCII.GetBytes(answer.RetryAfter.ToString(CultureInfo.InvariantCulture)));
-        WriteHeaders(Writer.Written.Span, isLast: body.Length == 0);
-        // The text is so short that every correct client accepts it at once. So do not wait until the client allows
-        // more data.
-        if (body.Length > 0 && (Sent = Output.WriteData(this, body, isLast: true)) < body.Length)
-            Reset(Http2Error.FlowControl);
-        Output.Flush();
-    }
-
-    private void Reset(Http2Error error)
-    {
-        if (!_isReset)
-            Output.WriteNumber(FrameType.Reset, Id, (int)error);
-        _isReset = true;
-        Output.Flush();
+        WriteHead(sent.HeadFor(Request), isLast: body.Length == 0);
+        return body.Length == 0 ? default : WriteAsync(body, isLast: true);
     }
 
     private async Task FinishAsync()
     {
-        // Tell the client that it need not send the rest of the request's body.
-        if (!Body.IsDone)
-            Reset(Http2Error.None);
-        _connection.AcceptAll(Body.Cut());
+        _connection.Accept(this, Body.Cut());
         if (_sending is not null)
             await _sending;
+        // Some clients lose the response if the stream is reset during their upload. So the rest is discarded for a
+        // while, as by nginx.
+        while (!HasRequestEnded && !_isReset && !_isGrpc)
+            await WaitAsync(Environment.TickCount64 + LingerMs);
+        if (!HasRequestEnded)
+            Reset(Http2Error.None);
         Release();
         _head.Release();
-        // Do not dispose the cancellation source, because another thread may be cancelling it at the moment.
-        _left = null;
         _connection.Remove(this);
     }
 

@@ -48,7 +48,7 @@ public sealed class HpackTests
             {
                 var head = new Http2Head(1000);
                 head.Begin();
-                new HpackReader().TryRead(bytes, head);
+                new HpackReader().TryRead(bytes, head.Add);
                 head.Write(new ByteWriter(), hasBody: false);
             },
             iter: 50_000);
@@ -57,7 +57,7 @@ public sealed class HpackTests
     {
         var (head, writer) = (new Http2Head(1000), new ByteWriter());
         head.Begin();
-        Assert.True(reader.TryRead(Convert.FromHexString(block), head));
+        Assert.True(reader.TryRead(Convert.FromHexString(block), head.Add));
         head.Write(writer, hasBody: false);
         Assert.Null(head.Error);
         return Encoding.ASCII.GetString(writer.Written.Span);

@@ -1,8 +1,7 @@
-using System.Buffers.Binary;
 using System.Text;
-using Orchestrator.Http.Http1;
 using Orchestrator.Http.Http2;
 using Xunit;
+using static Orchestrator.Tests.Http.RawFrames;
 
 namespace Orchestrator.Tests.Http;
 
@@ -93,49 +92,5 @@ public sealed class Http2Tests
             await client.WriteAsync(data).AsTask().ContinueWith(_ => { }, TaskScheduler.Default);
 
         Assert.Equal(ErrorFlowControl, await error);
-    }
-
-    private static async Task<RawConnection> ConnectAsync(TestIngress node)
-    {
-        var client = await node.ConnectAsync();
-        await client.WriteAsync("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + Frame(FrameType.Settings, FrameFlags.None, 0, ""));
-        return client;
-    }
-
-    private static string Headers(int stream, string method, string path, bool isLast, params (string, string)[] others)
-    {
-        var writer = new ByteWriter();
-        foreach (var (name, value) in others.Prepend((":authority", "shop.example.com")).Prepend((":path",
-            path)).Prepend((":scheme", "http")).Prepend((":method", method)))
-            HpackWriter.Write(writer, Encoding.Latin1.GetBytes(name), Encoding.Latin1.GetBytes(value));
-        var flags = isLast ? FrameFlags.EndHeaders | FrameFlags.EndStream : FrameFlags.EndHeaders;
-        return Frame(FrameType.Headers, flags, stream, Encoding.Latin1.GetString(writer.Written.Span));
-    }
-
-    private static string Frame(FrameType type, FrameFlags flags, int stream, string payload)
-    {
-        var head = new byte[FrameHeader.Size];
-        new FrameHeader(payload.Length, type, flags, stream).Write(head);
-        return Encoding.Latin1.GetString(head) + payload;
-    }
-
-    /// <summary>Reads the next frame of a stream.</summary>
-    private static async Task<(FrameType Type, FrameFlags Flags, string Payload)> ReadAsync(RawConnection client)
-    {
-        while (true)
-        {
-            var head = FrameHeader.Read(Encoding.Latin1.GetBytes(await client.ReadAsync(FrameHeader.Size)));
-            var payload = await client.ReadAsync(head.Length);
-            if (head.Stream > 0 || head.Type == FrameType.GoAway)
-                return (head.Type, head.Flags, payload);
-        }
-    }
-
-    /// <summary>Reads the error with which the connection ends.</summary>
-    private static async Task<int> ReadErrorAsync(RawConnection client)
-    {
-        while (true)
-            if (await ReadAsync(client) is { Type: FrameType.GoAway } end)
-                return BinaryPrimitives.ReadInt32BigEndian(Encoding.Latin1.GetBytes(end.Payload).AsSpan(4));
     }
 }

@@ -22,9 +22,9 @@ public sealed class NginxComparisonTests
         await using var node = new TestIngress();
         var service = node.Service("web", ComparedRequest.Host, node.Run(replica.ServeAsync));
         await node.SetAsync(service);
-        using var nginx = new Nginx(
-            ComparedRequest.Host, $"{service.Networks[0].Backends[0].Address}:{service.Http[0].Port}");
-        await nginx.BeginAsync();
+        using var nginx = new PeerServer();
+        await Nginx.StartAsync(
+            nginx, ComparedRequest.Host, $"{service.Networks[0].Backends[0].Address}:{service.Http[0].Port}");
 
         var found = new List<(string Request, string Nginx, string Node)>();
         foreach (var request in ComparedRequests.All)

@@ -26,7 +26,7 @@ internal sealed class TestIngress : IAsyncDisposable
     private readonly List<WebApplication> _replicas = [];
     private readonly ConcurrentBag<IDisposable> _clients = [];
     private readonly List<TcpListener> _listeners = [];
-    private readonly Dictionary<string, byte[]> _certificates = [];
+    private readonly ConcurrentDictionary<string, byte[]> _certificates = [];
     private readonly AccessLog _log;
     private readonly CollectorRegistry _registry = Metrics.NewCustomRegistry();
     private int _port;
@@ -43,15 +43,26 @@ internal sealed class TestIngress : IAsyncDisposable
 
     public HttpIngress Ingress { get; }
 
+    public int ReplicaPort => _port;
+
+    /// <summary>The contents of secrets by their versions.</summary>
+    public IDictionary<string, byte[]> Secrets => _certificates;
+
     public static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>Starts a replica. All replicas have the same port.</summary>
     /// <returns>The replica's address.</returns>
-    public async Task<string> RunAsync(RequestDelegate answer, HttpProtocols protocols = HttpProtocols.Http1)
+    public async Task<string> RunAsync(
+        RequestDelegate answer, HttpProtocols protocols = HttpProtocols.Http1, X509Certificate2? certificate = null)
     {
         var address = $"127.0.{Random.Shared.Next(1, 250)}.{_replicas.Count + 2}";
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Parse(address), _port, listen => listen.Protocols = protocols));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Parse(address), _port, listen =>
+        {
+            listen.Protocols = protocols;
+            if (certificate is not null)
+                listen.UseHttps(certificate);
+        }));
         var app = builder.Build();
         app.UseWebSockets();
         app.Run(answer);
@@ -106,32 +117,41 @@ internal sealed class TestIngress : IAsyncDisposable
         Networks = { new EndpointNetwork { NetworkId = "net", Backends = { replicas.Select(a => new Backend { Address = a }) } } },
     };
 
+    /// <summary>Makes a self-signed certificate with its key.</summary>
+    public static string MakePem(string host)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var made = new CertificateRequest($"CN={host}", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        return $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+
     /// <summary>Adds certificates for the hosts of the service's routes.</summary>
     public ServiceEndpoint WithTls(ServiceEndpoint service)
     {
         foreach (var route in service.Http)
         {
-            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-            using var made = new CertificateRequest($"CN={route.Host}", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
             (route.Certificate, route.CertificateVersion) = ("tls", $"v-{route.Host}");
-            _certificates[route.CertificateVersion] = Encoding.UTF8.GetBytes($"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+            _certificates[route.CertificateVersion] = Encoding.UTF8.GetBytes(MakePem(route.Host));
         }
         return service;
     }
 
     /// <summary>
     /// A client that sends requests for all hosts to this node. <paramref name="seen"/> gets the names of the received
-    /// certificates.
+    /// certificates. With <paramref name="peer"/>, the requests go to that server instead.
     /// </summary>
-    public HttpClient Client(List<string>? seen = null)
+    public HttpClient Client(List<string>? seen = null, PeerServer? peer = null)
     {
         var client = new HttpClient(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
+            UseCookies = false,
             ConnectCallback = async (context, cancellation) =>
             {
                 var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-                var port = context.DnsEndPoint.Port == 80 ? Ingress.Ports.Plain : Ingress.Ports.Tls;
+                var port = context.DnsEndPoint.Port == 80 ? peer?.Port ?? Ingress.Ports.Plain
+                    : peer?.TlsPort ?? Ingress.Ports.Tls;
                 await socket.ConnectAsync(IPAddress.Loopback, port, cancellation);
                 return new NetworkStream(socket, ownsSocket: true);
             },

@@ -1,0 +1,23 @@
+using System.Net;
+using Orchestrator.Http.Http1;
+
+namespace Orchestrator.Http.Options;
+
+/// <summary>Implements <c>allow</c>.</summary>
+internal sealed class AllowStep(IEnumerable<string> allowed) : RouteStep
+{
+    private static readonly OwnAnswer s_refusal = OwnAnswer.Because(403, "this address may not use the route");
+
+    private readonly IPNetwork[] _networks =
+        [.. allowed.Select(text => IPNetwork.Parse(text.Contains('/') ? text : text + WholeOf(text)))];
+
+    public override ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
+    {
+        foreach (var network in _networks)
+            if (edits.Client is { } client && network.Contains(client))
+                return default;
+        return new(s_refusal);
+    }
+
+    private static string WholeOf(string address) => address.Contains(':') ? "/128" : "/32";
+}

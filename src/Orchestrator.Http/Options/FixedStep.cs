@@ -1,0 +1,9 @@
+using Orchestrator.Http.Http1;
+
+namespace Orchestrator.Http.Options;
+
+/// <summary>Gives the same response to each request.</summary>
+internal sealed class FixedStep(OwnAnswer answer) : RouteStep
+{
+    public override ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits) => new(answer);
+}

@@ -1,0 +1,86 @@
+using System.Net;
+using System.Text;
+using Orchestrator.Http.Http1;
+using Orchestrator.Model;
+
+namespace Orchestrator.Http.Options;
+
+/// <summary>Implements <c>forward_auth</c>. Only a status from 200 to 299 lets a request pass.</summary>
+internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
+{
+    private const int AttemptsMax = 3, BodyMax = 1 << 20;
+
+    private static readonly OwnAnswer s_down =
+        OwnAnswer.Because(503, "the service that checks logins does not answer", 1);
+
+    // Idle connections end soon, because they would delay the drain of a replica.
+    private static readonly HttpClient s_client = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false, UseCookies = false, UseProxy = false, ActivityHeadersPropagator = null,
+        ConnectTimeout = TimeSpan.FromSeconds(3), PooledConnectionIdleTimeout = TimeSpan.FromSeconds(1),
+        MaxConnectionsPerServer = 256,
+        RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+        ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+    })
+    {
+        MaxResponseContentBufferSize = BodyMax,
+    };
+
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+
+    private readonly Uri _url = new(auth.Url);
+    private readonly HeaderEdit[] _removals = [.. auth.CopyHeaders.Select(name => HeaderEdit.Set(name, ""))];
+
+    public override async ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
+    {
+        using var limit = new CancellationTokenSource(s_patience);
+        // A name without a dot is that of a service. The node's DNS must not answer for one that is missing.
+        using var answer = edits.Destination.Auth is not null ? await AskServiceAsync(request, edits, limit.Token)
+            : _url.Host.AsSpan().ContainsAny('.', ':') ? await AskAsync(null, request, edits, limit.Token) : null;
+        if (answer is null or { StatusCode: < HttpStatusCode.OK })
+            return s_down;
+        if (!answer.IsSuccessStatusCode)
+            return new((int)answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(), [.. HeadersOf(answer)]);
+        edits.RequestHeaders.Add(_removals);
+        edits.RequestHeaders.Add(
+            [.. HeadersOf(answer).Where(h => _removals.Any(wanted => Ascii.EqualsIgnoreCase(wanted.Name, h.Name)))]);
+        return null;
+    }
+
+    private async Task<HttpResponseMessage?> AskServiceAsync(Request request, RouteEdits edits, CancellationToken limit)
+    {
+        var selection = new BackendSelection();
+        while (selection.Attempts < AttemptsMax && !limit.IsCancellationRequested
+            && selection.TryEnter(() => edits.Destination.Auth))
+        {
+            var answer = await AskAsync(selection.Backend, request, edits, limit);
+            selection.Leave();
+            if (answer is not null)
+                return answer;
+            selection.Backend!.Shun();
+        }
+        return null;
+    }
+
+    private async Task<HttpResponseMessage?> AskAsync(
+        HttpBackend? backend, Request request, RouteEdits edits, CancellationToken limit)
+    {
+        try
+        {
+            using var question = AuthQuestion.Create(_url, backend, request, edits);
+            return await s_client.SendAsync(question, limit);
+        }
+        catch (Exception e) when (e is HttpRequestException or FormatException || Client.IsEnd(e))
+        {
+            return null;
+        }
+    }
+
+    private static IEnumerable<HeaderEdit> HeadersOf(HttpResponseMessage answer) =>
+        from header in answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated)
+        let name = Encoding.Latin1.GetBytes(header.Key)
+        where HeaderKinds.Of(name) is HeaderKind.Other or HeaderKind.ContentType or HeaderKind.Forwarding
+        from value in header.Value
+        where !value.AsSpan().ContainsAny('\r', '\n', '\0')
+        select new HeaderEdit(name, Encoding.Latin1.GetBytes(value), Replaces: false);
+}
