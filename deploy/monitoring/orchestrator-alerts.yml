@@ -68,3 +68,17 @@ groups:
         annotations:
           summary: "{{ $labels.service }} answers {{ $value | humanizePercentage }} of its requests with an error"
           description: "`orc logs {{ $labels.service }}` shows what the service says."
+      - alert: OrchestratorCertificateOrderFails
+        expr: max by (host) (orchestrator_certificate_order_failed) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The cluster gets no certificate for {{ $labels.host }}
+          description: "`orc doctor` shows the reason that the authority gives."
+      - alert: OrchestratorCertificateExpires
+        expr: min by (host) (orchestrator_certificate_expiry_timestamp_seconds) - time() < 10 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate for {{ $labels.host }} expires in {{ $value | humanizeDuration }}
+          description: "`orc doctor` says how to renew it."

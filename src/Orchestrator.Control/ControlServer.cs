@@ -81,6 +81,7 @@ public sealed class ControlServer : IAsyncDisposable
         };
         _registry = new RegistryClient(registries);
         StateMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Count ?? 0);
+        CertificateMetrics.AddTo(metrics, () => _leader.Current?.Certificates.List(store.State) ?? []);
         _metrics = options.Metrics is { } address ? metrics.ServerOn(address) : null;
         var images = new Images(_registry) { Nodes = () => _leader.Current?.Sessions.Images.Nodes };
         _upgrade = UpgradeOf(options, store, identity);

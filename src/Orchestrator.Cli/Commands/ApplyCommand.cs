@@ -12,7 +12,7 @@ internal static class ApplyCommand
 {
     public static Command Create(Shell shell)
     {
-        var compose = new ComposeOptions();
+        var compose = new ComposeOptions { AsksCluster = true };
         var waiting = new WaitOptions(waitsByDefault: true);
         var command = new Command("apply", "Deploy a compose file to the cluster, or update it");
         compose.AddTo(command);

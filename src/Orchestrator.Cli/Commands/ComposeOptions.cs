@@ -36,6 +36,9 @@ internal sealed class ComposeOptions
         HelpName = "NAME",
     };
 
+    /// <summary>True if the command has a cluster, whose settings then apply to the files.</summary>
+    public bool AsksCluster { get; init; }
+
     public void AddTo(Command command)
     {
         foreach (var option in new Option[] { _files, _profiles, _environmentFiles, _name })
@@ -62,6 +65,7 @@ internal sealed class ComposeOptions
             EnvFiles = parse.GetValue(_environmentFiles) ?? [],
             Profiles = parse.GetValue(_profiles) ?? [],
             StackName = parse.GetValue(_name),
+            TraefikLabels = () => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "",
         });
         session.Warn(result.Warnings);
         return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);

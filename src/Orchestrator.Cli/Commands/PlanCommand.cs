@@ -9,7 +9,7 @@ internal static class PlanCommand
 {
     public static Command Create(Shell shell)
     {
-        var compose = new ComposeOptions();
+        var compose = new ComposeOptions { AsksCluster = true };
         var command = new Command("plan", "Show the changes that `orc apply` would make");
         compose.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>

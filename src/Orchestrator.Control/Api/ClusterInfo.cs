@@ -134,5 +134,6 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         RegistryCopies = CopyRules.Wanted(cluster),
         NeededLoginsOnly = cluster.NeededLoginsOnly,
         SubnetPool = cluster.SubnetPool,
+        TraefikLabels = cluster.TraefikLabels,
     };
 }

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Ordering;
 using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
@@ -139,6 +140,9 @@ internal sealed class Stacks(
             ?? throw Refusals.Precondition(
                 "a secret of this stack cannot be read, because it was encrypted with a key that this server does not "
                 + "have");
+        OptionSecrets.Check(resolved, Open);
+        if (AcmeSettings.Of(state).ErrorFor(resolved) is { } error)
+            throw Refusals.Precondition(error);
         var taken = leader.Current?.Sessions.Machines.TakenPortsOf(resolved, state) ?? [];
         return (resolved, contents, state, [.. chosen, .. warnings, .. RouteCertificates.Check(resolved, Open, TimeProvider.System.GetUtcNow()), .. taken]);
     }

@@ -4,11 +4,12 @@ using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Routes;
 
 namespace Orchestrator.Control.Dispatching;
 
 /// <summary>
-/// Gives an agent the secrets of the replicas on its own node, and the certificates of HTTP routes. All other secrets
+/// Gives an agent the secrets of the replicas on its own node, and the secrets of HTTP routes. All other secrets
 /// are refused.
 /// </summary>
 internal sealed class ReplicaSecrets(ReplicatedStore store, Func<DataKey> key)
@@ -45,7 +46,7 @@ internal sealed class ReplicaSecrets(ReplicatedStore store, Func<DataKey> key)
 
     private static IEnumerable<string> VersionsOf(Service service) =>
         service.Spec.Http.Concat(service.HasNoTraffic() ? service.VersionWithTraffic()?.Spec.Http ?? [] : [])
-            .Select(r => r.CertificateVersion).Concat(service.Certificates.Values);
+            .SelectMany(r => r.SecretVersions()).Concat(service.Certificates.Values);
 
     private static SecretContent Open(Secret secret, DataKey key) => new()
     {

@@ -44,6 +44,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
                 BackupChecks.Of(state, NowMs), await backups, RotationRules.Findings(state),
                 ClusterChecks.Of(nodes, await servers), WorkloadChecks.Of(state, NowMs), Troubles(state, work),
                 ImageChecks.Of(state, NowMs),
+                work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
             },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

@@ -14,6 +14,9 @@ namespace Orchestrator.Control.Ordering;
 internal sealed class AcmeException(string message, string type = "") : Exception(message)
 {
     public string Type => type;
+
+    /// <summary>The time for which the authority wants no further attempt; zero if it names none.</summary>
+    public TimeSpan RetryAfter { get; init; }
 }
 
 /// <summary>
@@ -48,7 +51,7 @@ internal sealed class AcmeClient(HttpClient http, string directory, AcmeAccount 
         string? replaces = null)
     {
         var authority = await DirectoryAsync(cancellation);
-        _address ??= await RegisterAsync(Url(authority, "newAccount"), cancellation);
+        await OpenAccountAsync(cancellation);
         var known = Text(authority, "renewalInfo").Length > 0 ? replaces : null;
         var (order, address) = await BeginAsync(authority, host, known, cancellation);
         foreach (var authorization in Items(order, "authorizations"))
@@ -59,6 +62,11 @@ internal sealed class AcmeClient(HttpClient http, string directory, AcmeAccount 
         using var answer = await SendAsync(Url(order, "certificate"), null, cancellation);
         return $"{(await answer.Content.ReadAsStringAsync(cancellation)).TrimEnd()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
+
+    /// <summary>Finds or creates the account, and returns its URL.</summary>
+    public async Task<string> OpenAccountAsync(CancellationToken cancellation) =>
+        _address ??= await RegisterAsync(Url(await DirectoryAsync(cancellation), "newAccount"), cancellation)
+            ?? throw new AcmeException("the authority names no account");
 
     /// <summary>
     /// Returns the time at which the authority wants a certificate to be renewed, or null if it gives none. The id of
@@ -117,7 +125,8 @@ internal sealed class AcmeClient(HttpClient http, string directory, AcmeAccount 
         {
             return await PostAsync(Url(authority, "newOrder"), wanted, cancellation);
         }
-        catch (AcmeException e) when (replaces is not null && e.Type != Errors + "rateLimited")
+        catch (AcmeException e) when (replaces is not null && e.Type != Errors + "rateLimited"
+            && e.RetryAfter <= TimeSpan.Zero)
         {
             // The authority refuses to replace the old certificate, because it was replaced already or belongs to
             // another account. So order the new certificate without naming the old one.
@@ -203,12 +212,13 @@ internal sealed class AcmeClient(HttpClient http, string directory, AcmeAccount 
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, Url(_directory!, "newNonce"));
         using var response = await http.SendAsync(request, cancellation);
-        return Nonce(response) ?? throw new AcmeException("the authority sent no nonce");
+        return Nonce(response) ?? throw (response.IsSuccessStatusCode
+            ? new AcmeException("the authority sent no nonce") : await RefusalAsync(response, cancellation));
     }
 
     private static string? Nonce(HttpResponseMessage response) => response.Headers.TryGetValues("Replay-Nonce", out var values) ? values.First() : null;
 
-    private static async Task<JsonNode> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private async Task<JsonNode> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         if (!response.IsSuccessStatusCode)
             throw await RefusalAsync(response, cancellation);
@@ -223,15 +233,17 @@ internal sealed class AcmeClient(HttpClient http, string directory, AcmeAccount 
         }
     }
 
-    private static async Task<AcmeException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private async Task<AcmeException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
+        var retry = response.Headers.RetryAfter;
+        var wait = retry?.Delta ?? retry?.Date - (response.Headers.Date ?? time.GetUtcNow()) ?? TimeSpan.Zero;
         try
         {
             if (JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation)) is JsonObject problem
                 && Text(problem, "type") is { Length: > 0 } type)
             {
                 var way = type == Errors + "externalAccountRequired" ? " (set acme-eab)" : "";
-                return new AcmeException(Text(problem, "detail") + way, type);
+                return new AcmeException(Text(problem, "detail") + way, type) { RetryAfter = wait };
             }
         }
         catch (JsonException)
@@ -239,7 +251,10 @@ internal sealed class AcmeClient(HttpClient http, string directory, AcmeAccount 
             // The body is not an ACME error message, so the address probably does not belong to an ACME authority. The
             // exception below shows only the status code.
         }
-        return new AcmeException($"{response.RequestMessage?.RequestUri} answers {(int)response.StatusCode}");
+        return new AcmeException($"{response.RequestMessage?.RequestUri} answers {(int)response.StatusCode}")
+        {
+            RetryAfter = wait,
+        };
     }
 
     // Returns the authority's reason why an order or the check of a host failed. An order has the error itself. The

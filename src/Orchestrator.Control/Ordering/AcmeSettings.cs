@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Ordering;
 
@@ -21,14 +22,29 @@ internal sealed record AcmeSettings(string Directory, string Email, string RootP
     // certificate.
     private const string OriginLabel = "acme-directory";
 
+    /// <summary>The secret with the variables for lego, and its label with the name of the DNS provider.</summary>
+    public const string DnsName = "acme-dns", DnsProvider = "provider";
+
+    public const string DnsMissing =
+        "a wildcard certificate needs a proof in DNS; run `orc cluster set acme-dns=PROVIDER:FILE`";
+
+    public Secret? Dns { get; init; }
+
     public static AcmeSettings Of(ClusterState state)
     {
         var authority = state.Cluster?.Acme ?? new();
-        var binding = state.Secrets.Values.FirstOrDefault(
-            s => s is { Newest: true, Kind: SecretKind.Secret, Name: BindingName });
+        Secret? Find(string name) =>
+            state.Secrets.Values.FirstOrDefault(s => s is { Newest: true, Kind: SecretKind.Secret } && s.Name == name);
         var directory = authority.Directory.Length > 0 ? authority.Directory : LetsEncrypt;
-        return new(directory, authority.Email, authority.RootPem, binding);
+        return new(directory, authority.Email, authority.RootPem, Find(BindingName)) { Dns = Find(DnsName) };
     }
+
+    /// <summary>Returns the reason why a certificate of the stack cannot be ordered, or null.</summary>
+    public string? ErrorFor(StackSpec stack) => (
+        from service in stack.Services
+        from route in service.Http
+        where Dns is null && route.Ordered && HttpRoutes.IsWildcard(route.Host)
+        select $"service {service.Name}: x-orc-http {route.Host}: {DnsMissing}").FirstOrDefault();
 
     /// <summary>Stores the URL of the authority as a label of the certificate's secret.</summary>
     public void Mark(Secret certificate) => certificate.Labels[OriginLabel] = Directory;

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Examining;
 using Orchestrator.Model.Validation;
 using Orchestrator.Oci;
 
@@ -28,6 +29,7 @@ internal sealed class CertificateOrders(
 
     // The pauses after a failed order are long, because authorities allow only a few failures an hour.
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMinutes(2), s_longestPause = TimeSpan.FromHours(6);
+    private static readonly TimeSpan s_longestDemand = TimeSpan.FromDays(7);
 
     private readonly ConcurrentDictionary<string, string> _answers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
@@ -40,10 +42,17 @@ internal sealed class CertificateOrders(
     public string? AnswerTo(string token) => _answers.GetValueOrDefault(token);
 
     public IEnumerable<string> TroublesOf(Service service) =>
-        from host in HttpRoutes.OrderedHosts(service)
-        let failure = _failures.GetValueOrDefault(host)
-        where failure is not null
-        select $"no certificate for {host}: {failure.Message}; next attempt at {failure.Until:HH:mm:ss} UTC";
+        HttpRoutes.OrderedHosts(service).Select(FailureOf).OfType<string>();
+
+    /// <summary>Lists the certificates of all routes, also those that users provide.</summary>
+    public IEnumerable<RouteCertificate> List(ClusterState state) =>
+        from service in state.Services.Values
+        where !service.Removing
+        from route in service.Spec.Http.Where(r => r.HasTls()).DistinctBy(r => r.Host)
+        let version = route.Ordered ? service.Certificates.GetValueOrDefault(route.Host, "") : route.CertificateVersion
+        select new RouteCertificate(
+            service.Id, route.Host, route.Certificate, LifeOf(state.Secrets.GetValueOrDefault(version)),
+            route.Ordered ? FailureOf(route.Host) : null);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -66,6 +75,16 @@ internal sealed class CertificateOrders(
                 _failures.TryRemove(gone, out _);
         }
     }
+
+    private string? FailureOf(string host) => _failures.GetValueOrDefault(host) is { } failure
+        ? $"no certificate for {host}: {failure.Message}; next attempt at {failure.Until:HH:mm:ss} UTC"
+            + (failure.Pause > s_longestPause ? $" on {failure.Until:yyyy-MM-dd}" : "")
+        : null;
+
+    private (DateTimeOffset, DateTimeOffset)? LifeOf(Secret? secret) =>
+        secret is not null && key()?.Open(secret) is { } pem
+        && PemChain.ParseAll(Encoding.UTF8.GetString(pem)) is [var first, ..]
+            ? (first.NotBefore.ToUniversalTime(), first.NotAfter.ToUniversalTime()) : null;
 
     private static IEnumerable<(string Host, string Version)> HostsOf(Service service) =>
         HttpRoutes.OrderedHosts(service).Select(h => (h, service.Certificates.TryGetValue(h, out var version) ? version : ""));
@@ -120,8 +139,10 @@ internal sealed class CertificateOrders(
             var binding = settings.Binding is { } sealedBinding ? AcmeBinding.Open(sealedBinding, sealing) : null;
             var client =
                 new AcmeClient(http, settings.Directory, new AcmeAccount(account), settings.Email, time, binding);
-            var pem = await client.OrderAsync(
-                host, (token, answer) => _answers[token] = answer, cancellation, replaces);
+            var pem = HttpRoutes.IsWildcard(host)
+                ? await new DnsOrder(settings, sealing)
+                    .RunAsync(host, account, await client.OpenAccountAsync(cancellation), cancellation)
+                : await client.OrderAsync(host, (token, answer) => _answers[token] = answer, cancellation, replaces);
             var secret = sealing.Seal(SecretKind.Secret, "", HttpRoutes.CertificateName(host), Encoding.UTF8.GetBytes(pem), template: false);
             settings.Mark(secret);
             var put = new Operation { PutCertificate = new() { Host = host, Secret = secret } };
@@ -134,7 +155,7 @@ internal sealed class CertificateOrders(
         catch (Exception e) when (e is AcmeException or HttpRequestException or CryptographicException or UriFormatException
             || (e is TaskCanceledException && !cancellation.IsCancellationRequested))
         {
-            NoteFailure(host, settings, e.Message);
+            NoteFailure(host, settings, e.Message, (e as AcmeException)?.RetryAfter ?? TimeSpan.Zero);
         }
         finally
         {
@@ -142,11 +163,12 @@ internal sealed class CertificateOrders(
         }
     }
 
-    private void NoteFailure(string host, AcmeSettings settings, string message)
+    private void NoteFailure(string host, AcmeSettings settings, string message, TimeSpan demanded)
     {
         var isAgain = _failures.TryGetValue(host, out var last) && last.Settings == settings;
         var pause = isAgain ? last!.Pause * 2 : s_firstPause;
         pause = pause < s_longestPause ? pause : s_longestPause;
+        pause = demanded < pause ? pause : demanded < s_longestDemand ? demanded : s_longestDemand;
         _failures[host] = new Failure(message, settings, pause, time.GetTimestamp(), time.GetUtcNow() + pause);
         logger.LogWarning(
             "no certificate for {Host}: {Message}; next attempt in {Minutes} min",

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Sealing;
@@ -17,7 +18,9 @@ internal static class StackSecrets
     {
         var contents = new List<Secret>();
         var routes = spec.Services.SelectMany(s => s.Http).Where(r => r.Certificate.Length > 0).ToList();
+        var ofOptions = spec.Services.SelectMany(s => s.Http).SelectMany(r => r.OptionSecrets()).ToList();
         var used = spec.Services.SelectMany(s => s.Container.Secrets).Select(m => (m.Kind, m.Source))
+            .Concat(ofOptions.Select(s => (SecretKind.Secret, s.Name)))
             .Concat(routes.Select(r => (SecretKind.Secret, r.Certificate))).ToHashSet();
         foreach (var secret in spec.Secrets)
         {
@@ -36,6 +39,8 @@ internal static class StackSecrets
             mount.Version = VersionOf(spec, mount.Kind, mount.Source);
         foreach (var route in routes)
             route.CertificateVersion = VersionOf(spec, SecretKind.Secret, route.Certificate);
+        foreach (var secret in ofOptions)
+            secret.Version = VersionOf(spec, SecretKind.Secret, secret.Name);
         return contents;
     }
 

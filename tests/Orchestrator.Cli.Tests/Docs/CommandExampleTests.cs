@@ -54,7 +54,7 @@ public sealed partial class CommandExampleTests
         return null;
     }
 
-    [GeneratedRegex(@"(?<=^acme-(root=|eab=\w+:)).+")]
+    [GeneratedRegex(@"(?<=^acme-(root=|(eab|dns)=\w+:)).+")]
     private static partial Regex FileOfSetting();
 
     [GeneratedRegex(@"`(?<program>orcd?) (?<words>[^`]+)`")]

@@ -68,6 +68,7 @@ public sealed partial class ComposeExampleTests
     private static MemoryStream? Open(Example example, string path) => path switch
     {
         "compose.yaml" or "/srv/shop/compose.yaml" => new MemoryStream(Encoding.UTF8.GetBytes(example.Text)),
+        _ when Path.GetExtension(path) == ".htpasswd" => new("ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="u8.ToArray()),
         _ when example.Text.Contains(Path.GetFileName(path), StringComparison.Ordinal) =>
             new MemoryStream("x"u8.ToArray()),
         _ => null,

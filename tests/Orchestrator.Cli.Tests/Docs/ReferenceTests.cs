@@ -48,7 +48,8 @@ public sealed partial class ReferenceTests
         Assert.True(expected == written, $"{page} differs from the programs: run `make docs`, and review it");
     }
 
-    [GeneratedRegex(@"^\| `(?<key>x-orc-[\w-]+)` \| (?<places>`(services|volumes)\.[^|]*`) \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `(?<key>x-orc-[\w-]+)` \| (?<places>`(services|volumes)\.[^|]*`|the top level) \|",
+        RegexOptions.Multiline)]
     private static partial Regex OwnKey();
 
     [GeneratedRegex("`([^`]*)`")]

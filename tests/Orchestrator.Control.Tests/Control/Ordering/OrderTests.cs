@@ -186,6 +186,25 @@ public sealed class OrderTests
             await TroubleAsync(api));
     }
 
+    [Fact]
+    public async Task The_next_order_waits_as_the_authority_demands_and_the_doctor_reports_it()
+    {
+        var until = DateTimeOffset.UtcNow.Date.AddDays(3).AddHours(12);
+        await using var group = await ServerGroup.StartAsync(1);
+        await using var authority = await ListenAsync(context =>
+        {
+            (context.Response.StatusCode, context.Response.Headers.RetryAfter) = (429, $"{until:R}");
+            return context.Response.WriteAsync("""{"type": "rateLimited", "detail": "too many"}""");
+        });
+        var api = new ApiClient(group.Channel(Role.Admin));
+        await ChooseAsync(api, authority.Urls.Single(), "");
+        await ApplyAsync(api);
+
+        Assert.Matches($"too many; next attempt at .* on {until:yyyy-MM-dd}$", await TroubleAsync(api));
+        var report = await api.ExamineAsync(new(), cancellationToken: ServerGroup.Deadline);
+        Assert.Contains(report.Findings, f => f.Subject == "certificate" && f.Problem.Contains("too many"));
+    }
+
     private static async Task ChooseAsync(ApiClient api, string directory, string root) => await api.UpdateClusterAsync(
         new() { Update = new() { AcmeDirectory = directory, AcmeRootPem = root } },
         cancellationToken: ServerGroup.Deadline);
@@ -249,12 +268,15 @@ public sealed class OrderTests
         (await agent.GetChallengeAsync(new() { Token = token }, cancellationToken: ServerGroup.Deadline)).Answer);
 
     /// <summary>Starts a server that answers the authority's challenges for all hosts.</summary>
-    private static async Task<WebApplication> ServeAsync(Func<string, Task<string>> answer)
+    private static Task<WebApplication> ServeAsync(Func<string, Task<string>> answer) => ListenAsync(async context =>
+        await context.Response.WriteAsync(await answer(context.Request.Path.Value!.Split('/')[^1])));
+
+    private static async Task<WebApplication> ListenAsync(RequestDelegate answer)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         var app = builder.Build();
-        app.Run(async context => await context.Response.WriteAsync(await answer(context.Request.Path.Value!.Split('/')[^1])));
+        app.Run(answer);
         await app.StartAsync(ServerGroup.Deadline);
         return app;
     }
