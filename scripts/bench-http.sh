@@ -1,24 +1,28 @@
 #!/usr/bin/env bash
-# Requests per second, and CPU time for each, through HTTP routes, HAProxy, nginx and Caddy in front of the same server.
+# Requests per second, and CPU time for each, through HTTP routes, HAProxy, nginx, Caddy and Traefik to one server.
 # In a network namespace of its own; as root. ROUNDS rounds of SECONDS_EACH, in turn; medians. KINDS chooses some.
+# The kind "options" has headers, a password and a rate limit, but only at the routes and at Traefik.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 if [ "${1:-}" != inside ]; then
   [ "$(id -u)" -eq 0 ] || { echo "bench-http: root is needed" >&2; exit 1; }
   . scripts/sdk.sh
+  scripts/conda.sh
   [ -n "${BENCH_BUILT:-}" ] || dotnet build bench/Orchestrator.Bench -c Release -v quiet -nologo
   exec unshare --net "$0" inside
 fi
 
 rounds=${ROUNDS:-5} seconds=${SECONDS_EACH:-2}
-read -ra kinds <<<"${KINDS:-kept new large tls-kept tls-new tls-large h2-kept h2-streams h2-new h2-large}"
+read -ra kinds <<<"${KINDS:-kept new large tls-kept tls-new tls-large h2-kept h2-streams h2-new h2-large options}"
 declare -A says=(
   [kept]="HTTP/1.1, kept connections" [new]="HTTP/1.1, new connections" [large]="HTTP/1.1, 1 MB"
   [tls-kept]="TLS, kept connections" [tls-new]="TLS, new connections" [tls-large]="TLS, 1 MB"
   [h2-kept]="HTTP/2, kept connections" [h2-streams]="HTTP/2, 16 requests at a time" [h2-new]="HTTP/2, new connections"
-  [h2-large]="HTTP/2, 1 MB")
+  [h2-large]="HTTP/2, 1 MB" [options]="HTTP/1.1 with options")
 names=(routes haproxy nginx caddy)
-declare -A port=([routes]=8001 [haproxy]=8002 [nginx]=8003 [caddy]=8004) pid=()
+traefik=.cache/traefik/bin/traefik
+if [ -x $traefik ]; then names+=(traefik); else echo "bench-http: Traefik is left out, as it needs micromamba" >&2; fi
+declare -A port=([routes]=8001 [haproxy]=8002 [nginx]=8003 [caddy]=8004 [traefik]=8005) pid=()
 backend=127.0.0.1:8000
 
 ip link set lo up
@@ -94,6 +98,21 @@ https://:1${port[caddy]} {
   reverse_proxy $backend
 }
 END
+# Traefik checks the hash for each request, so the benchmark uses the cheapest one.
+echo "ops:{SHA}$(printf secret | openssl sha1 -binary | base64)" >"$dir/users"
+cat >"$dir/traefik.yaml" <<END
+http:
+  routers:
+    plain: { rule: 'PathPrefix("/")', service: backend }
+    tls: { rule: 'PathPrefix("/")', service: backend, tls: {} }
+    options: { rule: 'Host("options.test")', service: backend, middlewares: [rate, login, headers] }
+  middlewares:
+    rate: { rateLimit: { average: 1000000, burst: 1000000 } }
+    login: { basicAuth: { usersFile: $dir/users, removeHeader: true } }
+    headers: { headers: { customRequestHeaders: { X-Tenant: shop }, customResponseHeaders: { X-Frame-Options: DENY } } }
+  services: { backend: { loadBalancer: { servers: [url: "http://$backend"] } } }
+tls: { stores: { default: { defaultCertificate: { certFile: $dir/cert.pem, keyFile: $dir/key.pem } } } }
+END
 
 run() { # NAME CMD...
   local name=$1
@@ -108,6 +127,8 @@ DOTNET_TieredCompilation=0 DOTNET_ReadyToRun=0 run routes bench/Orchestrator.Ben
 run haproxy haproxy -db -f "$dir/haproxy.cfg"
 run nginx nginx -e error.log -p "$dir" -c "$dir/nginx.conf"
 XDG_DATA_HOME=$dir XDG_CONFIG_HOME=$dir run caddy caddy run --config "$dir/Caddyfile" --adapter caddyfile
+[ ! -x $traefik ] || run traefik $traefik --global.checknewversion=false --providers.file.filename="$dir/traefik.yaml" \
+  --entrypoints.web.address="127.0.0.1:${port[traefik]}" --entrypoints.tls.address="127.0.0.1:1${port[traefik]}"
 for name in "${names[@]}"; do
   for url in "http://plain.test:${port[$name]}/" "https://tls.test:1${port[$name]}/"; do
     until curl -skf -o "$dir/answer" --connect-to "::127.0.0.1:" "$url"; do
@@ -152,6 +173,7 @@ ask() { # KIND PORT
   local kept='X-Mode: kept' new='Connection: close' timed=(-D"$seconds" --warm-up-time=0)
   case $1 in
   kept) by_wrk "http://127.0.0.1:$2/" plain.test "$kept" ;;
+  options) by_wrk "http://127.0.0.1:$2/" options.test "Authorization: Basic $(printf ops:secret | base64)" ;;
   new) by_wrk "http://127.0.0.1:$2/" plain.test "$new" ;;
   large) by_wrk "http://127.0.0.1:$2/large" plain.test "$kept" ;;
   tls-kept) by_wrk "https://127.0.0.1:1$2/" tls.test "$kept" ;;
@@ -191,11 +213,13 @@ key_exchange() { # PORT
 for name in "${names[@]}"; do printf 'TLS key exchange of %s: %s\n' "$name" "$(key_exchange "${port[$name]}")"; done
 printf '%-30s' 'requests/s, CPU us for each'
 printf '%17s' "${names[@]}"
-printf '%9s %6s\n' /haproxy /caddy
+printf ' %8s' $(printf '/%s ' "${names[@]:1}")
+echo
 for kind in "${kinds[@]}"; do
   printf '%-30s' "${says[$kind]}"
   for name in "${names[@]}"; do
     printf '%9d %7.1f' "$(cut -d' ' -f1 "$dir/result.$kind.$name" | median)" "$(cut -d' ' -f2 "$dir/result.$kind.$name" | median)"
   done
-  printf '%9.2f %6.2f\n' "$(ratio "$kind" haproxy)" "$(ratio "$kind" caddy)"
+  for name in "${names[@]:1}"; do printf ' %8.2f' "$(ratio "$kind" "$name")"; done
+  echo
 done
