@@ -17,7 +17,7 @@ parts_of() { # FILE
     src/Cli/Setup/* | src/Cli/Commands/SetupCommands.cs | src/Setup/*) echo release ;;
     src/Cli/* | src/Compose/* | src/Display/*) echo shipped cluster ;;
     src/Control/Store/* | src/Backups/*) echo store cluster release ;;
-    src/Control/Backups/* | src/Http/*) echo cluster peers ;;
+    src/Control/Backups/* | src/Http/* | src/Passwords/*) echo cluster peers ;;
     src/Model/Applying/*) echo search cluster release ;;
     src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
     src/Agent/*) echo shipped search cluster ;;
