@@ -47,11 +47,14 @@ internal static class Lookup
         if (name.LastIndexOf('.') is > 0 and var dot && int.TryParse(name.AsSpan(dot + 1), out var slot))
             return state.ReplicasOf(Service(state, name[..dot]).Id).Slot(slot).Newest
                 ?? throw Refusals.NotFound($"service '{name[..dot]}' has no replica with the number {slot}");
+        // A name such as "db" can also be the beginning of the id of another service's replica.
+        if (OnlyReplicaOf(state, name) is { } named)
+            return named;
         var found = state.Replicas.Values.Where(r => name.Length > 0 && r.Id.StartsWith(name, StringComparison.Ordinal)).Take(2).ToList();
         return found switch
         {
             [var only] => only,
-            [] => OnlyReplicaOf(state, name) ?? throw Refusals.NotFound(
+            [] => throw Refusals.NotFound(
                 $"there is no replica '{name}'; write SERVICE.NUMBER, such as web.1, or the first characters of its "
                 + $"id; the services are: {Names(state)}"),
             _ => throw Refusals.Precondition($"the ids of several replicas begin with '{name}'; write more characters"),
@@ -66,7 +69,8 @@ internal static class Lookup
     public static Replica Replica(ClusterState state, string name, Func<Replica, bool> isMeant)
     {
         var newest = Replica(state, name);
-        return isMeant(newest) || newest.Id.StartsWith(name, StringComparison.Ordinal) ? newest
+        var isById = newest.Service != name && newest.Id.StartsWith(name, StringComparison.Ordinal);
+        return isMeant(newest) || isById ? newest
             : state.ReplicasOf(newest.ServiceId).Slot(newest.Slot).All.LastOrDefault(IsRunning) ?? newest;
     }
 

@@ -26,4 +26,20 @@ public sealed class LookupTests
         Assert.Equal(old.Id, Lookup.Replica(cluster.State, "shop/web", Lookup.HasLog).Id);
         Assert.Equal(next.Id, Lookup.Replica(cluster.State, next.Id, Lookup.IsRunning).Id);
     }
+
+    [Fact]
+    public void The_name_of_a_service_has_precedence_over_the_beginning_of_an_id()
+    {
+        var cluster = new FakeCluster();
+        cluster.AddNode("a");
+        cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))));
+        cluster.Settle();
+        var name = Assert.Single(cluster.State.Replicas.Values).Id[..2];
+        Assert.Equal("web", Lookup.Replica(cluster.State, name).Service);
+
+        cluster.Do(Specs.Put(Specs.Stack("data", Specs.Service(name))));
+        cluster.Settle();
+
+        Assert.Equal(name, Lookup.Replica(cluster.State, name, Lookup.IsRunning).Service);
+    }
 }
