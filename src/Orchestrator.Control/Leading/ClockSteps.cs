@@ -45,11 +45,22 @@ internal sealed class ClockSteps(ReplicatedStore store, LeaderProposals proposal
     /// off.</remarks>
     internal static TimeSpan Behind(ClusterState state, DateTimeOffset now)
     {
-        var newestMs = state.Replicas.Values.SelectMany(r => new[] { r.CreatedMs, r.RunningMs })
+        var newestMs = state.Replicas.Values.SelectMany(r => new[] { r.CreatedMs, r.RunningMs, r.NotReadyMs })
             .Concat(state.Nodes.Values.Select(n => n.StatusSinceMs))
+            .Concat(state.Services.Values.SelectMany(PastTimesOf))
             .DefaultIfEmpty().Max();
         var behind = now - DateTimeOffset.FromUnixTimeMilliseconds(newestMs);
         return behind < -LeaderClock.Step ? behind : TimeSpan.Zero;
+    }
+
+    private static long[] PastTimesOf(Service service)
+    {
+        var rollout = service.Rollout ?? new();
+        return
+        [
+            service.CreatedMs, service.Run?.FinishedMs ?? 0,
+            rollout.StartedMs, rollout.ResumedMs, rollout.TrafficSinceMs, rollout.FinishedMs,
+        ];
     }
 
     private async Task ShiftAsync(TimeSpan step, CancellationToken cancellation)
