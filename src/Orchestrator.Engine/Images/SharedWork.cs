@@ -25,14 +25,13 @@ internal sealed class SharedWork<TKey, TReport>
     {
         lock (_lock)
         {
-            if (!_jobs.TryGetValue(key, out var job))
-            {
-                job = new Job();
-                _jobs.Add(key, job);
-                job.Done = Task.Run(() => work(job, job.Cancellation.Token), CancellationToken.None);
-            }
+            var isNew = !_jobs.ContainsKey(key);
+            var job = isNew ? _jobs[key] = new Job() : _jobs[key];
             job.Waiters++;
+            // The caller must watch before the work begins, or it could miss the first reports.
             job.Watch(progress);
+            if (isNew)
+                job.Done = Task.Run(() => work(job, job.Cancellation.Token), CancellationToken.None);
             return job;
         }
     }
