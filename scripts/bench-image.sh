@@ -18,6 +18,8 @@ ip link set lo up
 mkdir -p /var/lib/containers "$dir"/{podman-cache,docker-config,registry,large,small}
 mount --bind "$dir/podman-cache" /var/lib/containers
 ln -s "$docker/cli-plugins" "$dir/docker-config/"
+# podman reads DOCKER_CONFIG too, and fails without this file.
+echo "{}" >"$dir/docker-config/config.json"
 
 run() { # NAME CMD...
   local name=$1
@@ -78,7 +80,8 @@ podman_() {
 pull_docker() { docker pull -q "$1"; }
 pull_podman() { podman_ pull -q --tls-verify=false "$1"; }
 pull_orc() { "$bin/orc" image pull -q "$1"; }
-empty_docker() { docker image prune -af; }
+# BuildKit's cache would keep the layers that it has built.
+empty_docker() { docker image prune -af && docker builder prune -af; }
 empty_podman() { podman_ rmi -af; }
 empty_orc() { "$bin/orc" image prune -af; }
 
