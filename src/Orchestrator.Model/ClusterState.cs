@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Orchestrator.Model.Applying;
+using Orchestrator.Model.Audit;
 using Orchestrator.Model.Indexes;
+using Orchestrator.Model.Users;
 
 namespace Orchestrator.Model;
 
@@ -54,6 +56,13 @@ public sealed class ClusterState
     /// The join tokens (except for the permanent ones), the administrators, and the revoked certificates.
     /// </summary>
     public AccessRecords Access { get; internal init; } = AccessRecords.None;
+
+    public AccountRecords Accounts { get; internal init; } = AccountRecords.None;
+
+    public AuditTrail Audit { get; internal init; } = AuditTrail.None;
+
+    /// <summary>The last applies by the name of their stack.</summary>
+    public ImmutableSortedDictionary<string, StackHistory> Histories { get; internal init; } = ById<StackHistory>();
 
     internal ImmutableSortedDictionary<string, ServiceReplicas> ByService { get; init; } = ById<ServiceReplicas>();
 
@@ -122,4 +131,7 @@ public sealed class ClusterState
     // Objects in a state are replaced and never changed. So comparing their references is enough to find changes.
     internal static ImmutableSortedDictionary<string, T> ById<T>()
         where T : class => ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal, ReferenceEqualityComparer.Instance);
+
+    internal static ImmutableSortedDictionary<string, T> ById<T>(IEnumerable<T> records, Func<T, string> id)
+        where T : class => ById<T>().AddRange(records.Select(record => KeyValuePair.Create(id(record), record)));
 }

@@ -23,7 +23,8 @@ public sealed class TidyTests
         ["Transport"] = ["Linux", "Model"],
         ["Upgrading"] = ["Linux", "Model", "Oci"],
         ["Backups"] = ["Model"],
-        ["Control"] = ["Backups", "Linux", "Model", "Oci", "Passwords", "Transport", "Upgrading"],
+        ["Control"] = ["Backups", "Compose", "Linux", "Model", "Oci", "Passwords", "Transport", "Upgrading"],
+        ["Web"] = ["Transport"],
         ["Engine"] = ["Dockerfiles", "Oci", "Linux", "Keeping"],
         ["Http"] = ["Linux", "Model", "Passwords"],
         ["Agent"] = ["Backups", "Display", "Engine", "Http", "Oci", "Linux", "Model", "Transport", "Upgrading"],
@@ -35,7 +36,7 @@ public sealed class TidyTests
         ["Daemon"] =
         [
             "Control", "Agent", "Engine", "Http", "Oci", "Linux", "Model", "Registry", "Setup", "Transport",
-            "Upgrading",
+            "Upgrading", "Web",
         ],
     };
 

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Verdicts;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -40,15 +41,20 @@ internal static class ApplyCommand
             };
             var project = new OfferedProject(files);
             var answer = await project.ApplyAsync(session, request, cancellation);
-            var change = new AppliedChange(answer.Revision, answer.Resolved);
-            // Remove the spec from the printed answer. It contains the values of environment variables, which may be
-            // secret, and JSON output often ends up in logs.
-            answer.Resolved = null;
             answer.Warnings.Add(project.WarningsFor(answer.Files));
-            answer.Files = null;
-            session.Warn(answer.Warnings);
-            session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(spec.Name, answer.Actions));
-            return await waiting.WaitAsync(session, parse, spec.Name, change, cancellation);
+            return await waiting.WaitAsync(session, parse, spec.Name, Print(session, spec.Name, answer), cancellation);
         });
+    }
+
+    /// <summary>Prints what an apply has changed, and returns the change to wait for.</summary>
+    public static AppliedChange Print(Session session, string stack, ApplyStackResponse answer)
+    {
+        var change = new AppliedChange(answer.Revision, answer.Resolved);
+        // The spec contains the values of environment variables, and JSON output often ends up in logs.
+        (answer.Resolved, answer.Files) = (null, null);
+        session.Warn(answer.Warnings);
+        session.Out.Write(
+            session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(stack, answer.Actions));
+        return change;
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Verdicts;
 
 namespace Orchestrator.Cli.Commands;
 

@@ -15,7 +15,7 @@ internal sealed record SecretSetting(string Name, string Label, string Path)
     public static SecretSetting? Parse(string setting) =>
         setting.Split('=', 2) is not [(Binding or Dns) and var name, var value] ? null
         : value.Length == 0 ? new(name, "", "")
-        : value.Split(':', 2) is [{ Length: > 0 } label, var file] && File.Exists(file)
+        : value.Split(':', 2) is [{ Length: > 0 } label, { Length: > 0 } file]
             && (name == Binding || DnsVariables.IsProvider(label)) ? new(name, label, file) : null;
 
     /// <summary>Reads all files first, so that a wrong one changes nothing.</summary>
@@ -29,7 +29,10 @@ internal sealed record SecretSetting(string Name, string Label, string Path)
                     new() { Kind = SecretKind.Secret, Name = name }, cancellationToken: cancellation);
     }
 
-    private CreateSecretRequest? Read() => Path.Length == 0 ? null : new()
+    private CreateSecretRequest? Read() => Path.Length == 0 ? null
+        : File.Exists(Path) ? Create() : throw new RefusedException($"{Name}: there is no file {Path}", ExitCode.Usage);
+
+    private CreateSecretRequest Create() => new()
     {
         Kind = SecretKind.Secret, Name = Name, Replace = true,
         Content = ByteString.CopyFromUtf8(Name == Binding ? ReadKey() : ReadVariables()),

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Verdicts;
 
 namespace Orchestrator.Cli.Commands;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Waiting;
+using Orchestrator.Model.Verdicts;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -9,9 +10,9 @@ internal sealed class WaitOptions(bool waitsByDefault)
     private readonly Option<bool> _wait = new("--wait") { Description = $"wait until all services are up and all jobs are done{(waitsByDefault ? " (the default)" : "")}" };
     private readonly Option<bool> _detach = new("--detach", "-d") { Description = "do not wait" };
     private readonly Option<TimeSpan> _timeout = OptionParsing.Duration(
-        "--timeout", StackWait.UsualLimit, "time limit for the wait [5m for services, none for jobs]");
+        "--timeout", StackJudge.UsualLimit, "time limit for the wait [5m for services, none for jobs]");
     private readonly Option<TimeSpan> _settle = OptionParsing.Duration(
-        "--settle", TimeSpan.FromMilliseconds(500), "time for which all services must stay up [500ms]");
+        "--settle", StackJudge.UsualSettle, "time for which all services must stay up [500ms]");
 
     public void AddTo(Command command)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Model.Explaining;
+using Orchestrator.Model.Verdicts;
 
 namespace Orchestrator.Cli.Waiting;
 

@@ -1,3 +1,6 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Verdicts;
+
 namespace Orchestrator.Cli.Waiting;
 
 /// <summary>A line that <see cref="ProgressView"/> shows.</summary>
@@ -5,4 +8,10 @@ namespace Orchestrator.Cli.Waiting;
 /// <param name="Outcome">Its state.</param>
 /// <param name="Text">A description of the state.</param>
 /// <param name="Phase">Lines with the same phase differ only in their progress. Null if each change matters.</param>
-internal readonly record struct ProgressLine(string Name, Outcome Outcome, string Text, StartPhase? Phase = null);
+internal readonly record struct ProgressLine(string Name, Outcome Outcome, string Text, StartPhase? Phase = null)
+{
+    public static ProgressLine Of(ServiceProgress service) => new(
+        service.Name, service.Outcome, service.Describe(withDetail: true),
+        service.Outcome is Outcome.Waiting or Outcome.Working
+            ? new(service.Culprit?.State(), service.Culprit?.FailuresInRow) : null);
+}

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Verdicts;
+
 namespace Orchestrator.Cli.Waiting;
 
 /// <summary>Shows one line for each service. On a terminal, lines are redrawn in place. Otherwise the lines go to a

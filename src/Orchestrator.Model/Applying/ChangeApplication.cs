@@ -16,17 +16,20 @@ internal static class ChangeApplication
             return (new Draft(state, revision, newest, nowMs).ToState(state.Answered), answered);
         var draft = new Draft(state, revision, newest, nowMs) { FirstVni = NetworkChanges.FirstVniOf(change) };
         var refusal = change.Term != 0 && change.Term < newest ? Refuse.StaleTerm(change.Term, newest)
-            : ApplyAll(draft, change, missedMs);
+            : AdministrationChanges.CheckLogin(draft, change) ?? ApplyAll(state, draft, change, missedMs);
         var result = new ChangeResult { Revision = revision, Refusal = refusal };
         var answers = change.RequestId.Length == 0 ? state.Answered : state.Answered.Add(change.RequestId, result);
         var kept = refusal is null ? draft : new Draft(state, revision, newest, nowMs);
+        AdministrationChanges.Record(kept, change, refusal);
         return (kept.ToState(answers), result);
     }
 
-    private static Refusal? ApplyAll(Draft draft, Change change, long missedMs)
+    private static Refusal? ApplyAll(ClusterState state, Draft draft, Change change, long missedMs)
     {
         foreach (var operation in change.Operations)
-            if (Apply(draft, ClockChanges.Correct(operation, missedMs)) is { } refusal)
+            if ((DataKeyChanges.CheckKeys(draft.Cluster, operation)
+                ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
+                ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
         draft.Finish();
         return null;
@@ -101,6 +104,7 @@ internal static class ChangeApplication
         Operation.KindOneofCase.SetBackupPlan or Operation.KindOneofCase.ReportBackup
             or Operation.KindOneofCase.PutVolumeSchedule or Operation.KindOneofCase.ReportVolumeBackup =>
             BackupChanges.Apply(draft, operation),
+        _ when AdministrationChanges.Handles(operation) => AdministrationChanges.Apply(draft, operation),
         _ => RegistryChanges.Apply(draft, operation),
     };
 }

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Orchestrator.Model.Audit;
 using Orchestrator.Model.Indexes;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Users;
 
 namespace Orchestrator.Model.Applying;
 
@@ -51,6 +53,12 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     /// The join tokens (except for the permanent ones), the administrators, and the revoked certificates.
     /// </summary>
     public AccessRecords Access { get; set; } = from.Access;
+
+    public AccountRecords Accounts { get; set; } = from.Accounts;
+
+    public AuditTrail Audit { get; set; } = from.Audit;
+
+    public ImmutableSortedDictionary<string, StackHistory> Histories { get; set; } = from.Histories;
 
     public IEnumerable<Stack> Stacks => _stacks.Values;
 
@@ -294,6 +302,9 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         SecretUses = Secrets.UsesToImmutable(),
         Registry = Registry,
         Access = Access,
+        Accounts = Accounts,
+        Audit = Audit,
+        Histories = Histories,
         BrokenLaws = _laws.Broken(this),
     };
 

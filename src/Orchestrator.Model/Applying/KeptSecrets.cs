@@ -39,7 +39,7 @@ internal sealed class KeptSecrets(ClusterState from)
 
     public ImmutableSortedDictionary<string, int> UsesToImmutable() => _uses.ToImmutable();
 
-    private void Follow(IEnumerable<string> before, IEnumerable<string> after)
+    public void Follow(IEnumerable<string> before, IEnumerable<string> after)
     {
         foreach (var version in before)
             Count(version, -1);

@@ -127,6 +127,8 @@ internal static class ServerChanges
     {
         if (draft.Cluster is not { DataKeyId.Length: > 0 } cluster)
             return Refuse.NotFound("cluster: it has no data key yet");
+        if (change.KeyId.Length > 0 && change.KeyId != cluster.DataKeyId)
+            return Refuse.Conflict("the key for secrets was replaced meanwhile; try again");
         if (cluster.LockedKey != change.InsteadOf)
             return Refuse.Conflict("cluster: somebody else has just locked it or changed its unlock key");
         var next = cluster.Clone();

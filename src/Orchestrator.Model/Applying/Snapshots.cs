@@ -1,5 +1,7 @@
 using Google.Protobuf;
+using Orchestrator.Model.Audit;
 using Orchestrator.Model.Indexes;
+using Orchestrator.Model.Users;
 
 namespace Orchestrator.Model.Applying;
 
@@ -21,6 +23,9 @@ internal static class Snapshots
         snapshot.Repositories.AddRange(state.Registry.Repositories.Values.Select(RecordOf));
         snapshot.RegistryUsers.AddRange(state.Registry.Users.Values);
         state.Access.WriteTo(snapshot);
+        snapshot.Accounts = state.Accounts.ToSnapshot();
+        snapshot.Audit.AddRange(state.Audit.Records);
+        snapshot.Histories.AddRange(state.Histories.Values);
         return snapshot;
     }
 
@@ -37,6 +42,8 @@ internal static class Snapshots
             Secrets = ClusterState.ById<Secret>().AddRange(snapshot.Secrets.Select(s => KeyValuePair.Create(s.Version, s.Clone()))),
             Registry = RegistryOf(snapshot),
             Access = AccessRecords.From(snapshot),
+            Accounts = AccountRecords.From(snapshot.Accounts),
+            Audit = AuditTrail.From(snapshot.Audit),
             Answered = snapshot.Answered.Aggregate(Answers.None, (answers, a) => answers.Add(a.RequestId, a.Result.Clone())),
         };
         var draft = new Draft(state, snapshot.Revision, snapshot.Term, 0);
@@ -46,6 +53,8 @@ internal static class Snapshots
             draft.Load(service.Clone());
         foreach (var replica in snapshot.Replicas)
             draft.Load(WithSpec(replica, draft));
+        foreach (var history in snapshot.Histories)
+            StackHistories.Set(draft, history.Applies[0].Stack, history);
         draft.Finish();
         return draft.ToState(state.Answered);
     }

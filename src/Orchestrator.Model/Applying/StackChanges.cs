@@ -21,6 +21,8 @@ internal static class StackChanges
             && VolumeOwners.Refuse(draft, spec, known?.Spec) is { } taken)
             return taken;
         draft.Put(new Stack { Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone() });
+        if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
+            StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put.AppliedBy);
         RemoveUnlisted(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
             return obstacle;
@@ -38,6 +40,7 @@ internal static class StackChanges
         foreach (var service in ServicesOf(draft, name))
             ServiceChanges.StartRemoval(draft, service);
         draft.RemoveStack(name);
+        StackHistories.Set(draft, name, null);
         return null;
     }
 

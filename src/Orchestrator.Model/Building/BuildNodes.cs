@@ -38,6 +38,10 @@ public static class BuildNodes
         : node.Description?.RelaysCalls != true ? $"the agent of node {node.Hostname} is too old for this; upgrade it"
         : null;
 
+    /// <summary>Returns whether the labels of the nodes allow builds on this one.</summary>
+    public static bool IsAllowed(Node node, IEnumerable<Node> all) =>
+        all.Any(other => LabelOf(other) == "true") ? LabelOf(node) == "true" : LabelOf(node) != "false";
+
     private static string? LabelOf(Node node) => node.Labels.GetValueOrDefault(Label);
 
     private static List<long> BuildTimes(SharingNode node, IReadOnlyCollection<string> images) =>

@@ -19,6 +19,8 @@ public static class UnneededManifests
         if (due.Count == 0)
             return [];
         var named = state.Services.Values.SelectMany(NamedImages.Of).ToHashSet(StringComparer.Ordinal);
+        named.UnionWith(state.Histories.Values.SelectMany(history => history.Applies)
+            .SelectMany(apply => apply.Spec.Services).Select(service => service.Container.ImageDigest));
         return [.. due.Where(m => !named.Contains(m.Digest)).Take(OperationsMost).Select(Remove)];
     }
 

@@ -22,9 +22,27 @@ public static class AuthServices
             : named.FindAll(e => e.Networks.Any(n => owner.Networks.Any(o => o.NetworkId == n.NetworkId)));
     }
 
+    /// <summary>Returns whether a service of the stack has an endpoint with this name.</summary>
+    public static bool IsInStack(StackSpec stack, string host) =>
+        stack.Services.Any(service => IsNamed(stack.Name, service, host));
+
+    /// <summary>Warns of hosts without a dot that no service has, because they are probably misspelt.</summary>
+    public static IEnumerable<string> Warnings(ClusterState state, StackSpec stack) =>
+        from service in stack.Services
+        from route in service.Http
+        let host = Uri.TryCreate(route.Options?.ForwardAuth?.Url, UriKind.Absolute, out var url) ? url.Host : null
+        where host is not (null or "localhost") && !host.Any(c => c is '.' or ':') && !IsInStack(stack, host)
+        where !state.Services.Values.Any(other => other.Stack != stack.Name && IsNamed(other.Stack, other.Spec, host))
+        select $"service {service.Name}: forward_auth asks '{host}', but no service has this name";
+
+    private static bool IsNamed(string stack, ServiceSpec service, string host) =>
+        service is { Networks.Count: > 0, Job: null }
+        && NamesOf(stack, service.Name, service.Networks.SelectMany(n => n.Aliases))
+            .Contains(host, StringComparer.OrdinalIgnoreCase);
+
     private static IEnumerable<string> NamesOf(ServiceEndpoint service) =>
-    [
-        service.Name, $"{service.Name}.{service.Stack}", $"{service.Stack}_{service.Name}",
-        .. service.Networks.SelectMany(n => n.Aliases),
-    ];
+        NamesOf(service.Stack, service.Name, service.Networks.SelectMany(n => n.Aliases));
+
+    private static IEnumerable<string> NamesOf(string stack, string name, IEnumerable<string> aliases) =>
+        [name, $"{name}.{stack}", $"{stack}_{name}", .. aliases];
 }

@@ -58,7 +58,7 @@ public sealed class AskedSlots
 
     private static bool IsHere(Node node) => node.Status != NodeStatus.NodeDown && node.Availability == Availability.Active;
 
-    private static bool Suits(Service service, Node node, Cluster? cluster) =>
+    internal static bool Suits(Service service, Node node, Cluster? cluster) =>
         (service.Spec.Platform.Length == 0 || Platform.Fits(service.Spec.Platform, node.Description))
         && service.Spec.Constraints.All(text => Constraint.Parse(text)?.Allows(node, cluster) ?? false);
 }

@@ -11,6 +11,8 @@ internal static class Refuse
 
     public static Refusal Exhausted(string message) => new() { Kind = RefusalKind.Exhausted, Message = message };
 
+    public static Refusal Forbidden(string message) => new() { Kind = RefusalKind.Forbidden, Message = message };
+
     public static Refusal StaleTerm(ulong term, ulong newest) => new()
     {
         Kind = RefusalKind.StaleTerm,

@@ -29,6 +29,7 @@ public sealed class ClusterPorts
     {
         (PortOf(s.ApiAddress), $"the cluster's API uses it on {s.Hostname}"),
         (PortOf(s.RaftAddress), $"the cluster's servers talk to each other by it on {s.Hostname}"),
+        (cluster!.Web?.Port ?? 0, "the cluster's HTTP API uses it"),
     }));
 
     /// <param name="serverAddresses">The addresses ("host:port") that the servers listen on. If the list is empty, they

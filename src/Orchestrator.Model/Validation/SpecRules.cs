@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Orchestrator.Model.Validation;
 
 /// <summary>Rules for a stack's spec that do not depend on the cluster.</summary>
-internal static class SpecRules
+public static class SpecRules
 {
     public const int ServicesMax = 1000;
 

@@ -19,14 +19,14 @@ public static class StackValidation
             return early;
         var ports = ClusterPorts.Of(state.Cluster);
         var impossible = spec.Services.SelectMany(s => ports.Errors(s).Concat(TooBig(s, state))).ToList();
-        return impossible.Count > 0 || RefusalOf(spec, state) is not { } refusal ? impossible : [refusal];
+        return impossible.Count > 0 || RefusalOf(spec, state) is not { } refusal ? impossible : [refusal.Message];
     }
 
     // Applies the spec to a copy of the state, which is then discarded, to see whether it is refused.
-    private static string? RefusalOf(StackSpec spec, ClusterState state)
+    public static Refusal? RefusalOf(StackSpec spec, ClusterState state)
     {
         var change = new Change { Operations = { new Operation { PutStack = new() { Spec = spec, ChecksVolumeNames = true } } } };
-        return state.Apply(change, state.Revision + 1, state.Term).Result.Refusal?.Message;
+        return state.Apply(change, state.Revision + 1, state.Term).Result.Refusal;
     }
 
     private static IEnumerable<string> TooBig(ServiceSpec service, ClusterState state)

@@ -14,7 +14,7 @@ public sealed class FullNetworkTests
     {
         var time = new SteppingTime(TimeSpan.FromSeconds(1));
         await using var cluster = await FakeCluster.StartAsync(time);
-        cluster.Pictures.Add(Stacks.Seen(StateWithFullNetwork(), "shop"));
+        cluster.Pictures.Add(Watches.Seen(StateWithFullNetwork(), "shop"));
         var (exitCode, _, error) = await cluster.OrcAsync(
             ["apply", "-f", "-", "-n", "shop"], "services: { web: { image: x } }"u8.ToArray());
         Assert.Equal(1, exitCode);

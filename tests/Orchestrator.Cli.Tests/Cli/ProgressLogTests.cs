@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Verdicts;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli;
@@ -16,7 +17,7 @@ public sealed class ProgressLogTests
         log.Append([Waiting(ReplicaState.Starting, "web.1 starting")]);
         log.Append([Waiting(ReplicaState.Preparing, "web.2 preparing")]);
         log.Append([Waiting(ReplicaState.Failed, "web.2 failed")]);
-        log.Append([new ServiceProgress("web", 2, 2, Outcome.Up, "", null).ToLine()]);
+        log.Append([ProgressLine.Of(new("web", 2, 2, Outcome.Up, "", null))]);
 
         Assert.Equal("""
             web: 0/2 running; 0 MiB
@@ -29,6 +30,5 @@ public sealed class ProgressLogTests
     }
 
     private static ProgressLine Waiting(ReplicaState state, string detail) =>
-        new ServiceProgress("web", 0, 2, Outcome.Waiting, detail, new() { Observed = new() { State = state } })
-            .ToLine();
+        ProgressLine.Of(new("web", 0, 2, Outcome.Waiting, detail, new() { Observed = new() { State = state } }));
 }

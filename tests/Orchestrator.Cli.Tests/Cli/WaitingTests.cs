@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Verdicts;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli;

@@ -1,24 +1,7 @@
 using System.Globalization;
-using Orchestrator.Model;
 using Orchestrator.Model.Explaining;
 
-namespace Orchestrator.Cli.Waiting;
-
-internal enum Outcome
-{
-    Waiting,
-
-    /// <summary>Nothing is wrong, but the command must still wait, because a job runs or the cluster still monitors a
-    /// new version.</summary>
-    Working,
-    Up,
-
-    /// <summary>The service failed, and waiting longer would not help.</summary>
-    Failed,
-
-    /// <summary>The cluster has another version than the one that the command waits for.</summary>
-    Replaced,
-}
+namespace Orchestrator.Model.Verdicts;
 
 /// <summary>The progress of one service.</summary>
 /// <param name="Name">The name of the service.</param>
@@ -27,7 +10,7 @@ internal enum Outcome
 /// <param name="Outcome">The result so far.</param>
 /// <param name="Detail">The state of the other replicas, or an empty string if there are none.</param>
 /// <param name="Culprit">The replica that best explains why the service is not up.</param>
-internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome Outcome, string Detail, Replica? Culprit)
+public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome Outcome, string Detail, Replica? Culprit)
 {
     private const int CrashesOfLoop = 5;
 
@@ -42,25 +25,27 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
     {
         var services = stack.Services.Where(s => !s.Service.Removing).ToList();
         var all = services.ConvertAll(s => s.Service);
-        var found = services.Select(s => GivenUp(s, stack.Replicas, change) ?? ReplacedVersion.Of(s, stack, change) ?? Of(s, all, stack.Replicas, waiting))
+        var found = services.Select(s => GivenUp(s, stack.Replicas, change) ?? ReplacedVersion.Of(s, stack, change)
+            ?? Of(s, all, stack.Replicas, waiting))
             .Concat(ReplacedVersion.Removed(stack, change)).OrderBy(s => s.Name, StringComparer.Ordinal).ToList();
         return AfterJobs(found, all);
     }
 
-    public ProgressLine ToLine() => new(
-        Name, Outcome, Describe(withDetail: true),
-        Outcome is Outcome.Waiting or Outcome.Working ? new(Culprit?.State(), Culprit?.FailuresInRow) : null);
-
     public string Describe(bool withDetail) =>
-        $"{Good}/{Asked} {(IsJob ? "done" : Outcome == Outcome.Up ? "up" : "running")}{(withDetail && Detail.Length > 0 ? $"; {Detail}" : "")}";
+        $"{Good}/{Asked} {(IsJob ? "done" : Outcome == Outcome.Up ? "up" : "running")}"
+        + (withDetail && Detail.Length > 0 ? $"; {Detail}" : "");
 
-    private static ServiceProgress Of(ServiceStatus status, IEnumerable<Service> stack, IEnumerable<Replica> replicas, WaitSoFar waiting)
+    private static ServiceProgress Of(
+        ServiceStatus status, IEnumerable<Service> stack, IEnumerable<Replica> replicas, WaitSoFar waiting)
     {
         var service = status.Service;
         // Look only at the newest replica of each slot, such as "web.1", because older ones are being replaced.
-        var newest = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision && (r.Slot <= status.Asked || service.Spec.Mode == ServiceMode.Global))
-            .GroupBy(r => r.Slot).Select(slot => slot.MaxBy(r => (r.CreatedRevision, r.Revision))!).OrderBy(r => r.Slot).ToList();
-        return JobProgress.IsAwaited(service, stack) ? JobProgress.Of(status, newest, replicas, waiting) : OfServer(status, newest, waiting);
+        var newest = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision
+            && (r.Slot <= status.Asked || service.Spec.Mode == ServiceMode.Global))
+            .GroupBy(r => r.Slot).Select(slot => slot.MaxBy(r => (r.CreatedRevision, r.Revision))!).OrderBy(r => r.Slot)
+            .ToList();
+        return JobProgress.IsAwaited(service, stack) ? JobProgress.Of(status, newest, replicas, waiting)
+            : OfServer(status, newest, waiting);
     }
 
     private static ServiceProgress OfServer(ServiceStatus status, List<Replica> newest, WaitSoFar waiting)
@@ -72,13 +57,16 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
         var culprit = missing.FirstOrDefault(r => IsHopeless(r, service.Spec, waiting)) ?? missing.MaxBy(Badness);
         if (service.Rollout is { State: RolloutState.RolloutCanary } canary)
             return new ServiceProgress(service.Name, good, status.Asked, Outcome.Up,
-                $"{Text.OneLine(canary.Message)}; to continue the rollout, run `orc rollout promote {service.Id}`",
+                $"{ReplicaText.OneLine(canary.Message)}; to continue the rollout, run "
+                    + $"`orc rollout promote {service.Id}`",
                 null);
         if (good >= status.Asked && !service.HasNoTraffic())
             return IsWatched(service)
-                ? new ServiceProgress(service.Name, good, status.Asked, Outcome.Working, $"version {Number(service.Version)} is still being watched", null)
+                ? new ServiceProgress(service.Name, good, status.Asked, Outcome.Working,
+                    $"version {Number(service.Version)} is still being watched", null)
                 : new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", culprit);
-        var outcome = culprit is not null && IsHopeless(culprit, service.Spec, waiting) ? Outcome.Failed : Outcome.Waiting;
+        var outcome = culprit is not null && IsHopeless(culprit, service.Spec, waiting) ? Outcome.Failed
+            : Outcome.Waiting;
         return new ServiceProgress(service.Name, good, status.Asked, outcome, Words(culprit, missing.Count), culprit);
     }
 
@@ -89,9 +77,11 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
         var service = status.Service;
         if (change.LeftVersion(service) is not { Message.Length: > 0 } version)
             return null;
-        var culprit = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == version.SpecRevision && r.State() is ReplicaState.Failed or ReplicaState.Rejected)
+        var culprit = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == version.SpecRevision
+            && r.State() is ReplicaState.Failed or ReplicaState.Rejected)
             .OrderBy(r => r.Slot).FirstOrDefault();
-        var detail = $"version {Number(version.Version)} was rolled back to {Number(service.Version)}: {Text.OneLine(version.Message)}";
+        var detail =
+            $"version {Number(version.Version)} was rolled back to {Number(service.Version)}: {ReplicaText.OneLine(version.Message)}";
         return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Failed, detail, culprit);
     }
 
@@ -100,20 +90,26 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
     /// job.</summary>
     private static List<ServiceProgress> AfterJobs(List<ServiceProgress> found, IEnumerable<Service> stack)
     {
-        var needs = stack.ToDictionary(s => s.Name, s => s.Spec.DependsOn.Select(d => d.Service).ToList(), StringComparer.Ordinal);
-        var working = found.Where(s => s is { IsJob: true, Outcome: Outcome.Working }).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
-        bool IsNext(ServiceProgress s) => s.Outcome == Outcome.Waiting && !working.Contains(s.Name) && needs[s.Name].Exists(working.Contains);
+        var needs = stack.ToDictionary(s => s.Name, s =>
+            s.Spec.DependsOn.Select(d => d.Service).ToList(), StringComparer.Ordinal);
+        var working = found.Where(s => s is { IsJob: true, Outcome: Outcome.Working }).Select(s => s.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        bool IsNext(ServiceProgress s) =>
+            s.Outcome == Outcome.Waiting && !working.Contains(s.Name) && needs[s.Name].Exists(working.Contains);
         while (working.Count > 0 && found.Find(IsNext) is { } next)
             working.Add(next.Name);
-        return found.ConvertAll(s => s.Outcome == Outcome.Waiting && working.Contains(s.Name) ? s with { Outcome = Outcome.Working } : s);
+        return found.ConvertAll(s =>
+            s.Outcome == Outcome.Waiting && working.Contains(s.Name) ? s with { Outcome = Outcome.Working } : s);
     }
 
     /// <summary>Returns whether the cluster still monitors the new version of the service. It does so only if the
     /// compose file sets a monitoring time or a rollback after a failure.</summary>
     private static bool IsWatched(Service service) => service.Rollout is { State: RolloutState.RolloutRunning }
-        && (service.Spec.Update?.MonitorMs > 0 || (service.History.Count > 0 && service.Spec.Update?.FailureAction == FailureAction.Rollback));
+        && (service.Spec.Update?.MonitorMs > 0
+            || (service.History.Count > 0 && service.Spec.Update?.FailureAction == FailureAction.Rollback));
 
-    private static bool IsDone(Replica replica, ServiceSpec spec) => replica.State() == ReplicaState.Complete && spec.IsJob();
+    private static bool IsDone(Replica replica, ServiceSpec spec) =>
+        replica.State() == ReplicaState.Complete && spec.IsJob();
 
     private static bool IsHopeless(Replica replica, ServiceSpec spec, WaitSoFar waiting) =>
         (replica.State() is ReplicaState.Failed or ReplicaState.Rejected && replica.IsGivenUp(spec.Restart))
@@ -122,7 +118,8 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
     public static bool HasNoRoom(IEnumerable<Replica> replicas, WaitSoFar waiting) =>
         waiting.IsLong && replicas.Any(r => r.HasNoPlace());
 
-    private static int Badness(Replica replica) => replica.FailuresInRow * 10 + (Text.Reason(replica).Length > 0 ? 5 : 0) + (replica.State().IsFinal() ? 3 : 0);
+    private static int Badness(Replica replica) => replica.FailuresInRow * 10
+        + (ReplicaText.Reason(replica).Length > 0 ? 5 : 0) + (replica.State().IsFinal() ? 3 : 0);
 
     /// <summary>Describes a replica that is not up yet and the number of others, such as "web.1 preparing: pulls the
     /// image (and 2 more)".</summary>
@@ -130,8 +127,9 @@ internal sealed record ServiceProgress(string Name, int Good, int Asked, Outcome
     {
         if (replica is null)
             return "";
-        var reason = Text.OneLine(Text.Reason(replica));
-        return $"{Text.Name(replica)} {Text.State(replica)}{(reason.Length > 0 ? $": {reason}" : "")}{(missing > 1 ? $" (and {missing - 1} more)" : "")}";
+        var reason = ReplicaText.OneLine(ReplicaText.Reason(replica));
+        return $"{ReplicaText.Name(replica)} {ReplicaText.State(replica)}{(reason.Length > 0 ? $": {reason}" : "")}"
+            + (missing > 1 ? $" (and {missing - 1} more)" : "");
     }
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);

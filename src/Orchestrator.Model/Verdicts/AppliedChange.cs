@@ -1,12 +1,10 @@
-using Orchestrator.Model;
-
-namespace Orchestrator.Cli.Waiting;
+namespace Orchestrator.Model.Verdicts;
 
 /// <summary>The change that a command waits for.</summary>
 /// <param name="Revision">The revision of the change. States of the stack before it are ignored, because they do not
 /// contain the change.</param>
 /// <param name="Spec">The stack as it was applied, or null for other changes.</param>
-internal sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
+public sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
 {
     public ServiceSpec? SpecOf(string service) => Spec?.Services.FirstOrDefault(s => s.Name == service);
 

@@ -1,7 +1,6 @@
 using System.Globalization;
-using Orchestrator.Model;
 
-namespace Orchestrator.Cli.Waiting;
+namespace Orchestrator.Model.Verdicts;
 
 /// <summary>Explains to the user why `orc apply` no longer waits for a service: somebody has replaced or removed the
 /// applied version.</summary>
@@ -23,7 +22,8 @@ internal static class ReplacedVersion
         var service = status.Service;
         if (change.SpecOf(service.Name) is not { } own || AppliedChange.IsSame(own, service.Spec))
             return null;
-        return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Replaced, Reason(service, IsApplied(stack, change)), null);
+        return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Replaced,
+            Reason(service, IsApplied(stack, change)), null);
     }
 
     private static string Reason(Service service, bool isApplied)
@@ -34,5 +34,6 @@ internal static class ReplacedVersion
             : $"somebody has changed it since; the cluster now has version {version}";
     }
 
-    private static bool IsApplied(WatchStackResponse stack, AppliedChange change) => stack.StackRevision > change.Revision;
+    private static bool IsApplied(WatchStackResponse stack, AppliedChange change) =>
+        stack.StackRevision > change.Revision;
 }

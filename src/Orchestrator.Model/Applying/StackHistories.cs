@@ -1,0 +1,31 @@
+namespace Orchestrator.Model.Applying;
+
+/// <summary>Keeps the last applies of each stack, with the secrets that they use.</summary>
+internal static class StackHistories
+{
+    private const int AppliesMost = 10;
+
+    public static void Add(Draft draft, Stack? before, Stack stack, string user)
+    {
+        var applies = draft.Histories.GetValueOrDefault(stack.Name)?.Applies.ToList()
+            ?? (before is null ? [] : [ApplyOf(before, 1, "")]);
+        if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec))
+            applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, user));
+        Set(draft, stack.Name, new() { Applies = { applies.TakeLast(AppliesMost) } });
+    }
+
+    public static void Set(Draft draft, string stack, StackHistory? history)
+    {
+        draft.Secrets.Follow(VersionsIn(draft.Histories.GetValueOrDefault(stack)), VersionsIn(history));
+        draft.Histories = history is null ? draft.Histories.Remove(stack) : draft.Histories.SetItem(stack, history);
+    }
+
+    private static StackApply ApplyOf(Stack stack, int number, string user) => new()
+    {
+        Stack = stack.Name, Number = number, Revision = stack.Revision, AtMs = stack.UpdatedMs, User = user,
+        Spec = stack.Spec,
+    };
+
+    private static IEnumerable<string> VersionsIn(StackHistory? history) =>
+        history?.Applies.SelectMany(apply => apply.Spec.Services).SelectMany(SecretUsers.VersionsIn) ?? [];
+}

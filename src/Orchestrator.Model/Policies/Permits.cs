@@ -1,0 +1,39 @@
+namespace Orchestrator.Model.Policies;
+
+/// <summary>The things that the cluster's owner allows the deployers of a stack, such as "cap:NET_ADMIN".</summary>
+public static class Permits
+{
+    public const int Most = 200;
+    private const int LengthMost = 500;
+
+    /// <summary>The kinds of permits, with a word for the value of those that have one.</summary>
+    public static IReadOnlyDictionary<string, string> Kinds { get; } = new Dictionary<string, string>
+    {
+        ["privileged"] = "", ["unconfined"] = "", ["priority"] = "", ["cap"] = "NAME", ["namespace"] = "KIND",
+        ["path"] = "PATH", ["read-path"] = "PATH", ["device"] = "PATH", ["mount"] = "TYPE:DEVICE", ["volume"] = "NAME",
+        ["network"] = "NAME", ["subnet"] = "CIDR", ["secret"] = "NAME", ["config"] = "NAME", ["image"] = "NAME",
+        ["build"] = "NAME", ["host"] = "NAME", ["port"] = "NUMBER", ["url"] = "HOST",
+    };
+
+    public static string? FindError(string permit) =>
+        permit.Split(':', 2) is [var kind, .. var value] && Kinds.TryGetValue(kind, out var word)
+        && (word.Length == 0 ? value is [] : value is [{ Length: > 0 and <= LengthMost }])
+        && !permit.Any(char.IsControl) ? null
+            : $"permit is '{permit}'; expected one of: "
+                + string.Join(", ", Kinds.Select(known => new Need("", known.Key, known.Value).Permit));
+
+    public static bool Allow(IEnumerable<string> permits, Need need) => permits.Select(permit => permit.Split(':', 2))
+        .Any(permit => Includes(permit[0], need.Kind) && Matches(permit.ElementAtOrDefault(1) ?? "", need.Value));
+
+    /// <summary>A pattern may begin or end with "*". It does not cover values that could lead out of it.</summary>
+    public static bool Matches(string pattern, string value) => pattern == value || pattern == "*"
+        || (!value.Contains("{{", StringComparison.Ordinal) && !value.Split('/').Contains("..") && pattern switch
+        {
+            [.. var start, '*'] => value.StartsWith(start, StringComparison.Ordinal),
+            ['*', .. var end] => value.EndsWith(end, StringComparison.Ordinal),
+            _ => false,
+        });
+
+    private static bool Includes(string given, string needed) =>
+        given == needed || (given, needed) is ("path", "read-path") or ("build", "image");
+}

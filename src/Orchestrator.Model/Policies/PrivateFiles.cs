@@ -1,0 +1,23 @@
+namespace Orchestrator.Model.Policies;
+
+/// <summary>Lets deployers mount read-only files of their project without a permit. A node prefers its own path to the
+/// sent files, so these mounts get a path that no node has.</summary>
+public static class PrivateFiles
+{
+    private const string Root = "/orc-sent-files";
+
+    public static bool IsReadOnly(Delivery delivery) => delivery is Delivery.ReadOnlyFile or Delivery.ReadOnlyDirectory;
+
+    public static void Move(StackSpec stack, Func<string, bool> mayReadOnNodes)
+    {
+        foreach (var mount in stack.Services.SelectMany(service => service.Container.Mounts))
+            if (IsCopy(mount) && !IsPrivate(stack.Name, mount) && !mayReadOnNodes(mount.Files.Path))
+                mount.Source = mount.Files.Path = $"{Root}/{stack.Name}{mount.Files.Path}";
+    }
+
+    internal static bool IsPrivate(string stack, MountSpec mount) =>
+        IsCopy(mount) && mount.Source == mount.Files.Path && Permits.Matches($"{Root}/{stack}/*", mount.Source);
+
+    private static bool IsCopy(MountSpec mount) =>
+        mount is { Type: MountType.Bind, ReadOnly: true, Subpath: "", Files: { } files } && IsReadOnly(files.Delivery);
+}

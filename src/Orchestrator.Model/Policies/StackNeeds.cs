@@ -1,0 +1,126 @@
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Policies;
+
+/// <summary>Finds the settings of a stack that reach its nodes or other stacks. Images are in
+/// <see cref="ImageScope"/>. Each field is judged by itself, because clients can send specs that no compose file
+/// gives.</summary>
+public sealed class StackNeeds(ClusterState state, StackSpec spec)
+{
+    private readonly List<Service> _others = [.. state.Services.Values.Where(service => service.Stack != spec.Name)];
+
+    private HashSet<string> ForeignVolumes => field ??=
+    [
+        .. state.Volumes.Values.Where(v => v.Stack.Length > 0 && v.Stack != spec.Name).Select(v => Stem(v.Name)),
+        .. from service in _others
+           from mount in service.Spec.Container.Mounts
+           let name = VolumeNames.Of(service.Stack, mount)
+           where name is not null && !mount.External && state.Volumes.GetValueOrDefault(name)?.Stack != spec.Name
+           select Stem(name),
+    ];
+
+    public IEnumerable<Need> Find() =>
+    [
+        .. spec.Services.SelectMany(service => At($"service {service.Name}", Of(service))),
+        .. spec.Networks.SelectMany(network => At($"network {network.Name}", Of(network))),
+        .. spec.Volumes.SelectMany(volume => At($"volume {volume.Name}", NodeNeeds.OfDriver(volume.DriverOptions))),
+        .. spec.Secrets.Where(secret => secret.ExternalName.Length > 0).Select(secret =>
+            new Need($"{KindOf(secret.Kind)} {secret.Name}: external", KindOf(secret.Kind), secret.ExternalName)),
+    ];
+
+    /// <summary>A name with a dot is not enough, because nodes look it up in DNS when its service is gone.</summary>
+    public static bool IsOwnAuthHost(StackSpec stack, string host) =>
+        !host.Contains('.') && AuthServices.IsInStack(stack, host);
+
+    private static IEnumerable<Need> At(string place, IEnumerable<Need> needs) =>
+        needs.Select(need => need with { Field = $"{place}: {need.Field}" });
+
+    private IEnumerable<Need> Of(ServiceSpec service) =>
+    [
+        .. NodeNeeds.Of(spec.Name, service), .. NodeNeeds.OfJoined(state, spec.Name, service),
+        .. (service.Container?.Mounts ?? [])
+            .SelectMany(mount => mount.KeptVolumes.Values.Append(VolumeNames.Of(spec.Name, mount))).OfType<string>()
+            .Where(name => !OwnsVolume(name)).Select(name => new Need("volumes", "volume", name)),
+        .. service.Networks.SelectMany(attachment => Of(service, attachment)),
+        .. SecretUsers.VersionsIn(service).SelectMany(OfVersion),
+        .. service.Http.Where(IsContested).Select(route => new Need("x-orc-http", "host", route.Host)),
+        .. service.Http.Select(route => route.Options?.ForwardAuth).OfType<ForwardAuth>().SelectMany(Of),
+    ];
+
+    // Nodes get a route for each subnet, so a chosen one could attract their traffic to any address.
+    private IEnumerable<Need> Of(NetworkSpec network) =>
+    [
+        .. OfNetwork("name", NetworkNames.IdOf(spec.Name, network)),
+        .. new[] { network.Subnet, network.Ipv6Subnet }.Where(subnet => subnet.Length > 0)
+            .Select(subnet => new Need("subnet", "subnet", subnet)),
+    ];
+
+    // A name on a shared network could attract the calls that other stacks make.
+    private IEnumerable<Need> Of(ServiceSpec service, NetworkAttachment attachment)
+    {
+        var id = NetworkNames.IdOf(spec.Name, attachment);
+        var needs = OfNetwork("networks", id);
+        var near = (from other in _others
+                    from joined in other.Spec.Networks
+                    where NetworkNames.IdOf(other.Stack, joined) == id
+                    select (other.Stack, Names: NamesOf(other.Spec, joined))).ToList();
+        return needs.Concat(NamesOf(service, attachment)
+            .Where(name => near.Exists(other => IsNameOf(other.Stack, other.Names, name))
+                || (near.Count + needs.Length > 0 && name.Any(c => c is '.' or '{')))
+            .Select(name => new Need($"the name {name} in network {attachment.Network}", "host", name)));
+    }
+
+    // DNS also answers for single replicas, as "db-1" and "bank-db-1".
+    private static bool IsNameOf(string stack, IEnumerable<string> names, string name) =>
+        "-_".Any(mark => name.StartsWith($"{stack}{mark}", StringComparison.OrdinalIgnoreCase))
+        || names.Intersect([name, name.TrimEnd([.. "0123456789"]).TrimEnd('-')], StringComparer.OrdinalIgnoreCase)
+            .Any();
+
+    private static IEnumerable<string> NamesOf(ServiceSpec service, NetworkAttachment attachment) => attachment.Aliases
+        .Append(service.Name).Append(service.Container?.Hostname ?? "").Where(name => name.Length > 0);
+
+    private Need[] OfNetwork(string field, string id) =>
+        (state.Networks.TryGetValue(id, out var known) ? known.Stack == spec.Name : HasOwnPrefix(id)) ? []
+            : [new(field, "network", id)];
+
+    // The name of another stack's secret must not be shown.
+    private Need[] OfVersion(string version) =>
+        state.Secrets.GetValueOrDefault(version) is not { } secret || secret.Stack == spec.Name ? []
+            : [new("secrets", KindOf(secret.Kind), secret.Stack.Length == 0 ? secret.Name : version)];
+
+    // Nodes call such a URL from their own network.
+    private Need[] Of(ForwardAuth auth)
+    {
+        var host = Uri.TryCreate(auth.Url, UriKind.Absolute, out var url) ? url.Host : "";
+        return IsOwnAuthHost(spec, host) ? [] : [new("forward_auth", "url", host)];
+    }
+
+    private bool IsContested(HttpRoute route)
+    {
+        var own = (state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Services ?? []).SelectMany(service => service.Http);
+        if (own.Any(known => HttpRoutes.Name(known) == HttpRoutes.Name(route)))
+            return false;
+        return route.Host.StartsWith('*')
+            || _others.SelectMany(other => other.Spec.Http).Any(other => Permits.Matches(other.Host, route.Host))
+            || state.Accounts.Policies.Values.Any(policy => Permits.Allow(policy.Permits, new("", "host", route.Host)));
+    }
+
+    private bool OwnsVolume(string name)
+    {
+        name = name.Replace("{{.Task.Slot}}", "1", StringComparison.Ordinal);
+        return HasOwnPrefix(name) && !ForeignVolumes.Contains(Stem(name));
+    }
+
+    // Stack "shop" must not take the names that stack "shop_eu" will need.
+    private bool HasOwnPrefix(string name) => Permits.Matches($"{spec.Name}_*", name) && !name.Contains('/')
+        && !state.Stacks.Keys.Concat(state.Accounts.Policies.Keys)
+            .Any(other => other.Length > spec.Name.Length && Permits.Matches($"{other}_*", name));
+
+    // The volumes of slots add a dot and a number to a name.
+    private static string Stem(string volume) => volume.Split('.')[0];
+
+    private static string KindOf(SecretKind kind) => kind == SecretKind.Config ? "config" : "secret";
+}

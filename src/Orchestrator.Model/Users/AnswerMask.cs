@@ -1,0 +1,88 @@
+using System.Collections;
+using Google.Protobuf;
+using Google.Protobuf.Collections;
+
+namespace Orchestrator.Model.Users;
+
+/// <summary>Removes from an answer what its reader must not see. It visits all messages in the answer, so that it also
+/// covers new methods.</summary>
+public sealed class AnswerMask(ClusterState state, Rights rights)
+{
+    private readonly ForeignNames _names = new(state, rights);
+
+    /// <returns>A copy, because answers share their messages with the state.</returns>
+    public T Apply<T>(T answer)
+        where T : class
+    {
+        if (rights.OwnsCluster || answer is LogLine or ExecOutput or CopyChunk or VolumeData or PortData)
+            return answer;
+        var copy = ((IMessage)answer).Descriptor.Parser.ParseFrom(((IMessage)answer).ToByteString());
+        Visit(copy, Rights.Cluster);
+        return (T)copy;
+    }
+
+    private void Visit(IMessage message, string stack)
+    {
+        stack = StackOf(message) ?? stack;
+        if (!rights.SeesValues(stack))
+            SpecValues.Hide(message);
+        if (!rights.Has(Right.View, Rights.Cluster))
+            HideOthers(message);
+        foreach (var field in message.Descriptor.Fields.InDeclarationOrder())
+            if (field.FieldType == Google.Protobuf.Reflection.FieldType.Message)
+                foreach (var inner in MessagesIn(field.Accessor.GetValue(message)))
+                    Visit(inner, stack);
+    }
+
+    private static IEnumerable<IMessage> MessagesIn(object? value) => value switch
+    {
+        IMessage message => [message],
+        IDictionary map => map.Values.OfType<IMessage>(),
+        IList list => list.OfType<IMessage>(),
+        _ => [],
+    };
+
+    private static string? StackOf(IMessage message) => message switch
+    {
+        StackSpec spec => spec.Name,
+        Service service => service.Stack,
+        Replica replica => replica.Stack,
+        FoundReplica found => found.Stack,
+        EndpointStatus endpoint => endpoint.Stack,
+        _ => null,
+    };
+
+    private void HideOthers(IMessage message)
+    {
+        switch (message)
+        {
+            case Replica replica: replica.Message = Explain(replica); break;
+            case Observed observed: observed.Message = _names.Hide(observed.Message); break;
+            case Rollout rollout: rollout.Message = _names.Hide(rollout.Message); break;
+            case ServiceVersion version: version.Message = _names.Hide(version.Message); break;
+            case Run run: run.Message = _names.Hide(run.Message); break;
+            case NodeVerdict verdict: verdict.Refusal = _names.Hide(verdict.Refusal); break;
+            case VolumeProgress progress: progress.Step = _names.Hide(progress.Step); break;
+            case PlannedAction action: Hide(action.Placement); break;
+            case PlanStackResponse plan: Hide(plan.Warnings); break;
+            case ApplyStackResponse apply: Hide(apply.Warnings); break;
+            case StackVerdict verdict: Hide(verdict.Services); break;
+            case ListNodesResponse nodes: nodes.Troubles.Clear(); break;
+            case LocalImage image: image.UsedBy.Clear(); image.References.Clear(); break;
+        }
+    }
+
+    // The other service may be gone, so its name cannot be looked up.
+    private string Explain(Replica replica) => replica.Reason switch
+    {
+        ReplicaReason.Preempted => "stopped for a service with a higher priority",
+        ReplicaReason.RoomIsMade => "waits until replicas with a lower priority have stopped",
+        _ => _names.Hide(replica.Message),
+    };
+
+    private void Hide(RepeatedField<string> texts)
+    {
+        for (var i = 0; i < texts.Count; i++)
+            texts[i] = _names.Hide(texts[i]);
+    }
+}

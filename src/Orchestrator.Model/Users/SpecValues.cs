@@ -1,0 +1,47 @@
+using Google.Protobuf;
+using Google.Protobuf.Collections;
+
+namespace Orchestrator.Model.Users;
+
+/// <summary>Hides the values of a spec that may contain a password. Plans hide the same fields.</summary>
+public static class SpecValues
+{
+    public const string Hidden = "(hidden)";
+
+    /// <summary>Changes the fields of one message, and not those of the messages in it.</summary>
+    public static void Hide(IMessage message)
+    {
+        foreach (var map in MapsOf(message))
+            foreach (var key in map.Keys.ToList())
+                map[key] = Hidden;
+        foreach (var words in WordsOf(message).Where(words => words.Count > 0))
+        {
+            words.Clear();
+            words.Add(Hidden);
+        }
+        if (message is HttpProbe probe)
+            probe.Path = probe.Path.Split('?')[0];
+        if (message is ForwardAuth auth)
+            auth.Url = Hidden;
+    }
+
+    private static MapField<string, string>[] MapsOf(IMessage message) => message switch
+    {
+        ServiceSpec service => [service.Labels],
+        ContainerSpec container => [container.Environment, container.Labels, container.Annotations],
+        MountSpec mount => [mount.DriverOptions],
+        VolumeSpec volume => [volume.DriverOptions],
+        HttpProbe probe => [probe.Headers],
+        RouteOptions options => [options.RequestHeaders, options.ResponseHeaders],
+        _ => [],
+    };
+
+    private static RepeatedField<string>[] WordsOf(IMessage message) => message switch
+    {
+        ContainerSpec container => [container.Entrypoint, container.Command],
+        Healthcheck check => [check.Test],
+        Probe probe => [probe.Exec],
+        VolumeSchedule schedule => [schedule.Before, schedule.After],
+        _ => [],
+    };
+}
