@@ -17,8 +17,14 @@ internal sealed record FileArchive(SentFiles Sent, StoredFiles Stored, Func<Desc
     private const uint ModesWithoutSetId = 0x3ff;
 
     /// <summary>Returns the path of the files within a directory into which they were unpacked.</summary>
-    public string PathIn(string directory) =>
-        Sent.Delivery is Delivery.ReadOnlyFile or Delivery.WritableFile ? Path.Combine(directory, "file") : directory;
+    /// <exception cref="ContainerException">The file is a link, which a mount would follow to any file of the node.
+    /// </exception>
+    public string PathIn(string directory)
+    {
+        var file = new FileInfo(Path.Combine(directory, "file"));
+        return Sent.Delivery is not (Delivery.ReadOnlyFile or Delivery.WritableFile) ? directory
+            : file.LinkTarget is null ? file.FullName : throw Failure("the archive has a link in place of the file");
+    }
 
     /// <returns>The path of the files.</returns>
     /// <exception cref="ContainerException">No node has the archive, or it is damaged.</exception>

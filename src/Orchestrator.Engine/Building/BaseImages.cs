@@ -19,6 +19,7 @@ internal sealed class BaseImages(ImageStore images, BuildRequest request, BuildH
         var wanted = request.ContextImages.GetValueOrDefault(name, name);
         if (!ImageReference.TryParse(wanted, out var reference, out var error))
             throw new BuildException(error);
+        request.Scope?.CheckImage(reference, images);
         try
         {
             var asksRegistry = request.Pulls && !request.LocalContexts.Contains(name);

@@ -78,6 +78,9 @@ public sealed record BuildRequest
     /// machine.</summary>
     public Func<ImageReference, RegistryClient?> FindRegistry { get; init; } = _ => null;
 
+    /// <summary>Null for a user with all rights.</summary>
+    public BuildScope? Scope { get; init; }
+
     internal BuildSettings ToSettings() => new()
     {
         Arguments = Arguments,

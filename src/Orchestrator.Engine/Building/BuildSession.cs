@@ -63,6 +63,8 @@ internal sealed class BuildSession : IDisposable
     /// <summary>Runs all stages that the target needs. The first failure stops the others.</summary>
     public async Task<StageResult> RunAsync()
     {
+        foreach (var image in Request.CacheImages)
+            Request.Scope?.CheckImage(image, Machine.Images);
         var stages = Plan.NeededStages().Select(s => GetStageAsync(s.Index)).ToList();
         try
         {

@@ -77,6 +77,7 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
         await reporter.RunAsync(async () =>
         {
             session.Stop.ThrowIfCancellationRequested();
+            step = session.Request.Scope?.Confine(step) ?? step;
             var runs = session.Machine.Runs;
             var prepared = await new StepWork(session, _files, !IgnoresCache, reporter).PrepareAsync(step, config);
             var found = IgnoresCache ? null : runs.Find(prepared.Key, session.Holds)

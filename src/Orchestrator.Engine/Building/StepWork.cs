@@ -28,7 +28,7 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
 
     public async Task<PreparedStep> PrepareAsync(BuildStep step, ExecutionParameters config)
     {
-        using var key = new StepKey(step.GetType().Name);
+        using var key = BeginKey(step.GetType().Name);
         key.Add(session.Epoch?.ToUnixTimeSeconds() ?? -1);
         return step switch
         {
@@ -38,6 +38,8 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
             _ => Nothing(AddSetting(step, key)),
         };
     }
+
+    private StepKey BeginKey(string kind) => new(session.Request.Scope is { } scope ? $"{kind} in {scope.Name}" : kind);
 
     private StepKey AddSetting(BuildStep step, StepKey key)
     {
@@ -102,7 +104,7 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
     {
         if (step.From is null || step.Files.Count > 0 || session.IsContext(step.From))
             return null;
-        using var key = new StepKey("copy from layers");
+        using var key = BeginKey("copy from layers");
         key.Add(session.Epoch?.ToUnixTimeSeconds() ?? -1).Add(step.Sources).Add(step.IsAdd ? 1 : 0);
         work.AddTo(key);
         files.AddTo(key);

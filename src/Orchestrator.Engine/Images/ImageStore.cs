@@ -133,6 +133,8 @@ public sealed partial class ImageStore : IDisposable
         return _catalog.Find(reference.ToString()) is { } image ? Stored(image) : null;
     }
 
+    internal bool IsPullable(StoredImage image) => _catalog.Find(image.Digest)?.Record.IsPullable == true;
+
     /// <summary>Adds a name to an image, and removes it from any other image.</summary>
     public StoredImage Tag(StoredImage image, ImageReference reference) =>
         _catalog.AddName(image.Digest, reference.ToString(), isMadeHere: true) is { } named ? Stored(named) : image;

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Images;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.Serving;
@@ -20,7 +21,7 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
             throw LocalRefusal.Invalid("the first message of a build must contain its options");
         var request = new RequestedBuild(options, images.Registries);
         await using var call = new BuildCall(builder, requests, responses, options, stop);
-        var image = await call.RunAsync(c => builder.BuildAsync(request.ToRequest(), call, c));
+        var image = await call.RunAsync(c => BuildAsync(request, call, c));
         await responses.WriteAsync(new BuildOutput
         {
             Image = new BuiltImage
@@ -41,6 +42,19 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
         };
         var (count, bytes) = await Task.Run(() => builder.Cache.Prune(prune));
         return new PruneBuildCacheResponse { Count = count, Bytes = bytes };
+    }
+
+    // Servers write an audit record for this status.
+    private async Task<StoredImage> BuildAsync(RequestedBuild request, BuildCall call, CancellationToken cancellation)
+    {
+        try
+        {
+            return await builder.BuildAsync(request.ToRequest(), call, cancellation);
+        }
+        catch (BuildException) when (request.Refusal is { } refusal)
+        {
+            throw new RpcException(new Status(StatusCode.PermissionDenied, refusal));
+        }
     }
 
     private TimeSpan UnusedTimeOf(PruneBuildCacheRequest request) => request switch

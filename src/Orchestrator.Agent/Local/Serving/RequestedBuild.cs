@@ -3,6 +3,7 @@ using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Agent.Local.Serving;
@@ -13,6 +14,9 @@ namespace Orchestrator.Agent.Local.Serving;
 internal sealed class RequestedBuild(BuildOptions options, RegistryOptions registries)
 {
     private const int DockerfileCharsMax = 4 << 20;
+
+    /// <summary>The reason why a step was not allowed, or null.</summary>
+    public string? Refusal { get; private set; }
 
     /// <exception cref="LocalRefusal">A value is invalid.</exception>
     public BuildRequest ToRequest()
@@ -43,8 +47,13 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             CacheImages = [.. options.CacheFrom.Select(Source)],
             WritesCache = options.InlineCache,
             FindRegistry = FindRegistry,
+            Scope = options.Scope is null ? null : new(options.Scope.Stack, FindRefusal),
         };
     }
+
+    private string? FindRefusal(string step, string kind, string value) =>
+        (kind == "image" ? options.Scope.NeedToUse(step, value) : new Need(step, kind, value)) is { } need
+        && !Permits.Allow(options.Scope.Permits, need) ? Refusal = need.Explain(options.Scope.Stack) : null;
 
     private BuildLimits Limits() => new()
     {
