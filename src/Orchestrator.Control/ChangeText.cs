@@ -10,7 +10,9 @@ internal static class ChangeText
 {
     private const int Most = 5;
 
-    public static string Of(Change change) => FirstOf(change.Operations, Of);
+    public static string Of(Change change) =>
+        change is { Operations: [{ ChangeAccounts: not null }, ..], Actor.Call: { } call } ? call.Action
+            : FirstOf(change.Operations, Of);
 
     /// <summary>Names the first items and counts the others, so that a log line stays short.</summary>
     public static string FirstOf<T>(IReadOnlyCollection<T> items, Func<T, string> text)
@@ -63,6 +65,8 @@ internal static class ChangeText
         Operation.KindOneofCase.PutVolumeSchedule =>
             $"change the schedule of backups of volume {operation.PutVolumeSchedule.Volume}",
         Operation.KindOneofCase.LockDataKey => "change the cluster's lock",
+        Operation.KindOneofCase.SwitchDataKey or Operation.KindOneofCase.ResealSecrets => "rotate the key for secrets",
+        Operation.KindOneofCase.SetWeb => "change the HTTP API",
         _ => Word(operation.KindCase, ""),
     };
 

@@ -5,20 +5,23 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Access;
 using Orchestrator.Control.Api;
+using Orchestrator.Control.Audit;
 using Orchestrator.Control.Backups;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Examining;
+using Orchestrator.Control.HttpApi;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Control.Roles;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Upgrading;
-using Orchestrator.Control.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci;
@@ -48,6 +51,8 @@ public sealed class ControlServer : IAsyncDisposable
     private readonly LevelUpkeep _levelUpkeep;
     private readonly RegistryClient _registry;
     private readonly MachineUpgrade _upgrade;
+    private readonly AuditWriter _audit;
+    private readonly WebUpkeep _web;
     private readonly WebApplication _api;
     private readonly KestrelMetricServer? _metrics;
     private readonly ILogger _logger;
@@ -92,32 +97,26 @@ public sealed class ControlServer : IAsyncDisposable
         var levels = new ServerLevels(identity, Level);
         var info = new ClusterInfo(store, _proposals, levels, identity);
         _levelUpkeep = new LevelUpkeep(_servers, levels, store, _proposals, _logger);
-        var transfers = new VolumeTransfers(store, _proposals, _leader);
         var relay = new NodeRelay(store, _leader);
-        var api = new PublicApi(
-            store, new Stacks(store, _proposals, images, new StackFiles(relay, Key, time), Key, _leader),
-            new Services(store, _proposals, _leader), new Nodes(store, _proposals, _leader),
-            info, new Logs(store, _leader), new Exec(store, _leader),
-            new Runs(store, _proposals, images, _leader), new Secrets(_proposals, Key, registries),
-            new ClusterLock(directory.DataKey, identity, store, _proposals),
-            new VolumeList(store, _proposals, _leader), transfers,
-            new Networks(store, _proposals, _leader), new Endpoints(store, _leader),
-            new Examination(store, _leader, look, identity),
-            new RegistryImages(store, _proposals), new RegistryAccounts(store, _proposals),
-            new ClusterBackup(store, _proposals, directory.DataKey, time),
-            new BackupSchedule(store, _proposals, _leader, Key, time),
-            new VolumeScheduling(store, _proposals, _leader, Key),
-            new StoredVolumeBackups(store, transfers, Key, time));
+        _audit = new AuditWriter(store, _proposals, identity, time, loggers.CreateLogger("audit"));
+        var authorization =
+            new Api.Authorization(identity, refusals, revocations, calls, _admission) { Audit = _audit };
+        var loginCheck = new LoginCheck(store, calls, _audit, time);
+        _web = new(store, settings.Member(Id), WebSettingsOf(authorization), Key, options.RunWeb, _logger);
+        var api = BindMethods(images, relay, registries, info, new Examination(store, _leader, look, identity));
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store,
-            new Api.Authorization(identity, refusals, revocations, calls, _admission), refusals, loggers, [api,
+            authorization, refusals, loggers, [api, loginCheck, new CallGuard(store, loginCheck, _audit),
             new AccessEndpoint(store, _proposals, _servers, identity, time),
             new DispatcherEndpoint(
                 _leader, new ReplicaSecrets(store, Key), logins,
                 new UnlockedServers(directory.DataKey, identity, store)),
             new JoiningEndpoint(store, _proposals, time, refusals, _logger),
             new RegistryEndpoint(store, _proposals, time),
-            new MembershipEndpoint(store, _proposals, _servers, directory.DataKey, look, info, time),
+            new MembershipEndpoint(store, _proposals, _servers, directory.DataKey, look, info, time)
+            {
+                Audit = _audit, Web = _web,
+            },
             new SharingEndpoint(_leader), new ReleasesEndpoint(_upgrade),
             new UpgradesEndpoint(_upgrade, new MachineCalls(store, _leader, _upgrade, identity)),
             new UploadsEndpoint(relay, _proposals, Key, new CopyWait(store, time).WaitAsync),
@@ -250,6 +249,26 @@ public sealed class ControlServer : IAsyncDisposable
         return directory.SaveIdentity(authority.Issue(Role.Server, cluster.Servers[0].Id, now));
     }
 
+    private MethodBinder BindMethods(
+        Images images, NodeRelay relay, RegistryOptions registries, ClusterInfo info, Examination examination)
+    {
+        var api = new MethodBinder(_store);
+        var parts = new ServerParts(_store, _proposals, _leader, _directory.DataKey, _identity, TimeProvider.System);
+        StackMethods.Bind(api, parts, images, relay);
+        VolumeMethods.Bind(api, parts);
+        SecretMethods.Bind(api, parts, registries);
+        ClusterMethods.Bind(api, parts, info, examination);
+        UserMethods.Bind(api, parts, _audit);
+        return api;
+    }
+
+    private WebSettings WebSettingsOf(Api.Authorization authorization)
+    {
+        var own = _settings.Listen is "0.0.0.0" or "::" ? IPAddress.Loopback : IPAddress.Parse(_settings.Listen);
+        var server = new IPEndPoint(own, _settings.ApiPort);
+        return new() { Listen = _settings.Listen, Server = $"{server}", FrontKey = authorization.FrontKey };
+    }
+
     private static MachineUpgrade UpgradeOf(ServerOptions options, ReplicatedStore store, Identity identity) => new(
         new(Path.GetFullPath(options.DataDirectory), options.RestartProgram),
         new OtherServers(store, identity).ReadReleaseAsync)
@@ -285,6 +304,7 @@ public sealed class ControlServer : IAsyncDisposable
         _metrics?.Start();
         _background = Together.RunAsync(
             _stop.Token, _leader.RunAsync, _upkeep.RunAsync, _keyUpkeep.RunAsync, _levelUpkeep.RunAsync,
+            _audit.RunAsync, _web.RunAsync,
             _revocationWatch.RunAsync, _admission.RunAsync, stop => _store.Completion.WaitAsync(stop),
             stop => new Standing(_directory, _settings, _identity).RunAsync(_store, stop),
             stop => AddressWatch.RunAsync(_settings, _logger, stop),

@@ -1,9 +1,14 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Audit;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control;
 
@@ -27,7 +32,11 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
     /// <param name="cancellation">Stops waiting. The change may still be applied.</param>
     public async Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation)
     {
-        change.Actor = actor;
+        change.Actor = actor.Call is null ? actor : new(actor) { Call = AuditTrail.Shorten(actor.Call) };
+        // Each user has request ids of their own, so that nobody gets or takes the answer to another one's request.
+        if (actor.Login.Length > 0 && change.RequestId.Length > 0)
+            change.RequestId = Convert.ToBase64String(
+                SHA256.HashData(Encoding.UTF8.GetBytes($"{actor.Login} {change.RequestId}")));
         Clock.Stamp(change);
         change.DistantNetworks = Level >= FormatLevel.Second;
         if (EarlyRefusal(change) is { } refused)
@@ -36,7 +45,30 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         var result = await store.ProposeAsync(change, cancellation);
         metrics.Committed(Stopwatch.GetElapsedTime(started), result.Refusal is not null);
         Log(change, result);
+        // The audit record is stored now, and further changes of the same call must not repeat it.
+        actor.Call = null;
         return result;
+    }
+
+    /// <summary>Applies operations together, and returns the revision.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The change is refused.</exception>
+    public async Task<ulong> CommitAsync(
+        Actor actor, CancellationToken cancellation, params IEnumerable<Operation> operations)
+    {
+        var result = await ProposeAsync(new Change { Operations = { operations } }, actor, cancellation);
+        return result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
+    }
+
+    public Task<ulong> CommitAsync(Caller caller, CancellationToken cancellation, params ChangeAccounts[] changes)
+    {
+        NeedLevel(FormatLevel.Third, "users, tokens, permits and quotas");
+        return CommitAsync(caller.Actor, cancellation, changes.Select(c => new Operation { ChangeAccounts = c }));
+    }
+
+    public void NeedLevel(int level, string feature)
+    {
+        if (Level < level)
+            throw Refusals.Precondition(LevelRules.TooEarly(feature));
     }
 
     /// <summary>

@@ -1,5 +1,7 @@
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.HttpApi;
 using Orchestrator.Control.Store;
+using Orchestrator.Model;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control;
@@ -51,6 +53,10 @@ public sealed record ServerOptions
 
     /// <summary>The HOST:PORT at which Prometheus metrics are served without TLS, or null to serve none.</summary>
     public string? Metrics { get; init; }
+
+    /// <summary>Serves the HTTP API until it is cancelled, and calls the action when it listens. The default starts
+    /// this program again, so other hosts than orcd must replace it.</summary>
+    public Func<WebSettings, Action, CancellationToken, Task> RunWeb { get; init; } = WebProcess.RunAsync;
 }
 
 /// <summary>The server cannot start with its options. The message is for people.</summary>

@@ -19,6 +19,8 @@ internal static class DaemonCommands
             ExamineCommand.Create(),
             HttpCommand.Create(),
             ImagesCommand.Create(),
+            WebCommand.Create(),
+            WebCommand.Describe(),
             PackCommand.Create(),
             PreemptCommand.Create(),
             RegistryCommand.Create(),

@@ -12,6 +12,14 @@ public sealed record AdminContext(IReadOnlyList<string> Servers, string Ca, stri
     public const string DefaultPath = "/var/lib/orchestrator/admin.json";
     public const string EnvironmentVariable = "ORC_CONTEXT";
 
+    /// <summary>The token of a person's session. Such a context has no certificate and no key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Token { get; init; }
+
+    /// <summary>The person of <see cref="Token"/>, as in audit records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? User { get; init; }
+
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="InvalidDataException">The file is not a valid context file.</exception>
     public static AdminContext Load(string path)
@@ -34,7 +42,7 @@ public sealed record AdminContext(IReadOnlyList<string> Servers, string Ca, stri
         file.ValueKind == JsonValueKind.Object && ReadServers(file) is { Count: > 0 } servers
         && ReadText(file, "ca") is { } ca && ReadText(file, "certificate") is { } certificate
             && ReadText(file, "key") is { } key
-            ? new(servers, ca, certificate, key)
+            ? new(servers, ca, certificate, key) { Token = ReadText(file, "token"), User = ReadText(file, "user") }
             : null;
 
     private static List<string> ReadServers(JsonElement file) =>
@@ -51,7 +59,8 @@ public sealed record AdminContext(IReadOnlyList<string> Servers, string Ca, stri
     public void Save(string path) =>
         UserFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, AdminContextJson.Default.AdminContext));
 
-    public Credentials ToCredentials() => Credentials.FromPem(Ca, Certificate, Key);
+    public Credentials ToCredentials() => Token is null ? Credentials.FromPem(Ca, Certificate, Key)
+        : throw new InvalidDataException("this needs a context with a certificate, and not that of a login");
 }
 
 [JsonSerializable(typeof(AdminContext))]

@@ -45,5 +45,5 @@ public sealed record JoinToken
 
     public override string ToString() => $"ORC-1-{Role.Name()}-{AuthorityDigest}-{Secret}";
 
-    private static string DigestOf(X509Certificate2 authority) => Base32.Encode(SHA256.HashData(authority.RawData));
+    private static string DigestOf(X509Certificate2 authority) => AccessToken.FingerprintOf(authority);
 }

@@ -50,14 +50,20 @@ public static class Joiner
         throw new JoinException($"no server answers ({string.Join("; ", failures)})", isFinal: false);
     }
 
-    // Gets the CA certificate of the cluster. Nothing can be verified before, so this handshake accepts any
-    // certificate. That is safe, because the call sends no secret, and the answer is compared with the digest in the
-    // token.
-    private static async Task<X509Certificate2> AuthorityAsync(string address, JoinToken token, CancellationToken cancellation)
+    /// <summary>Gets the CA certificate of a server's cluster. Nothing can be verified before, so this handshake
+    /// accepts any certificate. The call sends no secret, and the caller must compare the CA with a digest.</summary>
+    public static async Task<X509Certificate2?> FetchAuthorityAsync(string address, CancellationToken cancellation)
     {
         using var channel = Open(address, _ => true);
-        var answer = await new Joining.JoiningClient(channel).GetAuthorityAsync(new(), deadline: DateTime.UtcNow + s_timeout, cancellationToken: cancellation);
-        return TryRead(answer.CaCertificatePem) is { } authority && token.Pins(authority)
+        var answer = await new Joining.JoiningClient(channel).GetAuthorityAsync(
+            new(), deadline: DateTime.UtcNow + s_timeout, cancellationToken: cancellation);
+        return TryRead(answer.CaCertificatePem);
+    }
+
+    private static async Task<X509Certificate2> AuthorityAsync(
+        string address, JoinToken token, CancellationToken cancellation)
+    {
+        return await FetchAuthorityAsync(address, cancellation) is { } authority && token.Pins(authority)
             ? authority
             : throw new JoinException(
                 $"the join token is for another cluster than that of the server {address}, or for its former CA; get "

@@ -9,13 +9,15 @@ namespace Orchestrator.Transport;
 /// Sends the protocol versions that this program supports with each gRPC call, and checks those of the server. If they
 /// do not match, the call fails with FAILED_PRECONDITION.
 /// </summary>
-public sealed class ProtocolHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
+public sealed class ProtocolHandler(HttpMessageHandler inner, string? token = null) : DelegatingHandler(inner)
 {
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (!request.Headers.Contains(ProtocolRange.Header))
             request.Headers.Add(ProtocolRange.Header, ProtocolRange.Own.ToString());
+        if (token is not null)
+            request.Headers.Authorization = new("Bearer", token);
         var response = await base.SendAsync(request, cancellationToken);
         var server = response.Headers.TryGetValues(ProtocolRange.Header, out var values) ? values.First() : null;
         if (ProtocolRange.Refusal(ProtocolRange.Own, ProtocolRange.Parse(server)) is not { } refusal)

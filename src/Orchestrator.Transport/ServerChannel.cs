@@ -17,12 +17,14 @@ public sealed class ServerChannel : CallInvoker, IDisposable
 
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(3), s_onlyServer = TimeSpan.FromSeconds(15), s_pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly Identity _identity;
+    private readonly Identity? _identity;
+    private readonly TrustedAuthorities? _trusted;
+    private readonly string? _token;
     private readonly Lock _lock = new();
     private IReadOnlyList<string> _addresses;
     private int _next;
     private GrpcChannel _channel;
-    private string _issuer;
+    private string? _issuer;
 
     public ServerChannel(IReadOnlyList<string> addresses, Credentials credentials) : this(addresses, new Identity(credentials))
     {
@@ -32,6 +34,14 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfZero(addresses.Count);
         (_addresses, _identity, _issuer, _channel) = (addresses, identity, identity.Issuer, Open());
+    }
+
+    /// <summary>Makes a channel without a client certificate. Each call has the token, if there is one.</summary>
+    public ServerChannel(IReadOnlyList<string> addresses, TrustedAuthorities trusted, string? token = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(addresses.Count);
+        (_addresses, _trusted, _token) = (addresses, trusted, token);
+        _channel = Open();
     }
 
     /// <summary>
@@ -110,7 +120,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         {
             lock (_lock)
             {
-                if (_identity.Issuer is var issuer && issuer != _issuer)
+                if (_identity?.Issuer is var issuer && issuer != _issuer)
                     (_issuer, _channel) = (issuer, Open());
                 return _channel;
             }
@@ -148,7 +158,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             KeepAlivePingDelay = TimeSpan.FromSeconds(1),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(1),
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        }),
+        }, _token),
     });
 
     private async Task<Stream> ConnectAsync(CancellationToken cancellation)
@@ -160,7 +170,8 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         {
             try
             {
-                var stream = await Tls.ConnectAsync(address, Tls.ToServer(_identity.Current), s_connectTimeout, cancellation, busy);
+                var options = _identity is null ? Tls.ToServer(_trusted!) : Tls.ToServer(_identity.Current);
+                var stream = await Tls.ConnectAsync(address, options, s_connectTimeout, cancellation, busy);
                 Prefer(address);
                 return stream;
             }

@@ -41,8 +41,10 @@ public static class Tls
     };
 
     /// <summary>Options for a client that accepts only servers of this cluster.</summary>
-    public static SslClientAuthenticationOptions ToServer(Credentials mine) => ClientOptions(mine, peer =>
-        PeerVerification.Refusal(peer, mine.Trusted, Role.Server) is { } refusal
+    public static SslClientAuthenticationOptions ToServer(Credentials mine) => ToServer(mine.Trusted, mine);
+
+    public static SslClientAuthenticationOptions ToServer(TrustedAuthorities trusted, Credentials? mine = null) =>
+        ClientOptions(mine, peer => PeerVerification.Refusal(peer, trusted, Role.Server) is { } refusal
             ? throw new PeerRefusedException($"it shows {refusal}") : true);
 
     /// <summary>

@@ -24,7 +24,7 @@ internal sealed class AdminContexts(ReplicatedStore store, AccessProposals propo
         var now = time.GetUtcNow();
         var record = new Administrator
         {
-            Name = request.Name, ExpiresMs = (now + life).ToUnixTimeMilliseconds(), CreatedBy = caller.Id,
+            Name = request.Name, ExpiresMs = (now + life).ToUnixTimeMilliseconds(), CreatedBy = caller.Actor.Name,
             AuthorityStep = store.State.Cluster!.AuthorityStep,
         };
         var state = await proposals.ProposeAsync(new() { PutAdministrator = record }, caller, cancellation);

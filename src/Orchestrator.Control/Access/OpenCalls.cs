@@ -17,9 +17,12 @@ internal sealed class OpenCalls(TimeProvider time)
     private readonly ConcurrentDictionary<OpenCall, bool> _calls = [];
 
     /// <summary>Adds a call. The caller of this method disposes the result when the gRPC call has ended.</summary>
-    public IDisposable Add(HttpContext context, Func<bool> isRevoked)
+    /// <param name="longest">The time after which the call is ended; null for no limit.</param>
+    public IDisposable Add(HttpContext context, Func<bool> isRevoked, TimeSpan? longest = null)
     {
         var call = new OpenCall(this, context, isRevoked);
+        if (longest is { } due)
+            call.Timer = time.CreateTimer(_ => call.Abort(), null, due, Timeout.InfiniteTimeSpan);
         _calls.TryAdd(call, true);
         return call;
     }
@@ -41,6 +44,8 @@ internal sealed class OpenCalls(TimeProvider time)
         private readonly Lock _lock = new();
         private bool _hasEnded;
 
+        public ITimer? Timer { get; set; }
+
         public bool IsRevokeCall { get; } = context.Request.Path.Value == RevokePath;
 
         public bool IsRevoked()
@@ -58,6 +63,7 @@ internal sealed class OpenCalls(TimeProvider time)
 
         public void Dispose()
         {
+            Timer?.Dispose();
             all._calls.TryRemove(this, out _);
             lock (_lock)
                 _hasEnded = true;

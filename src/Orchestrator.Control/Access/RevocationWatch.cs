@@ -4,7 +4,7 @@ using Orchestrator.Control.Store;
 namespace Orchestrator.Control.Access;
 
 /// <summary>
-/// Ends the open calls of revoked certificates on this server. If the certificate in this server's own context file was
+/// Ends the open calls of revoked certificates, tokens and roles. If the certificate in this server's context file was
 /// revoked, writes a new file, so that root can always use the cluster. It does the same after each step of a rotation
 /// of the CA.
 /// </summary>
@@ -18,7 +18,10 @@ internal sealed class RevocationWatch(ReplicatedStore store, OpenCalls calls, Up
         while (true)
         {
             var (known, step) = (state.Access.Revocations, state.Cluster?.AuthorityStep);
+            var accounts = state.Accounts;
             state = await store.WaitForRevisionAfterAsync(state.Revision, cancellation);
+            if (!ReferenceEquals(accounts, state.Accounts))
+                await calls.EndRevokedAsync(cancellation);
             if (ReferenceEquals(known, state.Access.Revocations) && step == state.Cluster?.AuthorityStep)
                 continue;
             if (state.Cluster is { } cluster)

@@ -1,14 +1,17 @@
 using System.Net;
+using Grpc.AspNetCore.Server.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Access;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Control.Roles;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Upgrading;
@@ -35,9 +38,11 @@ internal static class ApiHost
             grpc.MaxReceiveMessageSize = MessageBytesMax;
             grpc.MaxSendMessageSize = null;
             grpc.Interceptors.Add<FailureInterceptor>();
+            grpc.Interceptors.Add<CallGuard>();
         });
         foreach (var endpoint in endpoints)
             builder.Services.AddSingleton(endpoint.GetType(), endpoint);
+        builder.Services.AddSingleton<IServiceMethodProvider<MethodBinder>>(endpoints.OfType<MethodBinder>().Single());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => new ApiListener(identity, refusals).Configure(kestrel, address));
         var app = builder.Build();
         Route(app, identity, store, authorization, loggers);
@@ -54,7 +59,8 @@ internal static class ApiHost
         app.Use(ProtocolCheck.InvokeAsync);
         app.Use(authorization.InvokeAsync);
         app.Use(new LeaderForwarding(store, clients, forwarder, loggers.CreateLogger("forwarding")).InvokeAsync);
-        app.MapGrpcService<PublicApi>();
+        app.Use(app.Services.GetRequiredService<LoginCheck>().InvokeAsync);
+        app.MapGrpcService<MethodBinder>();
         app.MapGrpcService<AccessEndpoint>();
         app.MapGrpcService<DispatcherEndpoint>();
         app.MapGrpcService<RegistryEndpoint>();

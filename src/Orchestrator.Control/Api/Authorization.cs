@@ -1,8 +1,13 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Control.Access;
+using Orchestrator.Control.Audit;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Roles;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -14,6 +19,11 @@ internal sealed class Authorization(
 {
     private const string JoiningPath = "/orchestrator.v1.Joining";
 
+    public AuditWriter? Audit { get; init; }
+
+    /// <summary>The HTTP API of this server sends this key when it names the address of its client.</summary>
+    public string FrontKey { get; } = RandomNumberGenerator.GetHexString(32);
+
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         // If the other servers refuse this one, it answers with the status Unavailable, so that clients and agents try
@@ -24,7 +34,7 @@ internal sealed class Authorization(
                 context.Response, StatusCode.Unavailable, $"the cluster refuses this server: {reason}");
             return;
         }
-        var caller = Caller.Of(context, identity.Current);
+        var caller = Identify(context);
         if (revocations.Find(caller) is { } revocation)
         {
             if (!MayJoinAgain(context.Request, revocation))
@@ -36,10 +46,26 @@ internal sealed class Authorization(
         }
         caller.AttachTo(context);
         if (RefusalOf(context, caller) is { } refusal)
-            await RefuseAsync(context, caller, StatusOf(caller), refusal);
+            await RefuseAsync(context, caller, StatusOf(context, caller), refusal);
         else
             await AnswerAsync(context, caller, next);
     }
+
+    private Caller Identify(HttpContext context)
+    {
+        var (caller, headers) = (Caller.Of(context, identity.Current), context.Request.Headers);
+        var isPassedOn = caller.IsForwarded || CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(headers[FrontHeaders.Key].ToString()), Encoding.UTF8.GetBytes(FrontKey));
+        return caller with
+        {
+            Address = FrontHeaders.Format(isPassedOn && IPAddress.TryParse(headers[FrontHeaders.Address], out var named)
+                ? named : context.Connection.RemoteIpAddress),
+            AcceptsStale = caller.Role == Role.Admin && headers[LeaderForwarding.ConsistencyHeader] == "stale"
+                && RowOf(context).Name.StartsWith("Api/", StringComparison.Ordinal),
+        };
+    }
+
+    private static MethodRow RowOf(HttpContext context) => MethodTable.Find(context.Request.Path.Value ?? "");
 
     // Only admitted calls are added to the open calls, because an abort would hide the reason of a refusal.
     private async Task AnswerAsync(HttpContext context, Caller caller, RequestDelegate next)
@@ -61,15 +87,16 @@ internal sealed class Authorization(
             && revocations.RefusalOf(context.Connection.ClientCertificate) is not null;
     }
 
-    private static StatusCode StatusOf(Caller caller) =>
-        caller.Role is null ? StatusCode.Unauthenticated : StatusCode.PermissionDenied;
+    private static StatusCode StatusOf(HttpContext context, Caller caller) =>
+        caller.Role is null && !LoginCheck.HasToken(context.Request)
+            ? StatusCode.Unauthenticated : StatusCode.PermissionDenied;
 
     private string? RefusalOf(HttpContext context, Caller caller)
     {
         // If another server has forwarded the call, that server's certificate must be valid, too.
         if (caller.IsForwarded && revocations.RefusalOf(context.Connection.ClientCertificate) is { } revoked)
             return $"the call was forwarded with {revoked}";
-        var refusal = Permissions.Refusal(context.Request.Path, caller.Role, caller.IsFormerNode);
+        var refusal = RowOf(context).Refuse(caller.Role, caller.IsFormerNode, LoginCheck.HasToken(context.Request));
         return refusal is not null && caller.Role is null ? RanOut(context) ?? refusal : refusal;
     }
 
@@ -85,6 +112,8 @@ internal sealed class Authorization(
     {
         // For unknown callers the path is not logged, because they could fill the log with different paths.
         refusals.Report(caller.Peer, caller.Role is null ? reason : $"{context.Request.Path}: {reason}");
+        if (RowOf(context) is { IsForPeople: true } row)
+            Audit?.Refuse(Audit.Begin(caller, row.Name), reason);
         await GrpcRefusal.WriteAsync(context.Response, status, reason);
     }
 

@@ -1,10 +1,12 @@
 using System.Reflection;
 using Grpc.Core;
+using Orchestrator.Control.Access;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 
@@ -30,6 +32,18 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         var result = await proposals.ProposeAsync(
             new Operation { UpdateCluster = update }, "", caller.Actor, cancellation);
         return result.Refusal is null ? Settings(store.State.Cluster!) : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task<GetClusterInfoResponse> AnswerAsync(
+        GetClusterInfoRequest request, Caller caller, CancellationToken cancellation)
+    {
+        if (request.Tokens)
+            caller.Need(Right.Own, Rights.Cluster);
+        var info = caller.Rights.OwnsCluster ? await GetAsync(request, cancellation) : Get(request, withDigest: false);
+        // The answer may contain join tokens. The caller's certificate may have been revoked while this server waited
+        // for the leader's newest changes.
+        RevocationCheck.CheckAgain(caller, store.State.Access);
+        return info;
     }
 
     /// <summary>

@@ -13,10 +13,10 @@ internal sealed class Endpoints(ReplicatedStore store, Leader leader)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
-    public async Task<ListEndpointsResponse> ListAsync(ListEndpointsRequest request, CancellationToken cancellation)
+    public async Task<ListEndpointsResponse> ListAsync(
+        ListEndpointsRequest request, Caller caller, CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
-        var state = store.State;
+        var state = await store.ReadAsync(caller, cancellation);
         var services = request.Service.Length > 0 ? [Lookup.Service(state, request.Service, request.Stack)]
             : state.Services.Values.Where(s => request.Stack.Length == 0 || s.Stack == request.Stack);
         var response = new ListEndpointsResponse { Endpoints = { services.Select(s => EndpointReport.Of(state, s)).OfType<EndpointStatus>() } };

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
@@ -11,15 +12,16 @@ namespace Orchestrator.Control.Api;
 /// <summary>Connects a client's terminal with the agent that runs the command of <c>orc exec</c>.</summary>
 internal sealed class Exec(ReplicatedStore store, Leader leader)
 {
-    public async Task RunAsync(IAsyncStreamReader<ExecInput> requests, IServerStreamWriter<ExecOutput> responses, CancellationToken cancellation)
+    public async Task RunAsync(IAsyncStreamReader<ExecInput> requests, IServerStreamWriter<ExecOutput> responses,
+        Caller caller, CancellationToken cancellation)
     {
         if (!await requests.MoveNext(cancellation) || requests.Current.Start is not { } start)
             throw Refusals.Invalid("the first message of an exec stream must be start");
         if (start.Command.Count == 0)
             throw Refusals.Invalid("exec: the command is empty");
         var work = await leader.CurrentAsync(cancellation);
-        await store.ReadBarrierAsync(cancellation);
-        var replica = RunningReplicas.FindOne(store.State, start.Replica);
+        var replica = RunningReplicas.FindOne(await store.ReadAsync(caller, cancellation), start.Replica);
+        new Confinement(caller, store.State, null).CheckShell(replica);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         using var stream = await OpenAsync(work, replica, start, stop.Token);
         await Together.RunAsync(stop.Token, ended => OutputAsync(stream, responses, ended), ended => InputAsync(requests, stream, ended));

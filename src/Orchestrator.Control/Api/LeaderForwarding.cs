@@ -2,7 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Roles;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Yarp.ReverseProxy.Forwarder;
@@ -30,7 +30,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         var caller = Caller.Of(context);
-        if (!BelongsToLeader(context.Request) || (caller.IsForwarded && UnlockedServers.Answer(context.Request.Path)))
+        if (!BelongsToLeader(context, caller) || (caller.IsForwarded && UnlockedServers.Answer(context.Request.Path)))
         {
             await next(context);
             return;
@@ -56,23 +56,9 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
         await GrpcRefusal.WriteAsync(context.Response, StatusCode.Unavailable, NoLeader());
     }
 
-    internal static bool BelongsToLeader(HttpRequest request) => request.Path.Value switch
-    {
-        "/orchestrator.v1.Api/GetClusterInfo" => false,
-        "/orchestrator.v1.Membership/AddServer" or "/orchestrator.v1.Membership/RemoveServer" => true,
-        "/orchestrator.v1.Membership/LeaveCluster" or "/orchestrator.v1.Releases/Read" => true,
-        "/orchestrator.v1.Membership/ReportLocked" or "/orchestrator.v1.Membership/Renew" => true,
-        // Only the leader checks join tokens, because a follower may not know yet that a token was removed.
-        "/orchestrator.v1.Joining/Join" => true,
-        { } path when path.StartsWith("/orchestrator.v1.ClusterAccess/", StringComparison.Ordinal) => true,
-        { } path when path.StartsWith("/orchestrator.v1.Dispatcher/", StringComparison.Ordinal) => true,
-        { } path when path.StartsWith("/orchestrator.v1.ClusterRegistry/", StringComparison.Ordinal) => true,
-        { } path when path.StartsWith("/orchestrator.v1.ImageSharing/", StringComparison.Ordinal) => true,
-        { } path when path.StartsWith("/orchestrator.v1.Upgrades/", StringComparison.Ordinal) => true,
-        { } path when path.StartsWith("/orchestrator.v1.Api/", StringComparison.Ordinal) => request.Headers[ConsistencyHeader] != "stale",
-        { } path when Permissions.IsRelayed(path) => true,
-        _ => false,
-    };
+    private static bool BelongsToLeader(HttpContext context, Caller caller) =>
+        MethodTable.Find(context.Request.Path.Value ?? "") is var row && row.IsForPeople && caller.Role is null
+        || (row.AtLeader && !caller.AcceptsStale);
 
     private string? LeaderAddress()
     {

@@ -16,11 +16,14 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
 
-    public async Task StreamAsync(LogsRequest request, IServerStreamWriter<LogLine> responses, CancellationToken cancellation)
+    public async Task StreamAsync(
+        LogsRequest request, IServerStreamWriter<LogLine> responses, Caller caller, CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
-        await store.ReadBarrierAsync(cancellation);
-        var replicas = Replicas(store.State, request.Service);
+        var state = await store.ReadAsync(caller, cancellation);
+        var replicas = Replicas(state, request.Service);
+        // A short name could mean a service of another stack when new replicas are looked up.
+        request.Service = Lookup.TryService(state, request.Service)?.Id ?? replicas[0].Id;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         try
         {
@@ -65,7 +68,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         var pumps = new List<Task>();
         var state = store.State;
         var found = first.Where(r => r.IsPlaced()).ToList();
-        var service = Lookup.TryService(state, request.Service);
+        var service = state.Services.GetValueOrDefault(request.Service);
         while (true)
         {
             foreach (var replica in found.Where(r => followed.Add(r.Id)))

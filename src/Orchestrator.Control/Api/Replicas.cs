@@ -46,11 +46,8 @@ internal static class Replicas
         return told;
     }
 
-    public static WhyReplicaResponse Why(ClusterState state, string name)
-    {
-        var replica = Lookup.Replica(state, name);
-        return new WhyReplicaResponse { Replica = replica, Nodes = { PlacementReview.Of(state, replica) } };
-    }
+    public static WhyReplicaResponse Why(ClusterState state, Replica replica) =>
+        new() { Replica = replica, Nodes = { PlacementReview.Of(state, replica) } };
 
     // Returns whether the replica is the newest of its slot. It is listed even after its end, because it shows why the
     // slot is not running. Earlier runs of a job are left out.

@@ -1,8 +1,11 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Api;
@@ -13,16 +16,17 @@ namespace Orchestrator.Control.Api;
 /// </summary>
 internal sealed class Runs(ReplicatedStore store, Proposals proposals, Images images, Leader leader)
 {
-    /// <summary>The name of the stack for runs that users start without naming a service of a stack.</summary>
-    private const string OwnStack = "run";
-
     public async Task<StartRunResponse> StartAsync(
         StartRunRequest request, Caller caller, CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
+        var seen = await store.ReadAsync(caller, cancellation);
+        var confinement = new Confinement(caller, store.State, images.Nodes());
+        request = confinement.Copy(request, StartRunRequest.Parser);
+        if (request.Spec is not null)
+            Accept(request.Spec, caller);
         if (request.Spec is { } own && TemplateCheck.Errors([own]).ToList() is { Count: > 0 } unknown)
             throw Refusals.Invalid(string.Join("\n", unknown));
-        var service = request.Service.Length > 0 ? Lookup.Service(store.State, request.Service) : null;
+        var service = request.Service.Length > 0 ? Lookup.Service(seen, request.Service) : null;
         // The suffix of the run's name comes from the id of the request, so a repeated request does not start a second
         // run. It begins with a letter, because scheduled runs have numbers as suffixes.
         var start = new StartRun { Suffix = "r" + (request.RequestId.Length >= 6 ? request.RequestId : Guid.NewGuid().ToString("N"))[..6], Remove = request.Remove };
@@ -31,12 +35,15 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, Images im
             start.ServiceId = service?.Id ?? throw Refusals.Invalid("run: neither a service nor an image is named");
         else
         {
-            (start.Stack, start.Spec) = (service?.Stack ?? OwnStack, service is null ? request.Spec : Lent(service.Spec, request.Spec));
+            (start.Stack, start.Spec) =
+                (service?.Stack ?? Lookup.RunStack, service is null ? request.Spec : Lent(service.Spec, request.Spec));
             var whole = new StackSpec { Name = start.Stack, Services = { start.Spec } };
             if (LevelRules.Errors(whole, store.State.FormatLevel).ToList() is { Count: > 0 } errors)
                 throw Refusals.Precondition(string.Join("\n", errors));
+            confinement.CheckService(start.Spec);
             if (start.Spec.Container.ImageDigest.Length == 0)
                 warnings = await images.ResolveAsync(whole, store.State, cancellation, isRun: true);
+            confinement.CheckService(start.Spec);
         }
         var change = new Change { RequestId = request.RequestId, Operations = { new Operation { StartRun = start } } };
         if (start.Spec is not null)
@@ -46,6 +53,18 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, Images im
         return result.Refusal is null
             ? new StartRunResponse { Revision = result.Revision, Run = $"{name}@{start.Suffix}", Warnings = { warnings } }
             : throw Refusals.Of(result.Refusal);
+    }
+
+    // Only servers may fill in files, versions and digests, because nodes trust them.
+    private void Accept(ServiceSpec spec, Caller caller)
+    {
+        caller.Need(Right.Deploy, caller.Stack);
+        if (spec.Container is not { } container)
+            throw Refusals.Invalid("run: spec.container is missing");
+        if (SentMounts.Of(spec).Any() || container.Secrets.Any(s => !store.State.Secrets.ContainsKey(s.Version)))
+            throw Refusals.Invalid("run: it gets secrets and files of a project only from its service");
+        if (!caller.Rights.OwnsCluster)
+            container.ImageDigest = "";
     }
 
     public async Task<StopRunResponse> StopAsync(
@@ -90,6 +109,8 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, Images im
             spec.Container.Entrypoint.Clear();
         if (own.Container.CommandSet || own.Container.EntrypointSet)
             spec.Container.Command.Clear();
+        if (own.Container.Image.Length > 0)
+            spec.Container.ImageDigest = "";
         spec.Container.MergeFrom(own.Container);
         (spec.Reservations ??= new()).MergeFrom(own.Reservations);
         (spec.Limits ??= new()).MergeFrom(own.Limits);

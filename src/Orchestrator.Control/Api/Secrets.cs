@@ -1,14 +1,16 @@
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Sealing;
+using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Validation;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Api;
 
 /// <summary>Manages the cluster's own secrets and configs, and lists those of stacks.</summary>
-internal sealed class Secrets(Proposals proposals, Func<DataKey> key, RegistryOptions registries)
+internal sealed class Secrets(ReplicatedStore store, Proposals proposals, Func<DataKey> key, RegistryOptions registries)
 {
     public ListSecretsResponse List(ClusterState state, ListSecretsRequest request)
     {
@@ -33,6 +35,7 @@ internal sealed class Secrets(Proposals proposals, Func<DataKey> key, RegistryOp
     public async Task<CreateSecretResponse> CreateAsync(
         CreateSecretRequest request, Caller caller, CancellationToken cancellation)
     {
+        CheckOwner(request.Kind, request.Name, caller);
         if (request.Kind == SecretKind.Login)
             request.Name = ImageReference.NormalRegistry(request.Name);
         var name = $"{SecretRules.Name(request.Kind)} {request.Name}";
@@ -50,13 +53,23 @@ internal sealed class Secrets(Proposals proposals, Func<DataKey> key, RegistryOp
     }
 
     public async Task<RemoveSecretResponse> RemoveAsync(
-        ClusterState state, RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
+        RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
     {
-        var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(state, request.Name) : [];
+        CheckOwner(request.Kind, request.Name, caller);
+        var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(store.State, request.Name) : [];
         foreach (var name in logins.Select(login => login.Name).DefaultIfEmpty(request.Name))
             await ProposeAsync(
                 new() { RemoveSecret = new() { Kind = request.Kind, Name = name } }, caller, cancellation);
         return new RemoveSecretResponse();
+    }
+
+    // The servers themselves use these secrets. For example, the password of backups opens the whole cluster.
+    private void CheckOwner(SecretKind kind, string name, Caller caller)
+    {
+        string[] prefixes = ["acme-", "acme.", "cluster-"];
+        if (kind is not (SecretKind.Secret or SecretKind.Config) || name == store.State.Cluster?.Web?.Certificate
+            || prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            caller.Need(Right.Own, Rights.Cluster);
     }
 
     private async Task ProposeAsync(Operation operation, Caller caller, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Explaining;
@@ -26,8 +27,7 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
     {
         if (request.Replicas is < 0 or > ReplicasMax)
             throw Refusals.Invalid($"service {request.Service}: {request.Replicas} replicas; expected 0 to {ReplicasMax}");
-        await store.ReadBarrierAsync(cancellation);
-        var service = Lookup.Service(store.State, request.Service);
+        var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
         var scale = new Operation { ScaleService = new ScaleService { ServiceId = service.Id, Replicas = request.Replicas } };
         var result = await proposals.ProposeAsync(scale, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null ? new ScaleServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
@@ -36,9 +36,9 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
     public async Task<RemoveServiceResponse> RemoveAsync(
         RemoveServiceRequest request, Caller caller, CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
-        var isUnclaimed = UnclaimedReplicas.Of(store.State).Any(r => r.ServiceId == request.Service);
-        var id = isUnclaimed ? request.Service : Lookup.Service(store.State, request.Service).Id;
+        var state = await store.ReadAsync(caller, cancellation);
+        var isUnclaimed = UnclaimedReplicas.Of(state).Any(r => r.ServiceId == request.Service);
+        var id = isUnclaimed ? request.Service : Lookup.Service(state, request.Service).Id;
         var remove = new Operation { RemoveService = new RemoveService { ServiceId = id } };
         var result = await proposals.ProposeAsync(remove, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null ? new RemoveServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
@@ -47,13 +47,22 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
     public async Task<SteerRolloutResponse> SteerAsync(
         SteerRolloutRequest request, Caller caller, CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
-        var id = Lookup.Service(store.State, request.Service).Id;
+        var id = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service).Id;
         var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
+        if (request.Verb == RolloutVerb.RolloutUndo)
+            CheckUndo(steer, store.State, caller);
         var result = await proposals.ProposeAsync(steer, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null
             ? new SteerRolloutResponse { Revision = result.Revision, Service = store.State.Services.GetValueOrDefault(id) }
             : throw Refusals.Of(result.Refusal);
+    }
+
+    // An earlier version may need a permit that the stack no longer has.
+    private static void CheckUndo(Operation undo, ClusterState state, Caller caller)
+    {
+        var after = state.Apply(new() { Operations = { undo } }, state.Revision + 1, state.Term).State;
+        if (after.Services.GetValueOrDefault(undo.SteerRollout.ServiceId) is { } service)
+            new Confinement(caller, state, null).CheckService(service.Spec, state.Services[service.Id].Spec);
     }
 
     private void AddLoad(ClusterState state, ServiceStatus status)

@@ -1,34 +1,25 @@
-using Grpc.Core;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Leading;
-using Orchestrator.Control.Ordering;
-using Orchestrator.Control.ProjectFiles;
-using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Planning;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Api;
 
-internal sealed class Stacks(
-    ReplicatedStore store, Proposals proposals, Images images, StackFiles files, Func<DataKey> key, Leader leader)
+/// <summary>Plans, applies, rolls back and removes stacks.</summary>
+internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images images, StackResolver resolver)
 {
-    // The pause between two messages to a client that watches a stack. Such a client needs to see the progress, but not
-    // every change.
-    private static readonly TimeSpan s_watchPause = TimeSpan.FromMilliseconds(20);
-
-    public async Task<PlanStackResponse> PlanAsync(PlanStackRequest request, CancellationToken cancellation)
+    public async Task<PlanStackResponse> PlanAsync(
+        PlanStackRequest request, Caller caller, CancellationToken cancellation)
     {
         var hints = new ImageHints([], request.FromRegistry, request.Unbuilt);
-        var (resolved, _, state, warnings) = await ResolveAsync(request.Spec, hints, cancellation);
-        var sent = await files.ResolveAsync(resolved, request.Files, state, cancellation);
-        var (actions, placement) = (StackPlan.Compute(state, resolved), PlacementPreview.Of(state, resolved));
+        var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        var actions = StackPlan.Compute(stack.State, stack.Spec);
+        var placement = PlacementPreview.Of(stack.State, stack.Spec);
         foreach (var action in actions.Where(a => a.Kind == "service"))
             action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
-        return new PlanStackResponse
+        return new()
         {
-            Resolved = resolved, Actions = { actions }, Warnings = { warnings, sent.Warnings }, Files = sent.Answer,
+            Resolved = stack.Spec, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
         };
     }
 
@@ -37,28 +28,29 @@ internal sealed class Stacks(
     {
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
         var hints = new ImageHints(request.BuiltImages, request.FromRegistry, []);
-        var (resolved, contents, state, warnings) = await ResolveAsync(request.Spec, hints, cancellation);
-        var sent = await files.ResolveAsync(resolved, request.Files, state, cancellation);
-        if (sent.Answer.Needed.Count > 0)
-            return new ApplyStackResponse { Files = sent.Answer };
-        (contents, warnings) = ([.. contents, .. sent.Contents], [.. warnings, .. sent.Warnings]);
-        var actions = StackPlan.Compute(state, resolved);
-        var expected = state.Stacks.GetValueOrDefault(resolved.Name)?.Revision ?? 0;
-        var put = new Operation { PutStack = new PutStack { Spec = resolved, ExpectedRevision = expected, Secrets = { contents }, ChecksVolumeNames = true } };
-        var change = new Change
-        {
-            RequestId = request.RequestId, Operations = { put, images.RecordMade(resolved.Services, state) },
-        };
-        var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
-        if (result.Refusal is not { } refusal)
-            return new ApplyStackResponse
-            {
-                Revision = result.Revision, Actions = { actions }, Warnings = { warnings }, Resolved = resolved,
-                Files = sent.Answer,
-            };
-        throw refusal.Kind == RefusalKind.Conflict && store.State.Stacks.GetValueOrDefault(resolved.Name)?.Revision != expected
-            ? new RpcException(new Status(StatusCode.Aborted, refusal.Message))
-            : Refusals.Of(refusal);
+        var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        if (stack.Files.Needed.Count == 0)
+            return await CommitAsync(stack, request.RequestId, caller, cancellation);
+        // Nothing was applied, so the call needs no audit record.
+        caller.Actor.Call = null;
+        return new() { Files = stack.Files };
+    }
+
+    public async Task<ApplyStackResponse> RevertAsync(
+        RevertStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
+        var apply = (request.Number == 0 ? applies.SkipLast(1) : applies.Where(a => a.Number == request.Number))
+            .LastOrDefault() ?? throw Refusals.NotFound(
+                $"stack {request.Stack} has no {(request.Number == 0 ? "earlier apply" : $"apply {request.Number}")}; "
+                + $"`orc stack history {request.Stack}` lists those that are kept");
+        caller.Actor.Call?.Action += $" to apply {apply.Number}";
+        var spec = EarlierApplies.Restore(state, apply);
+        resolver.Confine(caller, state).Check(spec);
+        StackResolver.Validate(spec, state);
+        var stack = new ResolvedStack(spec, state, [], [.. PartedData.Warnings(state, spec)], new());
+        return await CommitAsync(stack, request.RequestId, caller, cancellation);
     }
 
     public async Task<RemoveStackResponse> RemoveAsync(
@@ -66,84 +58,42 @@ internal sealed class Stacks(
     {
         var remove = new Operation { RemoveStack = new RemoveStack { Name = request.Name } };
         var result = await proposals.ProposeAsync(remove, request.RequestId, caller.Actor, cancellation);
-        return result.Refusal is null ? new RemoveStackResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+        return result.Refusal is null ? new() { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
     }
 
-    public static ListStacksResponse List(ClusterState state) => new() { Stacks = { state.Stacks.Values } };
-
-    /// <summary>
-    /// Sends the state of a stack until the caller disconnects or this server stops leading. Without the second
-    /// condition, a server that is cut off would send an outdated state for ever.
-    /// </summary>
-    public async Task WatchAsync(string stack, IServerStreamWriter<WatchStackResponse> responses, CancellationToken cancellation)
+    public async Task<StackHistory> ListAppliesAsync(
+        ListAppliesRequest request, Caller _, CancellationToken cancellation)
     {
-        var work = await leader.CurrentAsync(cancellation);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
-        await store.ReadBarrierAsync(stop.Token);
-        await SendChangesAsync(stack, responses, stop.Token);
+        await store.ReadBarrierAsync(cancellation);
+        return new() { Applies = { EarlierApplies.Describe(AppliesOf(store.State, request.Stack)) } };
     }
 
-    private async Task SendChangesAsync(string stack, IServerStreamWriter<WatchStackResponse> responses,
-        CancellationToken cancellation)
+    public static IReadOnlyList<StackApply> AppliesOf(ClusterState state, string name) => EarlierApplies.Of(
+        state, state.Stacks.GetValueOrDefault(name)
+            ?? throw Refusals.NotFound($"stack {name}: there is no such stack"));
+
+    private async Task<ApplyStackResponse> CommitAsync(
+        ResolvedStack stack, string requestId, Caller caller, CancellationToken cancellation)
     {
-        var state = store.State;
-        WatchStackResponse? sent = null;
-        while (true)
+        var actions = StackPlan.Compute(stack.State, stack.Spec);
+        caller.Actor.Call?.Action += ": " + string.Join(", ", actions.Where(a => a.Verb != PlannedVerb.Unchanged)
+            .Select(a => $"{a.Verb.ToString().ToLowerInvariant()} {a.Kind} {a.Name}").DefaultIfEmpty("no changes"));
+        var result = await proposals.ProposeAsync(ChangeOf(stack, requestId, caller), caller.Actor, cancellation);
+        return result.Refusal is { } refusal ? throw Refusals.Of(refusal) : new()
         {
-            var seen = Seen(state, stack);
-            var revision = seen.Revision;
-            // The revision is ignored in this comparison, because every change of the cluster raises it, even if it
-            // does not concern the stack.
-            seen.Revision = sent?.Revision ?? 0;
-            if (!seen.Equals(sent))
-            {
-                seen.Revision = revision;
-                await responses.WriteAsync(seen, cancellation);
-                sent = seen;
-            }
-            await Task.Delay(s_watchPause, cancellation);
-            state = await store.WaitForRevisionAfterAsync(state.Revision, cancellation);
-        }
-    }
-
-    internal static WatchStackResponse Seen(ClusterState state, string stack)
-    {
-        var services = state.Services.Values.Where(s => s.Stack == stack && s.Run is null).ToList();
-        return new WatchStackResponse
-        {
-            Revision = state.Revision,
-            Exists = state.Stacks.ContainsKey(stack),
-            StackRevision = state.Stacks.GetValueOrDefault(stack)?.Revision ?? 0,
-            Services = { services.Select(s => Services.StatusOf(state, s)) },
-            Replicas = { services.SelectMany(s => state.ReplicasOf(s.Id).All) },
+            Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Resolved = stack.Spec,
+            Files = stack.Files,
         };
     }
 
-    private async Task<(StackSpec Resolved, IReadOnlyList<Secret> Contents, ClusterState State, IReadOnlyList<string> Warnings)> ResolveAsync(
-        StackSpec? spec, ImageHints hints, CancellationToken cancellation)
+    private Change ChangeOf(ResolvedStack stack, string requestId, Caller caller)
     {
-        if (spec is null)
-            throw Refusals.Invalid("stack: spec is missing");
-        var resolved = spec.Clone();
-        TimeZones.Resolve(resolved);
-        var chosen = FreePorts.Choose(resolved, store.State);
-        if (StackValidation.Validate(resolved, store.State) is { Count: > 0 } errors)
-            throw Refusals.Invalid(string.Join("\n", errors));
-        var warnings = await images.ResolveAsync(resolved, store.State, cancellation, hints: hints);
-        await store.ReadBarrierAsync(cancellation);
-        var state = store.State;
-        LevelRules.Reduce(resolved, state.FormatLevel);
-        KeptVolumes.Resolve(state, resolved);
-        warnings = [.. warnings, .. PartedData.Warnings(state, resolved)];
-        var contents = StackSecrets.Seal(resolved, state, key);
-        byte[] Open(string version) => key().Open(contents.FirstOrDefault(s => s.Version == version) ?? state.Secrets[version])
-            ?? throw Refusals.Precondition(
-                "a secret of this stack cannot be read, because it was encrypted with a key that this server does not "
-                + "have");
-        OptionSecrets.Check(resolved, Open);
-        if (AcmeSettings.Of(state).ErrorFor(resolved) is { } error)
-            throw Refusals.Precondition(error);
-        var taken = leader.Current?.Sessions.Machines.TakenPortsOf(resolved, state) ?? [];
-        return (resolved, contents, state, [.. chosen, .. warnings, .. RouteCertificates.Check(resolved, Open, TimeProvider.System.GetUtcNow()), .. taken]);
+        var put = new PutStack
+        {
+            Spec = stack.Spec, Secrets = { stack.Contents }, ChecksVolumeNames = true, AppliedBy = caller.Name,
+            ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
+        };
+        var made = images.RecordMade(stack.Spec.Services, stack.State);
+        return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };
     }
 }

@@ -16,10 +16,10 @@ internal sealed class StoredVolumeBackups(
 
     private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(2);
 
-    public async Task<ListVolumeBackupsResponse> ListAsync(VolumeScheduleName name, CancellationToken cancellation)
+    public async Task<ListVolumeBackupsResponse> ListAsync(
+        VolumeScheduleName name, Caller caller, CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
-        var state = store.State;
+        var state = await store.ReadAsync(caller, cancellation);
         if (name.Volume.Length == 0)
             return Overview(state);
         var schedule = VolumeScheduling.Find(state, name.Volume, name.Node);

@@ -4,13 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Calls;
 
 /// <summary>
-/// The caller of a request. It is known from its certificate, or from the headers of the server that forwarded the
-/// request.
+/// The caller of a request. It is known from its certificate or token, or from the headers of the server that
+/// forwarded the request.
 /// </summary>
 internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint Peer)
 {
@@ -31,6 +32,44 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
     /// certificate, or join again and keep its node id.
     /// </summary>
     public bool IsFormerNode => Role is null && Id.Length > 0;
+
+    /// <summary>The address of the client, also if a follower or the HTTP API has passed the call on.</summary>
+    public string Address { get; init; } = "";
+
+    /// <summary>The session or token of a caller without a certificate.</summary>
+    public Login? Login { get; init; }
+
+    public Rights Rights
+    {
+        get => Role == Transport.Role.Admin ? Rights.All : field ?? Rights.None;
+        init;
+    }
+
+    /// <summary>The stack for which the call was admitted; empty if it concerns no single one.</summary>
+    public string Stack { get; init; } = "";
+
+    /// <summary>Tells which stacks the call may work on. Null means all.</summary>
+    public Func<string, bool>? Reaches { get; init; }
+
+    /// <summary>True if the caller accepts the state of a follower.</summary>
+    public bool AcceptsStale { get; init; }
+
+    /// <summary>The name in audit records. It is empty for a stranger.</summary>
+    public string Name => Login is not null ? AccountRecords.NameOf(Login)
+        : Role is { } role ? $"{(role == Transport.Role.Admin ? "context" : role.Name())}:{Id}" : "";
+
+    /// <summary>Returns the part of a state that the call may work on.</summary>
+    public ClusterState See(ClusterState state) => Reaches is null ? state : StateView.Of(state, Reaches);
+
+    /// <exception cref="RpcException">The caller lacks the right.</exception>
+    public void Need(Right right, string stack)
+    {
+        if (!Rights.Has(right, stack))
+            throw Lacks(right, stack == Rights.Cluster ? " on the whole cluster" : $" on stack {stack}");
+    }
+
+    public RpcException Lacks(Right right, string place = "") => Refusals.Denied(
+        $"permission denied: {Name} lacks {Rights.Describe(right)}{place}; `orc auth status` shows your roles");
 
     public static Caller Of(HttpContext context, Credentials mine)
     {
@@ -60,16 +99,24 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
     public Caller WithoutRole() => this with { Role = null, Id = Role is null or Transport.Role.Agent ? Id : "" };
 
     /// <summary>The caller as the author of a change.</summary>
-    public Actor Actor => new()
+    public Actor Actor
+    {
+        get => field ?? CreateActor();
+        init;
+    }
+
+    private Actor CreateActor() => new()
     {
         Kind = Role switch
         {
+            _ when Login is not null => ActorKind.ActorPerson,
             Transport.Role.Admin => ActorKind.ActorPerson,
             Transport.Role.Server => ActorKind.ActorServer,
             Transport.Role.Agent => ActorKind.ActorAgent,
             _ => IsFormerNode ? ActorKind.ActorAgent : ActorKind.ActorUnknown,
         },
-        Name = Id,
+        Name = Login is null ? Id : Name,
+        Login = Login?.Id ?? "",
     };
 
     public static Caller Of(HttpContext context) => (Caller)context.Items[typeof(Caller)]!;
@@ -85,6 +132,7 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
         (IdHeader, Id),
         (UntilHeader, Until.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)),
         (SerialHeader, Serial),
+        (FrontHeaders.Address, Address),
     ];
 
     private static string FormerNode(X509Certificate2? certificate, Credentials mine) =>

@@ -7,6 +7,9 @@ namespace Orchestrator.Control.Calls;
 /// </summary>
 internal static class Lookup
 {
+    /// <summary>The name of the stack for runs that users start without naming a service of a stack.</summary>
+    public const string RunStack = "run";
+
     /// <summary>
     /// Finds a service by "stack/name", "stack_name", or a name that only one stack has. If <paramref name="stack"/> is
     /// not empty, only this stack is searched.

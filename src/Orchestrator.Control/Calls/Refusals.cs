@@ -16,6 +16,13 @@ internal static class Refusals
 
     public static RpcException Unavailable(string sentence) => new(new Status(StatusCode.Unavailable, sentence));
 
+    public static RpcException Denied(string sentence) => new(new Status(StatusCode.PermissionDenied, sentence));
+
+    public static RpcException Unauthenticated(string sentence) =>
+        new(new Status(StatusCode.Unauthenticated, sentence));
+
+    public static RpcException TooMany(string sentence) => new(new Status(StatusCode.ResourceExhausted, sentence));
+
     public static RpcException Of(Refusal refusal) => new(new Status(CodeOf(refusal.Kind), refusal.Message));
 
     private static StatusCode CodeOf(RefusalKind kind) => kind switch
@@ -23,6 +30,7 @@ internal static class Refusals
         RefusalKind.NotFound => StatusCode.NotFound,
         RefusalKind.Conflict => StatusCode.Aborted,
         RefusalKind.Invalid => StatusCode.InvalidArgument,
+        RefusalKind.Forbidden => StatusCode.PermissionDenied,
         RefusalKind.StaleTerm => StatusCode.Unavailable,
         _ => StatusCode.FailedPrecondition,
     };

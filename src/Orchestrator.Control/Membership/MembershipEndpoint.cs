@@ -4,9 +4,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Access;
 using Orchestrator.Control.Api;
+using Orchestrator.Control.Audit;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Examining;
+using Orchestrator.Control.HttpApi;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
@@ -37,6 +39,19 @@ internal sealed class MembershipEndpoint(
         return new RemoveServerResponse();
     }
 
+    public required AuditWriter Audit { private get; init; }
+
+    public required WebUpkeep Web { private get; init; }
+
+    public override async Task<Nothing> RecordAudit(AuditRecords request, ServerCallContext context)
+    {
+        await Audit.CommitAsync(request, context.CancellationToken);
+        return new();
+    }
+
+    public override Task<WebServerStatus> DescribeWeb(DescribeWebRequest request, ServerCallContext context) =>
+        Web.DescribeAsync(request.Revision, context.CancellationToken);
+
     public override Task<GetDataKeyResponse> GetDataKey(GetDataKeyRequest request, ServerCallContext context) =>
         store.State.Cluster is { LockedKey.IsEmpty: false }
             ? throw Refusals.Precondition(
@@ -49,6 +64,9 @@ internal sealed class MembershipEndpoint(
         if (store.State.Cluster?.DataKeyId is { Length: > 0 } id && id != unlocked.Id)
             throw Refusals.Invalid($"the given key is data key {unlocked.Id}, but the cluster uses data key {id}");
         key.Take(unlocked);
+        // A rotation may use the new key only when all servers have stored it.
+        if (unlocked.OtherIds.Any() && store.State.Cluster is { } cluster)
+            key.Follow(cluster);
         return Task.FromResult(new PutDataKeyResponse());
     }
 

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Validation;
 using Orchestrator.Model.Volumes;
@@ -14,7 +15,8 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
 {
     /// <exception cref="Grpc.Core.RpcException">The nodes need files that the client cannot send.</exception>
     public async Task<ResolvedFiles> ResolveAsync(
-        StackSpec spec, ProjectOffer? offer, ClusterState state, CancellationToken cancellation)
+        StackSpec spec, ProjectOffer? offer, ClusterState state, Func<string, bool> mayReadOnNodes,
+        CancellationToken cancellation)
     {
         var resolved = new ResolvedFiles();
         var current = offer is null ? SentMounts.Current(state, spec.Name).ToList() : [];
@@ -22,20 +24,21 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         if (offer is not { Paths.Count: > 0 })
             return resolved;
         Check(offer);
+        var asked = new ProjectOffer { Paths = { offer.Paths.Where(path => mayReadOnNodes(path.Path)) } };
         if (state.FormatLevel < FormatLevel.Third)
             resolved.Warnings.Add(LevelRules.TooEarly("sending the files beside the compose file"));
         else
-            Resolve(spec, offer, state, await NodeFindings.AskAsync(relay, state, offer, cancellation), resolved);
+            Resolve(spec, offer, state, await NodeFindings.AskAsync(relay, state, asked, cancellation), resolved);
+        PrivateFiles.Move(spec, mayReadOnNodes);
         return resolved;
     }
 
     /// <summary>Adds the place and the key of a large archive to the content that an agent gets.</summary>
     public static SecretContent Complete(ClusterState state, SecretContent secret, DataKey key)
     {
-        var files = StoredFiles.Parser.ParseFrom(secret.Content);
+        var files = key.OpenFiles(state.Secrets[secret.Version])!;
         if (files.Archive.IsEmpty && FileBlobs.Find(state, secret.Version) is { } blob)
-            (files.BlobDigest, files.BlobSize, files.BlobKey) =
-                (blob.Digest, blob.Size, ByteString.CopyFrom(key.KeyOfFiles(secret.Version)));
+            (files.BlobDigest, files.BlobSize) = (blob.Digest, blob.Size);
         return new() { Version = secret.Version, Content = files.ToByteString() };
     }
 
@@ -56,13 +59,13 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         StackSpec spec, ProjectOffer offer, ClusterState state, NodeFindings findings, ResolvedFiles resolved)
     {
         var decisions = offer.Paths.Select(path => (Path: path, Decision: new Sending(
-            state, spec.Name, path, VersionOf(spec.Name, path), findings.Of(path.Path)).Decide())).ToList();
+            state, spec.Name, path, VersionOf(state, spec.Name, path), findings.Of(path.Path)).Decide())).ToList();
         if (decisions.Select(d => d.Decision.Error).OfType<string>().ToList() is [_, ..] errors)
             throw Refusals.Invalid(string.Join('\n', errors));
         SentMounts.Set(spec, source => decisions.Find(d => d.Path.Sources.Contains(source)).Decision?.Files);
         resolved.Warnings.AddRange(decisions.SelectMany(d => d.Decision.Warnings));
         foreach (var (path, decision) in decisions)
-            if (decision.Files is { } files && files.Version == VersionOf(spec.Name, path))
+            if (decision.Files is { } files && files.Version == VersionOf(state, spec.Name, path))
                 Store(spec.Name, path, files, state, resolved);
         if (decisions.Exists(d => d.Decision.Files is not null))
             resolved.Warnings.AddRange(
@@ -71,8 +74,17 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
                 select $"the agent of node {node.Hostname} is too old to receive files; upgrade it");
     }
 
-    private string? VersionOf(string stack, OfferedPath path) =>
-        path.Digest.IsEmpty ? null : key().VersionOfFiles(stack, path.Path, path.Digest.Span);
+    private string? VersionOf(ClusterState state, string stack, OfferedPath path)
+    {
+        var version = path.Digest.IsEmpty ? null : key().VersionOfFiles(stack, path.Path, path.Digest.Span);
+        if (version is null || state.Secrets.ContainsKey(version))
+            return version;
+        // Files from before a rotation of the data key keep their version, so that nothing restarts.
+        return state.Secrets.Values.FirstOrDefault(known =>
+            (known.Kind, known.Stack, known.Name) == (SecretKind.ProjectFiles, stack, path.Path)
+            && key().OpenFiles(known) is { } files && files.Digest == path.Digest
+            && (!files.Archive.IsEmpty || FileBlobs.Find(state, known.Version) is not null))?.Version ?? version;
+    }
 
     // A known archive is requested again if the nodes with its copies are gone.
     private void Store(string stack, OfferedPath path, SentFiles files, ClusterState state, ResolvedFiles resolved)
@@ -80,6 +92,7 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         var known = state.Secrets.GetValueOrDefault(files.Version);
         var content = known is not null && key().Open(known) is { } bytes ? StoredFiles.Parser.ParseFrom(bytes)
             : new() { Archive = path.Archive, CreatedMs = time.GetUtcNow().ToUnixTimeMilliseconds() };
+        content.Digest = path.Digest;
         if (known is null)
             resolved.Contents.Add(key().SealFiles(stack, files, content));
         if (content.Archive.IsEmpty && FileBlobs.Find(state, files.Version) is null)

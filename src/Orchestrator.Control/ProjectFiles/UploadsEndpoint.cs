@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
@@ -25,8 +26,28 @@ internal sealed class UploadsEndpoint(
 
     // Each upload is held in memory.
     private readonly SemaphoreSlim _turns = new(2);
+    private readonly ConcurrentDictionary<string, bool> _busyStacks = [];
 
     public override async Task<UploadFilesResponse> Upload(
+        IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context)
+    {
+        // The deployers of one stack must not take all turns.
+        var caller = Caller.Of(context);
+        if (caller.Rights.OwnsCluster)
+            return await UploadInTurnAsync(requests, context);
+        if (!_busyStacks.TryAdd(caller.Stack, true))
+            throw Refusals.TooMany($"another apply uploads files of stack {caller.Stack}; try again");
+        try
+        {
+            return await UploadInTurnAsync(requests, context);
+        }
+        finally
+        {
+            _busyStacks.TryRemove(caller.Stack, out _);
+        }
+    }
+
+    private async Task<UploadFilesResponse> UploadInTurnAsync(
         IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);

@@ -3,9 +3,11 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Building;
+using Orchestrator.Model.Users;
 
 namespace Orchestrator.Control.Relaying;
 
@@ -16,6 +18,22 @@ internal sealed class NodeRelay(ReplicatedStore store, Leader leader)
     {
         await store.ReadBarrierAsync(cancellation);
         return store.State;
+    }
+
+    /// <summary>Returns the part of the state that the call may work on.</summary>
+    public Task<ClusterState> ReadStateAsync(ServerCallContext context) =>
+        store.ReadAsync(Caller.Of(context), context.CancellationToken);
+
+    public Confinement Confine(ServerCallContext context) =>
+        new(Caller.Of(context), store.State, leader.Current?.Sessions.Images.Nodes);
+
+    /// <summary>Finds the node for a build. Only the cluster's owner may choose one that takes no builds.</summary>
+    public async Task<Node> FindBuilderAsync(ServerCallContext context)
+    {
+        var node = await FindNamedAsync(context);
+        if (!BuildNodes.IsAllowed(node, store.State.Nodes.Values) || node.Availability != Availability.Active)
+            Caller.Of(context).Need(Right.Own, Rights.Cluster);
+        return node;
     }
 
     /// <summary>Finds the node that the header of a call names.</summary>

@@ -1,5 +1,9 @@
 using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Policies;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Relaying;
 
@@ -8,8 +12,42 @@ internal sealed class RelayedBuilds(NodeRelay relay) : LocalBuilds.LocalBuildsBa
 {
     public override async Task Build(
         IAsyncStreamReader<BuildInput> requests, IServerStreamWriter<BuildOutput> responses,
-        ServerCallContext context) => await relay.CallAsync<BuildOutput>(
-        await relay.FindNamedAsync(context), requests.ReadAllAsync(), responses.WriteAsync, context);
+        ServerCallContext context)
+    {
+        if (!await requests.MoveNext(context.CancellationToken) || requests.Current.Options is null)
+            throw Refusals.Invalid("the first message of a build must contain its options");
+        var state = await relay.ReadStateAsync(context.CancellationToken);
+        if (relay.Confine(context) is { IsOn: true } confinement)
+            requests.Current.Options = Confine(requests.Current.Options, confinement, state);
+        await relay.CallAsync<BuildOutput>(
+            await relay.FindBuilderAsync(context), RelayedContainers.FromCurrent(requests), responses.WriteAsync,
+            context);
+    }
+
+    // The node checks the steps, because they depend on arguments and on the triggers of base images.
+    private static BuildOptions Confine(BuildOptions sent, Confinement confinement, ClusterState state)
+    {
+        var options = confinement.Copy(sent, BuildOptions.Parser);
+        options.Scope = confinement.Scope;
+        foreach (var tag in options.Tags)
+            confinement.Demand(() => [options.Scope.NeedToBuild(ImageReference.Complete(tag))]);
+        confinement.Demand(() => [NeedOfNetwork(options.Network, options.Scope.Stack, state)]);
+        var quota = state.Accounts.PolicyOf(options.Scope.Stack).Quota ?? new();
+        options.MemoryBytes = (long)Limit(options.MemoryBytes, quota.MemoryBytes);
+        options.Cpus = Limit(options.Cpus * 1e9, quota.NanoCpus) / 1e9;
+        return options;
+    }
+
+    private static Need? NeedOfNetwork(string network, string stack, ClusterState state) => network switch
+    {
+        "" or "default" or "bridge" or "none" => null,
+        "host" => new("the build's network", "namespace", "network"),
+        _ => state.Networks.GetValueOrDefault(network)?.Stack == stack ? null
+            : new("the build's network", "network", network),
+    };
+
+    private static double Limit(double asked, long quota) =>
+        quota == 0 || (asked >= 1 && asked < quota) ? asked : quota;
 
     public override async Task<PruneBuildCacheResponse> PruneCache(
         PruneBuildCacheRequest request, ServerCallContext context) => await relay.AskAsync<PruneBuildCacheResponse>(

@@ -38,20 +38,22 @@ internal sealed class RelayedContainers(NodeRelay relay) : LocalContainers.Local
     {
         if (!await requests.MoveNext(context.CancellationToken))
             throw Refusals.Invalid("the first message of a forwarded connection must name the replica");
-        var state = await relay.ReadStateAsync(context.CancellationToken);
+        var state = await relay.ReadStateAsync(context);
         var replica = RunningReplicas.Find(state, requests.Current.Name)[0];
+        relay.Confine(context).CheckShell(replica);
         requests.Current.Name = replica.Id;
         await relay.CallAsync<PortData>(
             Lookup.Node(state, replica.NodeId), FromCurrent(requests), responses.WriteAsync, context);
     }
 
-    private static IAsyncEnumerable<IMessage> FromCurrent<T>(IAsyncStreamReader<T> requests)
+    public static IAsyncEnumerable<IMessage> FromCurrent<T>(IAsyncStreamReader<T> requests)
         where T : class, IMessage => requests.ReadAllAsync().Prepend(requests.Current);
 
     private async Task<(Node Node, string Id)> FindAsync(string name, ServerCallContext context)
     {
-        var state = await relay.ReadStateAsync(context.CancellationToken);
+        var state = await relay.ReadStateAsync(context);
         var replica = RunningReplicas.FindOne(state, name);
+        relay.Confine(context).CheckShell(replica);
         return (Lookup.Node(state, replica.NodeId), replica.Id);
     }
 }

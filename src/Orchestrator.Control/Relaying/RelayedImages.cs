@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
 
@@ -6,21 +7,34 @@ namespace Orchestrator.Control.Relaying;
 /// <summary>Passes the calls about images that belong to a build on to the node that the client names.</summary>
 internal sealed class RelayedImages(NodeRelay relay) : LocalImages.LocalImagesBase
 {
-    public override async Task<LocalImage> Inspect(ImageName request, ServerCallContext context) =>
-        await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
+    public override async Task<LocalImage> Inspect(ImageName request, ServerCallContext context)
+    {
+        request.Name = relay.Confine(context).CheckImage(request.Name);
+        return await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
+    }
 
-    public override async Task Push(
-        PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context) =>
-        await relay.CallAsync<PushImageResponse>(
-            await relay.FindNamedAsync(context), NodeRelay.Only(request), responses.WriteAsync, context);
+    public override Task Push(
+        PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context)
+    {
+        request.Reference = relay.Confine(context).CheckImage(request.Reference);
+        return PassAsync(request, responses, context);
+    }
 
-    public override async Task Save(
-        SaveImagesRequest request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context) =>
-        await relay.CallAsync<CopyChunk>(
-            await relay.FindNamedAsync(context), NodeRelay.Only(request), responses.WriteAsync, context);
+    public override Task Save(
+        SaveImagesRequest request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context)
+    {
+        var names = request.Names.Select(relay.Confine(context).CheckImage);
+        return PassAsync(new SaveImagesRequest { Names = { names }, Platform = request.Platform }, responses, context);
+    }
 
-    public override async Task ExportImage(
-        ImageName request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context) =>
-        await relay.CallAsync<CopyChunk>(
+    public override Task ExportImage(
+        ImageName request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context)
+    {
+        request.Name = relay.Confine(context).CheckImage(request.Name);
+        return PassAsync(request, responses, context);
+    }
+
+    private async Task PassAsync<T>(IMessage request, IServerStreamWriter<T> responses, ServerCallContext context)
+        where T : IMessage<T>, new() => await relay.CallAsync<T>(
             await relay.FindNamedAsync(context), NodeRelay.Only(request), responses.WriteAsync, context);
 }

@@ -4,7 +4,7 @@ using Orchestrator.Control.Leading;
 
 namespace Orchestrator.Control.Relaying;
 
-/// <summary>The gRPC services by which clients work on nodes. Only administrators call them, at the leader.</summary>
+/// <summary>The gRPC services by which clients work on nodes. The leader answers them.</summary>
 internal static class RelayedServices
 {
     public static object[] Create(NodeRelay relay, Leader leader) =>

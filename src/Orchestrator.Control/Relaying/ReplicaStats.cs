@@ -17,7 +17,7 @@ internal sealed class ReplicaStats(NodeRelay relay, ServerCallContext context)
         for (var isFirst = true; isFirst || request.Stream; isFirst = false)
         {
             await Task.Delay(isFirst ? TimeSpan.Zero : s_pause, cancellation);
-            var state = await relay.ReadStateAsync(cancellation);
+            var state = await relay.ReadStateAsync(context);
             var replicas = request.Names.Count == 0 ? state.Replicas.Values.Where(Lookup.IsRunning)
                 : request.Names.SelectMany(name => Find(state, name, isFirst)).DistinctBy(r => r.Id);
             await responses.WriteAsync(await MeasureAsync(state, [.. replicas]), cancellation);

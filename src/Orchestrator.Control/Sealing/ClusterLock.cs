@@ -45,10 +45,17 @@ internal sealed class ClusterLock(HeldKey held, Identity identity, ReplicatedSto
         var key = unlockKey.Unlock(cluster.LockedKey.Span) ?? throw Refusals.Invalid("this is not the unlock key of this cluster, or it was replaced since (--rotate)");
         held.Take(key);
         var response = new UnlockClusterResponse();
-        var request = new PutDataKeyRequest { DataKey = UnsafeByteOperations.UnsafeWrap(key.ToBytes()) };
-        foreach (var (server, failure) in await AskOthersAsync(cluster, (client, options) => client.PutDataKeyAsync(request, options).ResponseAsync, cancellation))
+        foreach (var (server, failure) in await SendKeyAsync(cluster, key, cancellation))
             (failure is null ? response.Unlocked : response.Missed).Add(failure is null ? server.Hostname : $"{server.Hostname}: {failure}");
         return response;
+    }
+
+    public Task<(ServerMember Server, string? Failure)[]> SendKeyAsync(
+        Cluster cluster, DataKey key, CancellationToken cancellation)
+    {
+        var request = new PutDataKeyRequest { DataKey = UnsafeByteOperations.UnsafeWrap(key.ToBytes()) };
+        return AskOthersAsync(
+            cluster, (client, options) => client.PutDataKeyAsync(request, options).ResponseAsync, cancellation);
     }
 
     internal static string? Refusal(LockVerb verb, bool isLocked) => (verb, isLocked) switch
@@ -67,6 +74,7 @@ internal sealed class ClusterLock(HeldKey held, Identity identity, ReplicatedSto
         Cluster cluster, byte[] locked, Caller caller, CancellationToken cancellation)
     {
         var change = new LockDataKey { LockedKey = UnsafeByteOperations.UnsafeWrap(locked), InsteadOf = cluster.LockedKey };
+        change.KeyId = cluster.DataKeyId;
         var result = await proposals.ProposeAsync(
             new Operation { LockDataKey = change }, "", caller.Actor, cancellation);
         return result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
@@ -77,7 +85,8 @@ internal sealed class ClusterLock(HeldKey held, Identity identity, ReplicatedSto
     /// find the key, and start unlocked.
     /// </summary>
     /// <returns>The servers that have not confirmed the removal, with the reasons.</returns>
-    private async Task<IEnumerable<string>> FollowersMissedAsync(Cluster cluster, ulong revision, CancellationToken cancellation)
+    public async Task<IEnumerable<string>> FollowersMissedAsync(
+        Cluster cluster, ulong revision, CancellationToken cancellation)
     {
         held.Follow(store.State.Cluster!);
         var request = new FollowLockRequest { Revision = revision };

@@ -70,8 +70,9 @@ internal sealed class HeldKey
     {
         lock (_lock)
         {
-            if (_key is null || _key.Id != cluster.DataKeyId)
+            if (_key?.Prefer(cluster.DataKeyId) is not { } key)
                 return;
+            _key = key.Without(cluster.RetiredKeyIds);
             if (cluster.LockedKey.IsEmpty && !IsWritten())
                 Write(_key);
             else if (!cluster.LockedKey.IsEmpty && !_isKeptOnDisk)
@@ -98,7 +99,7 @@ internal sealed class HeldKey
 
     /// <summary>Returns the key that decrypts the cluster's secrets, or null if this server does not have it.</summary>
     public DataKey? Find(Cluster? cluster) =>
-        Current is { } key && (cluster is null || cluster.DataKeyId.Length == 0 || cluster.DataKeyId == key.Id) ? key : null;
+        cluster is { DataKeyId: { Length: > 0 } id } ? Current?.Prefer(id) : Current;
 
     /// <summary>Returns the key that decrypts the cluster's secrets.</summary>
     /// <exception cref="Grpc.Core.RpcException">This server cannot read secrets. The message says what to

@@ -14,7 +14,8 @@ internal static class StackSecrets
 {
     /// <returns>The encrypted secrets that are not yet in the state.</returns>
     /// <exception cref="Grpc.Core.RpcException">An external secret does not exist in the cluster.</exception>
-    public static IReadOnlyList<Secret> Seal(StackSpec spec, ClusterState state, Func<DataKey> key)
+    public static IReadOnlyList<Secret> Seal(
+        StackSpec spec, ClusterState state, Func<DataKey> key, bool namesOthers = true)
     {
         var contents = new List<Secret>();
         var routes = spec.Services.SelectMany(s => s.Http).Where(r => r.Certificate.Length > 0).ToList();
@@ -25,10 +26,11 @@ internal static class StackSecrets
         foreach (var secret in spec.Secrets)
         {
             if (secret.ExternalName.Length > 0)
-                secret.Version = Existing(secret, state).Version;
+                secret.Version = Existing(secret, state, namesOthers).Version;
             else
             {
                 var made = key().Seal(secret.Kind, spec.Name, secret.Name, secret.Content.Span, secret.Template);
+                made = FindEqual(made, secret.Content, state, key()) ?? made;
                 secret.Version = made.Version;
                 if (used.Contains((secret.Kind, secret.Name)) && !state.Secrets.ContainsKey(made.Version))
                     contents.Add(made);
@@ -44,14 +46,21 @@ internal static class StackSecrets
         return contents;
     }
 
+    // Versions depend on the data key. A content from before a rotation keeps its version, so that nothing restarts.
+    private static Secret? FindEqual(Secret made, ByteString content, ClusterState state, DataKey key) =>
+        state.Secrets.GetValueOrDefault(made.Version) ?? state.Secrets.Values.FirstOrDefault(known =>
+            (known.Kind, known.Stack, known.Name, known.Template) == (made.Kind, made.Stack, made.Name, made.Template)
+            && key.Open(known) is { } opened && content.Span.SequenceEqual(opened));
+
     private static string VersionOf(StackSpec spec, SecretKind kind, string name) => spec.Secrets.First(s => s.Kind == kind && s.Name == name).Version;
 
-    private static Secret Existing(SecretSpec secret, ClusterState state)
+    private static Secret Existing(SecretSpec secret, ClusterState state, bool namesOthers)
     {
         var kind = SecretRules.Name(secret.Kind);
         var own = state.Secrets.Values.Where(s => s.Newest && s.Kind == secret.Kind).ToList();
+        var names = string.Join(", ", own.Select(s => s.Name).Order(StringComparer.Ordinal));
         return own.Find(s => s.Name == secret.ExternalName) ?? throw Refusals.Precondition(
             $"{kind} {secret.Name}: the cluster has no {kind} '{secret.ExternalName}'; make it with: orc {kind} create {secret.ExternalName} FILE"
-            + (own.Count > 0 ? $" (there are: {string.Join(", ", own.Select(s => s.Name).Order(StringComparer.Ordinal))})" : ""));
+            + (own.Count > 0 && namesOthers ? $" (there are: {names})" : ""));
     }
 }

@@ -12,11 +12,11 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10), s_removal = TimeSpan.FromMinutes(2);
 
-    public async Task<ListClusterVolumesResponse> ListAsync(ListClusterVolumesRequest request, CancellationToken cancellation)
+    public async Task<ListClusterVolumesResponse> ListAsync(
+        ListClusterVolumesRequest request, Caller caller, CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
-        await store.ReadBarrierAsync(cancellation);
-        var state = store.State;
+        var state = await store.ReadAsync(caller, cancellation);
         var volumes = request.Names.Count == 0 ? state.Volumes.Values : request.Names.Select(n => VolumeLookup.Find(state, n)).OfType<Volume>();
         var shown = volumes.SelectMany(v => v.Copies.Select(c => Show(state, v, c))).ToList();
         if (request.Sizes)

@@ -5,6 +5,7 @@ using Orchestrator.Control;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Transport;
+using Orchestrator.Web;
 
 namespace Orchestrator.Tests.Control;
 
@@ -22,6 +23,8 @@ internal sealed class ServerGroup : IAsyncDisposable
     private int _started;
 
     public IReadOnlyList<ControlServer> Servers => _servers;
+
+    public string Root => _directory.FullName;
 
     public HeartbeatRule Heartbeat { get; init; } = s_patient;
 
@@ -62,6 +65,7 @@ internal sealed class ServerGroup : IAsyncDisposable
         Hostname = $"server{_started}",
         Heartbeat = Heartbeat,
         ElectionTimeout = ElectionTimeout,
+        RunWeb = WebFront.RunAsync,
     };
 
     public ServerOptions JoinOptions(string? token = null) => Options() with

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Net.Client;
 using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Roles;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Transport;
@@ -22,11 +23,14 @@ public sealed class AuthorizationTests
     [InlineData("/orchestrator.v1.Releases/Read", "agent server")]
     [InlineData("/orchestrator.v1.Releases/CallServer", "server")]
     [InlineData("/orchestrator.v1.Other/Call", "")]
+    [InlineData("/orchestrator.v1.LocalContainers/Create", "")]
+    [InlineData("/orchestrator.v1.api/liststacks", "")]
     [InlineData("/", "")]
     public void Only_these_roles_may_call(string path, string allowed)
     {
         foreach (var name in new[] { "admin", "agent", "server", "nobody" })
-            Assert.Equal(allowed.Split(' ').Contains(name), Permissions.Refusal(path, RoleNames.Parse(name)) is null);
+            Assert.Equal(
+                allowed.Split(' ').Contains(name), MethodTable.Find(path).Refuse(RoleNames.Parse(name)) is null);
     }
 
     [Fact]

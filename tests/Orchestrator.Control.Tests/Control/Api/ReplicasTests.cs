@@ -1,4 +1,5 @@
 using Orchestrator.Control.Api;
+using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Tests.Model;
 using Xunit;
@@ -80,7 +81,7 @@ public sealed class ReplicasTests
         cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web", 2))));
         cluster.Settle();
 
-        var answer = Replicas.Why(cluster.State, "web.2");
+        var answer = Replicas.Why(cluster.State, Lookup.Replica(cluster.State, "web.2"));
 
         Assert.Equal(2, answer.Replica.Slot);
         Assert.Equal(answer.Replica.NodeId, answer.Nodes[0].NodeId);

@@ -1,0 +1,10 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Api;
+
+/// <summary>A spec that is ready to be applied.</summary>
+/// <param name="State">The state against which it was checked.</param>
+/// <param name="Contents">The encrypted secrets and files that the state lacks.</param>
+internal sealed record ResolvedStack(
+    StackSpec Spec, ClusterState State, IReadOnlyList<Secret> Contents, IReadOnlyList<string> Warnings,
+    ProjectAnswer Files);

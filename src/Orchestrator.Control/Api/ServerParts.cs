@@ -1,0 +1,13 @@
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Sealing;
+using Orchestrator.Control.Store;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Api;
+
+/// <summary>The parts of a server that all subjects of the API use.</summary>
+internal sealed record ServerParts(
+    ReplicatedStore Store, Proposals Proposals, Leader Leader, HeldKey HeldKey, Identity Identity, TimeProvider Time)
+{
+    public DataKey Key() => HeldKey.For(Store.State.Cluster);
+}

@@ -1,0 +1,43 @@
+using Orchestrator.Control.Backups;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Api;
+
+/// <summary>The methods for volumes and for backups.</summary>
+internal static class VolumeMethods
+{
+    public static void Bind(MethodBinder api, ServerParts parts)
+    {
+        var volumes = new VolumeList(parts.Store, parts.Proposals, parts.Leader);
+        var transfers = new VolumeTransfers(parts.Store, parts.Proposals, parts.Leader);
+        api.Unary<ListClusterVolumesRequest, ListClusterVolumesResponse>("Api/ListVolumes", volumes.ListAsync);
+        api.Unary<RemoveClusterVolumeRequest, RemoveClusterVolumeResponse>("Api/RemoveVolume", volumes.RemoveAsync);
+        api.Stream<SnapshotVolumeRequest, VolumeData>("Api/SnapshotVolume", transfers.SnapshotAsync);
+        api.Duplex<RestoreVolumeRequest, VolumeProgress>("Api/RestoreVolume", transfers.RestoreAsync);
+        api.Stream<MoveVolumeRequest, VolumeProgress>("Api/MoveVolume", transfers.MoveAsync);
+        BindSchedules(api, parts);
+        BindStored(api, new StoredVolumeBackups(parts.Store, transfers, parts.Key, parts.Time));
+    }
+
+    private static void BindSchedules(MethodBinder api, ServerParts parts)
+    {
+        var backup = new ClusterBackup(parts.Store, parts.Proposals, parts.HeldKey, parts.Time);
+        var ofCluster = new BackupSchedule(parts.Store, parts.Proposals, parts.Leader, parts.Key, parts.Time);
+        var ofVolumes = new VolumeScheduling(parts.Store, parts.Proposals, parts.Leader, parts.Key);
+        api.Stream<BackupClusterRequest, BackupData>("Api/BackupCluster", backup.WriteAsync);
+        api.Unary<ScheduleBackupsRequest, BackupRecord>("Api/ScheduleBackups", ofCluster.HandleAsync);
+        api.Unary<ScheduleVolumeRequest, VolumeSchedule>("Api/ScheduleVolumeBackups", ofVolumes.ScheduleAsync);
+        api.Unary<VolumeScheduleName, VolumeSchedule>(
+            "Api/BackupVolume", (name, _, stop) => ofVolumes.BackupNowAsync(name, stop));
+    }
+
+    private static void BindStored(MethodBinder api, StoredVolumeBackups stored)
+    {
+        api.Unary<VolumeScheduleName, ListVolumeBackupsResponse>("Api/ListVolumeBackups", stored.ListAsync);
+        api.Stream<RestoreVolumeBackupRequest, VolumeProgress>("Api/RestoreVolumeBackup", stored.RestoreAsync);
+        api.Stream<VerifyVolumeBackupRequest, VolumeProgress>(
+            "Api/VerifyVolumeBackup", (request, answers, _, stop) => stored.VerifyAsync(request, answers, stop));
+    }
+}

@@ -1,0 +1,64 @@
+using System.Buffers;
+using Google.Protobuf;
+using Grpc.AspNetCore.Server.Model;
+using Grpc.Core;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Calls;
+
+/// <summary>Connects gRPC methods to their handlers. Unlike a generated base class, it lets several subjects share one
+/// service. Each handler gets its caller.</summary>
+internal sealed class MethodBinder(ReplicatedStore store) : IServiceMethodProvider<MethodBinder>
+{
+    public const string Package = "orchestrator.v1";
+
+    private readonly List<Action<ServiceMethodProviderContext<MethodBinder>>> _methods = [];
+
+    /// <param name="name">Such as "Api/ApplyStack".</param>
+    public void Unary<TIn, TOut>(string name, Func<TIn, Caller, CancellationToken, Task<TOut>> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        _methods.Add(all => all.AddUnaryMethod(
+            Describe<TIn, TOut>(MethodType.Unary, name), [],
+            (_, request, call) => handle(request, Caller.Of(call), call.CancellationToken)));
+
+    /// <summary>Adds a method that answers from the caller's part of the state.</summary>
+    public void Read<TIn, TOut>(string name, Func<ClusterState, TIn, TOut> answer)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        Unary<TIn, TOut>(name, async (request, caller, stop) => answer(await store.ReadAsync(caller, stop), request));
+
+    public void Stream<TIn, TOut>(
+        string name, Func<TIn, IServerStreamWriter<TOut>, Caller, CancellationToken, Task> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        _methods.Add(all => all.AddServerStreamingMethod(
+            Describe<TIn, TOut>(MethodType.ServerStreaming, name), [],
+            (_, request, answers, call) => handle(request, answers, Caller.Of(call), call.CancellationToken)));
+
+    public void Duplex<TIn, TOut>(
+        string name, Func<IAsyncStreamReader<TIn>, IServerStreamWriter<TOut>, Caller, CancellationToken, Task> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        _methods.Add(all => all.AddDuplexStreamingMethod(
+            Describe<TIn, TOut>(MethodType.DuplexStreaming, name), [],
+            (_, requests, answers, call) => handle(requests, answers, Caller.Of(call), call.CancellationToken)));
+
+    public void OnServiceMethodDiscovery(ServiceMethodProviderContext<MethodBinder> context) =>
+        _methods.ForEach(add => add(context));
+
+    private static Method<TIn, TOut> Describe<TIn, TOut>(MethodType type, string name)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        new(type, $"{Package}.{name.Split('/')[0]}", name.Split('/')[1], MarshallerOf<TIn>(), MarshallerOf<TOut>());
+
+    private static Marshaller<T> MarshallerOf<T>()
+        where T : class, IMessage<T>, new()
+    {
+        var parser = new MessageParser<T>(() => new());
+        return new(Write, context => parser.ParseFrom(context.PayloadAsReadOnlySequence()));
+    }
+
+    private static void Write(IMessage message, SerializationContext context)
+    {
+        context.SetPayloadLength(message.CalculateSize());
+        message.WriteTo(context.GetBufferWriter());
+        context.Complete();
+    }
+}

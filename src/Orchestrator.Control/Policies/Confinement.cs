@@ -1,0 +1,113 @@
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Model;
+using Orchestrator.Model.Copying;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Sharing;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Control.Policies;
+
+/// <summary>Refuses what a caller who does not own the cluster may do only with a permit.</summary>
+internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDictionary<string, SharingNode>? nodes)
+{
+    private const int NeedsShown = 20;
+
+    public bool IsOn => !caller.Rights.OwnsCluster;
+
+    public StackScope Scope => field ??= ImageScope.Create(state, caller.Stack, NodeImages, ImageReference.Complete);
+
+    private IEnumerable<NodeImage> NodeImages => nodes?.Values.SelectMany(node => node.Images) ?? [];
+
+    /// <summary>Returns a copy. Unknown fields of a confined caller are dropped, because a newer agent would obey
+    /// them.</summary>
+    public T Copy<T>(T message, MessageParser<T> parser)
+        where T : IMessage<T> =>
+            IsOn ? parser.WithDiscardUnknownFields(true).ParseFrom(message.ToByteString()) : message.Clone();
+
+    public bool MayReadOnNodes(string path) => !IsOn || Allows(NodeNeeds.OfPath(path, isReadOnly: true));
+
+    /// <summary>Checks a spec before anything is looked up for it, because the answers would tell about other stacks.
+    /// Paths whose files the client offers are left to <see cref="Check"/>.</summary>
+    public void CheckEarly(StackSpec spec, ProjectOffer? offer) => Demand(() => NeedsOf(spec)
+        .Where(need => need.Kind != "read-path" || offer?.Paths.Any(path => path.Path == need.Value) != true));
+
+    /// <summary>Nodes give an image the name that it has in the spec. So a caller may choose the digest only for a name
+    /// that the stack may build.</summary>
+    public void LimitDigests(StackSpec spec, IEnumerable<string> built)
+    {
+        foreach (var container in spec.Services.Select(s => s.Container).Where(c => IsOn && c is not null))
+            if (built.Contains(container.ImageDigest))
+                Demand(() => [Scope.NeedToBuild(ImageReference.Complete(container.Image))]);
+            else
+                container.ImageDigest = "";
+    }
+
+    public void Check(StackSpec spec) => Demand(() => NeedsOf(spec));
+
+    /// <summary>Checks one service. It may keep the needs of <paramref name="present"/>, which was accepted.</summary>
+    public void CheckService(ServiceSpec spec, ServiceSpec? present = null) => Demand(() =>
+        NeedsOf(Alone(spec)).Except(present is null ? [] : NeedsOf(Alone(present)))
+            .Where(need => need.Kind != "url" || state.Stacks.GetValueOrDefault(caller.Stack) is not { } stack
+                || !StackNeeds.IsOwnAuthHost(stack.Spec, need.Value)));
+
+    /// <summary>A shell has the powers of its container, also if the cluster's owner has applied that.</summary>
+    public void CheckShell(Replica replica) => Demand(() => NodeNeeds.Of(replica.Stack, replica.Spec)
+        .Where(need => need.OpensNode).Concat(NodeNeeds.OfJoined(state, replica.Stack, replica.Spec))
+        .Select(need => need with { Field = $"access to service {replica.Service}, which has {need.Field}," }));
+
+    /// <summary>Checks the name of an image that is built or read on a node.</summary>
+    /// <returns>A name that the node cannot take for the beginning of a digest.</returns>
+    public string CheckImage(string name)
+    {
+        if (!IsOn)
+            return name;
+        if (Oci.Digest.TryParse(name, out _))
+            return HasOwnName(name) ? name : throw Refusals.Denied("permission denied: name the image with --tag");
+        if (!ImageReference.TryParse(name, out var image, out var error) || image.Digest is not null)
+            throw Refusals.Invalid(error ?? $"image {name}: expected a name without a digest");
+        Demand(() => [Scope.NeedToBuild(image.ToString())]);
+        return image.ToString();
+    }
+
+    /// <exception cref="Grpc.Core.RpcException">The stack lacks a permit.</exception>
+    public void Demand(Func<IEnumerable<Need?>> needs)
+    {
+        if (IsOn && needs().OfType<Need>().Where(n => !Allows(n)).Distinct().Take(NeedsShown).ToList() is [_, ..] lacks)
+            throw Refusals.Denied(string.Join('\n', lacks.Select(need => need.Explain(caller.Stack))));
+    }
+
+    private bool Allows(Need need) => Permits.Allow(state.Accounts.PolicyOf(caller.Stack).Permits, need);
+
+    private StackSpec Alone(ServiceSpec service) => new() { Name = caller.Stack, Services = { service } };
+
+    private IEnumerable<Need> NeedsOf(StackSpec spec) => new StackNeeds(state, spec).Find()
+        .Concat(spec.Services.Where(service => service.Container is not null).Select(OfImage).OfType<Need>());
+
+    private Need? OfImage(ServiceSpec service)
+    {
+        var (field, container) = ($"service {service.Name}: image", service.Container);
+        return Scope.NeedToUse(field, ImageReference.Complete(container.Image), container.PullPolicy == "never")
+            ?? new[] { container.ImageDigest, container.Image.Split('@')[^1] }.Where(IsForeign)
+                .Select(digest => new Need(field, "image", digest)).FirstOrDefault();
+    }
+
+    // Nodes find an image by its digest, whatever name the spec gives it.
+    private bool IsForeign(string digest) =>
+        digest.StartsWith("sha", StringComparison.Ordinal) && ImagesWith(digest).Any()
+        && !NamesOf(digest).Concat(state.Services.Values.SelectMany(NamedImages.ContainersOf)
+                .Where(user => user.ImageDigest == digest).Select(user => ImageReference.Complete(user.Image)))
+            .Select(name => Scope.NeedToUse("", name) is null)
+            .DefaultIfEmpty(!ImagesWith(digest).Any(image => image.IsMade)).Contains(true)
+        && state.Histories.GetValueOrDefault(caller.Stack)?.Applies
+            .Any(apply => apply.Spec.Services.Any(service => service.Container.ImageDigest == digest)) != true;
+
+    private bool HasOwnName(string digest) => NamesOf(digest).Any(name => Scope.NeedToBuild(name) is null);
+
+    private IEnumerable<string> NamesOf(string digest) =>
+        ImagesWith(digest).SelectMany(image => image.Names).Select(name => name.Name);
+
+    private IEnumerable<NodeImage> ImagesWith(string digest) =>
+        NodeImages.Where(image => image.Digest == digest || image.ManifestDigest == digest);
+}

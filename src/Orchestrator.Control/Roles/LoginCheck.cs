@@ -1,0 +1,82 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Orchestrator.Control.Access;
+using Orchestrator.Control.Audit;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Users;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Roles;
+
+/// <summary>Checks the token of a call, before the server reads any of its messages.</summary>
+internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWriter audit, TimeProvider time)
+{
+    private const string Scheme = "Bearer ";
+    private const int PublicBytesMost = 32 << 10;
+    private static readonly TimeSpan s_publicLongest = TimeSpan.FromSeconds(30);
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public static bool HasToken(HttpRequest request) =>
+        request.Headers.Authorization.ToString().StartsWith(Scheme, StringComparison.OrdinalIgnoreCase);
+
+    public Task InvokeAsync(HttpContext context, RequestDelegate next)
+    {
+        var (row, caller) = (MethodTable.Find(context.Request.Path.Value ?? ""), Caller.Of(context));
+        if (row.IsPublic)
+            return LimitAsync(context, next);
+        try
+        {
+            if (row.IsForPeople && caller.Role is null)
+                Identify(caller, context.Request).AttachTo(context);
+        }
+        catch (RpcException e)
+        {
+            audit.Refuse(audit.Begin(caller, row.Name), e.Status.Detail);
+            return GrpcRefusal.WriteAsync(context.Response, e.StatusCode, e.Status.Detail);
+        }
+        return next(context);
+    }
+
+    /// <summary>Returns the caller with the rights of this moment. A client can delay its first message.</summary>
+    public Caller Renew(Caller caller) => caller.Login is not { } login ? caller
+        : caller with { Rights = FindRights(login) ?? throw Refusals.Unauthenticated("the login has ended") };
+
+    /// <summary>Ends the call when its login expires, is revoked or loses a right.</summary>
+    public IDisposable? Watch(HttpContext context, Caller caller) => caller.Login is not { } login ? null : calls.Add(
+        context, () => FindRights(login)?.Includes(caller.Rights) != true,
+        TimeSpan.FromMilliseconds(Math.Clamp(login.ExpiresMs - NowMs, 0, int.MaxValue)));
+
+    private Rights? FindRights(Login login) =>
+        store.State.Accounts is var accounts && accounts.Logins.ContainsKey(login.Id) && login.ExpiresMs > NowMs
+            ? accounts.RightsOf(login) : null;
+
+    private Caller Identify(Caller caller, HttpRequest request)
+    {
+        var token = AccessToken.Parse(AccessToken.Access, request.Headers.Authorization.ToString()[Scheme.Length..])
+            ?? throw Refusals.Unauthenticated("the token is malformed: expected ORC-1-access-...");
+        if (store.State.Accounts.Logins.GetValueOrDefault(token.Id) is not { } login || !token.HasHash(login.Hash.Span))
+            throw Refusals.Unauthenticated(
+                "the token is unknown: it was revoked, has expired, or belongs to another cluster; people log in with "
+                + "`orc auth login`");
+        return caller with { Login = login, Rights = FindRights(login) ?? throw Expired(login) };
+    }
+
+    private static RpcException Expired(Login login)
+    {
+        var date = $"{DateTimeOffset.FromUnixTimeMilliseconds(login.ExpiresMs):u}";
+        return Refusals.Unauthenticated(login.Kind == LoginKind.Token
+            ? $"token {login.Name} expired on {date}; an owner can replace it with `orc token rotate {login.Id}`"
+            : $"the session of {login.Name} expired on {date}; log in again with `orc auth login`");
+    }
+
+    private async Task LimitAsync(HttpContext context, RequestDelegate next)
+    {
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = PublicBytesMost;
+        using var call = calls.Add(context, () => false, s_publicLongest);
+        await next(context);
+    }
+}

@@ -1,0 +1,216 @@
+using System.Collections.Frozen;
+using Orchestrator.Control.Calls;
+using Orchestrator.Model;
+using Orchestrator.Model.Users;
+using static Orchestrator.Model.Users.Right;
+
+namespace Orchestrator.Control.Roles;
+
+/// <summary>Declares each method once, with its right, its stack, its audit record and the server that answers. A
+/// method without a row is refused. The text of a record must contain no value that may be a password.</summary>
+internal static class MethodTable
+{
+    public static IReadOnlyList<MethodRow> Rows { get; } =
+    [
+        .. Stacks(), .. Replicas(), .. Builds(), .. Volumes(), .. Resources(), .. Cluster(), .. Access(), .. Users(),
+        .. Machines(),
+    ];
+
+    private static readonly FrozenDictionary<string, MethodRow> s_byPath =
+        Rows.ToDictionary(row => $"/{MethodBinder.Package}.{row.Name}").ToFrozenDictionary();
+
+    public static MethodRow Find(string path) => s_byPath.GetValueOrDefault(path) ?? new(path, Admitted.Nobody);
+
+    private static MethodRow[] Stacks() =>
+    [
+        List("Api/ListStacks"), List("Api/ListServices"), List("Api/ListEndpoints"), List("Api/WatchCluster"),
+        List("Api/ListPolicies"),
+        OnStack<WatchStackRequest>("Api/WatchStack", View, (r, _) => r.Stack),
+        OnStack<AwaitStackRequest>("Api/AwaitStack", View, (r, _) => r.Stack),
+        OnStack<ListAppliesRequest>("Api/ListApplies", View, (r, _) => r.Stack),
+        OnStack<PlanStackRequest>("Api/PlanStack", Deploy, (r, _) => r.Spec?.Name),
+        OnStack<ComposeProject>("Api/PlanCompose", Deploy, (r, _) => r.Stack),
+        OnStack<ApplyStackRequest>("Api/ApplyStack", Deploy, (r, _) => r.Spec?.Name, r =>
+            $"apply stack {r.Spec?.Name}"),
+        OnStack<ComposeProject>("Api/ApplyCompose", Deploy, (r, _) => r.Stack, r => $"apply stack {r.Stack}"),
+        OnStack<UploadFilesRequest>("ProjectUploads/Upload", Deploy, (r, _) => r.Stack, r => $"upload {r.Path}"),
+        OnStack<RevertStackRequest>("Api/RevertStack", Deploy, (r, _) => r.Stack, r => $"roll back stack {r.Stack}"),
+        OnStack<RemoveStackRequest>("Api/RemoveStack", Deploy, (r, _) => r.Name, r => $"remove stack {r.Name}"),
+        OnStack<RemoveServiceRequest>("Api/RemoveService", Deploy, (r, of) => of.Service(r.Service),
+            r => $"remove service {r.Service}"),
+        OnStack<ScaleServiceRequest>("Api/ScaleService", Operate, (r, of) => of.Service(r.Service),
+            r => $"scale service {r.Service} to {r.Replicas}"),
+        OnStack<SteerRolloutRequest>("Api/SteerRollout", Operate, (r, of) => of.Service(r.Service),
+            r => $"{Word(r.Verb, "Rollout")} rollout of service {r.Service}"),
+        OnStack<StartRunRequest>("Api/StartRun", Operate, (r, of) => of.Run(r),
+            r => $"run {r.Service}{r.Spec?.Container?.Image} {Program(r.Spec?.Container?.Command)}".TrimEnd()),
+        OnStack<StopRunRequest>("Api/StopRun", Operate, (r, _) => r.Run.Split('/')[0], r => $"stop run {r.Run}"),
+        OnStack<WatchRunRequest>("Api/WatchRun", View, (r, _) => r.Run.Split('/')[0]),
+        OnCluster<UpdatePolicyRequest>("Api/UpdatePolicy", Own, r => $"change the policy {r}"),
+    ];
+
+    private static MethodRow[] Replicas() =>
+    [
+        List("Api/ListReplicas"), List("LocalContainers/Stats"),
+        OnStack<WhyReplicaRequest>("Api/WhyReplica", View, (r, of) => of.Replica(r.Replica)),
+        OnStack<LogsRequest>("Api/Logs", Logs, (r, of) => of.Replica(r.Service)),
+        OnStack<ExecInput>("Api/Exec", Shell, (r, of) => of.Replica(r.Start?.Replica),
+            r => $"exec {Program(r.Start?.Command)} in {r.Start?.Replica}"),
+        OnStack<LocalName>("LocalContainers/Top", Shell, (r, of) => of.Replica(r.Name)),
+        OnStack<CopyOutRequest>("LocalContainers/CopyOut", Shell, (r, of) => of.Replica(r.Name),
+            r => $"copy from {r.Name}:{r.Path}"),
+        OnStack<CopyChunk>("LocalContainers/CopyIn", Shell, (r, of) => of.Replica(r.Start?.Name),
+            r => $"copy to {r.Start?.Name}:{r.Start?.Path}"),
+        OnStack<PortData>("LocalContainers/ForwardPort", Shell, (r, of) => of.Replica(r.Name),
+            r => $"connect to port {r.Port} of {r.Name}"),
+    ];
+
+    private static MethodRow[] Builds() =>
+    [
+        List("Builders/Choose", Deploy),
+        OnStack<BuildInput>("LocalBuilds/Build", Deploy, (r, of) => of.Images(r.Options?.Tags ?? []),
+            r => $"build image {string.Join(", ", r.Options?.Tags ?? [])}"),
+        OnStack<ImageName>("LocalImages/Inspect", Deploy, (r, of) => of.Images([r.Name])),
+        OnStack<PushImageRequest>("LocalImages/Push", Deploy, (r, of) => of.Images([r.Reference]),
+            r => $"push image {r.Reference}"),
+        OnStack<SaveImagesRequest>("LocalImages/Save", Deploy, (r, of) => of.Images(r.Names),
+            r => $"save image {string.Join(", ", r.Names)}"),
+        OnStack<ImageName>("LocalImages/ExportImage", Deploy, (r, of) => of.Images([r.Name]),
+            r => $"export image {r.Name}"),
+        First(OnCluster("LocalBuilds/PruneCache", Operate, "prune the build cache")),
+    ];
+
+    private static MethodRow[] Volumes() =>
+    [
+        List("Api/ListVolumes"), List("Api/ListVolumeBackups"),
+        OnStack<MoveVolumeRequest>("Api/MoveVolume", Operate, (r, of) => of.Volume(r.Name),
+            r => $"move volume {r.Name} to {r.To}"),
+        First(OnStack<VolumeScheduleName>("Api/BackupVolume", Operate, (r, of) => of.Volume(r.Volume),
+            r => $"back up volume {r.Volume}")),
+        OnStack<VerifyVolumeBackupRequest>("Api/VerifyVolumeBackup", Operate, (r, of) => of.Volume(r.Schedule?.Volume)),
+        First(OnStack<RemoveClusterVolumeRequest>("Api/RemoveVolume", Own, (r, of) => of.Volume(r.Name),
+            r => $"remove volume {r.Name}")),
+        OnStack<SnapshotVolumeRequest>("Api/SnapshotVolume", Own, (r, of) => of.Volume(r.Name),
+            r => $"download volume {r.Name}"),
+        OnStack<RestoreVolumeRequest>("Api/RestoreVolume", Own, (r, of) => of.Volume(r.Start?.Name),
+            r => $"restore volume {r.Start?.Name}"),
+        OnStack<RestoreVolumeBackupRequest>("Api/RestoreVolumeBackup", Own,
+            (r, of) => of.Volumes(r.Schedule?.Volume, r.To),
+            r => $"restore a backup of volume {r.Schedule?.Volume}{(r.To.Length > 0 ? $" to {r.To}" : "")}"),
+        // A schedule names a directory of the servers, or an address that they call.
+        First(OnCluster<ScheduleVolumeRequest>("Api/ScheduleVolumeBackups", Own,
+            r => $"change the schedule of backups of volume {r.Schedule?.Volume}")),
+    ];
+
+    private static MethodRow[] Resources() =>
+    [
+        List("Api/ListNetworks"), List("Api/ListSecrets", Secrets),
+        OnCluster<CreateSecretRequest>("Api/CreateSecret", Secrets, r => $"store {Word(r.Kind)} {r.Name}"),
+        OnCluster<RemoveSecretRequest>("Api/RemoveSecret", Secrets, r => $"remove {Word(r.Kind)} {r.Name}"),
+        OnCluster<CreateNetworkRequest>("Api/CreateNetwork", Own, r => $"create network {r.Network?.Name}"),
+        OnCluster<RemoveNetworkRequest>("Api/RemoveNetwork", Own, r => $"remove network {r.Name}"),
+        OnCluster("Api/ListRegistry", View), OnCluster("Api/ListRegistryUsers", Own),
+        OnCluster<RemoveFromRegistryRequest>("Api/RemoveFromRegistry", Own,
+            r => $"remove image {r.Repository} {r.Tag}{r.Digest}".TrimEnd()),
+        OnCluster<AddRegistryUserRequest>("Api/AddRegistryUser", Own, r => $"store user {r.Name} of the registry"),
+        OnCluster<DeleteRegistryUserRequest>("Api/DeleteRegistryUser", Own, r => $"remove registry user {r.Name}"),
+    ];
+
+    private static MethodRow[] Cluster() =>
+    [
+        List("Api/ListNodes"), List("Api/GetWeb"), OnCluster("Api/Examine", View),
+        List<GetClusterInfoRequest>("Api/GetClusterInfo", View, r => r.Tokens ? "read the join tokens" : null) with
+        {
+            AtLeader = false,
+        },
+        OnCluster<UpdateNodeRequest>("Api/UpdateNode", Operate, r => $"update the node {r}"),
+        OnCluster<RemoveNodeRequest>("Api/RemoveNode", Own, r => $"remove node {r.Node}"),
+        OnCluster<UpdateClusterRequest>("Api/UpdateCluster", Own, r => $"change the settings {r.Update}"),
+        OnCluster<WebListener>("Api/SetWeb", Own, r => $"switch the HTTP API {(r.Port > 0 ? $"on {r}" : "off")}"),
+        OnCluster<LockClusterRequest>("Api/LockCluster", Own, r => $"lock of the cluster: {Word(r.Verb, "Lock")}"),
+        First(OnCluster("Api/UnlockCluster", Own, "unlock the cluster")),
+        First(OnCluster("Api/RotateDataKey", Own, "rotate the key for secrets")),
+        OnCluster("Api/BackupCluster", Own, "download a backup of the cluster"),
+        First(OnCluster("Api/ScheduleBackups", Own, "change the schedule of backups")),
+        OnCluster("Upgrades/Upload", Own, "upload a release"),
+        First(OnCluster<UpgradeCall>("Upgrades/Call", Own,
+            r => r.Describe is null ? $"upgrade machine {r.Machine}: {Word(r.KindCase)}" : null)),
+    ];
+
+    private static MethodRow[] Access() =>
+    [
+        OnCluster("ClusterAccess/ListAccess", Own), OnCluster("ClusterAccess/GetAuthorityStatus", Own),
+        OnCluster("ClusterAccess/CreateJoinToken", Own, "create a join token"),
+        OnCluster("ClusterAccess/RotateJoinToken", Own, "replace a permanent join token"),
+        OnCluster("ClusterAccess/RemoveJoinToken", Own, "remove a join token"),
+        OnCluster<SignContextRequest>("ClusterAccess/SignContext", Own, r => $"make a context for {r.Name}"),
+        OnCluster<RevokeRequest>("ClusterAccess/Revoke", Own, r => $"revoke {Word(r.Kind, "Credential")} {r.Name}"),
+        OnCluster("ClusterAccess/AdvanceAuthority", Own, "take a step in the rotation of the CA"),
+    ];
+
+    private static MethodRow[] Users() =>
+    [
+        Public("Auth/GetLoginOptions"), Public("Auth/ReadInvitation"), Public("Auth/BeginOidc"),
+        Public("Auth/LogIn", "log in"), Public("Auth/AcceptInvitation", "accept an invitation"),
+        Public("Auth/FinishOidc", "log in with OpenID Connect"),
+        List("Auth/WhoAmI", null), List<Nothing>("Auth/LogOut", null, _ => "log out"),
+        List("Accounts/ListLogins", null), List<LoginName>("Accounts/RevokeLogin", null, _ => "revoke a login"),
+        List<CreateTokenRequest>("Accounts/CreateToken", Own, _ => "create a token"),
+        List<LoginName>("Accounts/RotateToken", Own, _ => "rotate a token"),
+        List("Accounts/ListAudit", Own), OnCluster("Accounts/ListUsers", Own),
+        OnCluster<InviteUserRequest>("Accounts/InviteUser", Own,
+            r => r.Reset ? $"reset user {r.Name}" : $"add user {r.Name} as {GrantText.Format(r.Grants)}"),
+        OnCluster<Grantee>("Accounts/SetUserRoles", Own, r => $"set user {r.Name} to {GrantText.Format(r.Grants)}"),
+        OnCluster<UserName>("Accounts/RemoveUser", Own, r => $"remove user {r.Name}"),
+        OnCluster<Grantee>("Accounts/SetGroupRoles", Own, r => $"set group {r.Name} to {GrantText.Format(r.Grants)}"),
+        OnCluster<SetOidcRequest>("Accounts/SetOidc", Own, r => $"set the login provider to '{r.Provider?.Issuer}'"),
+    ];
+
+    private static MethodRow[] Machines() =>
+    [
+        // Only the leader checks join tokens, because a follower may not know yet that a token was removed.
+        new("Joining/Join", Admitted.Strangers), Local(new("Joining/GetAuthority", Admitted.Strangers)),
+        new("Membership/Renew", Admitted.Servers | Admitted.Agents | Admitted.FormerAgents | Admitted.Contexts),
+        new("Membership/LeaveCluster", Admitted.Agents),
+        .. For(Admitted.Servers, "Membership", "AddServer", "RemoveServer", "ReportLocked", "RecordAudit"),
+        .. For(Admitted.Servers, "Membership", "GetDataKey", "PutDataKey", "ExamineServer", "FollowLock",
+            "DescribeCluster", "DescribeWeb").Select(Local),
+        new("Releases/Read", Admitted.Servers | Admitted.Agents), Local(new("Releases/CallServer", Admitted.Servers)),
+        .. For(Admitted.Agents, "Dispatcher", "Session", "Attach", "GetSecrets", "GetLogin", "GetCertificates",
+            "GetChallenge", "AnnounceRestart"),
+        .. For(Admitted.Agents, "ImageSharing", "FindBlob", "ReportBlob"),
+        .. For(Admitted.Agents, "ClusterRegistry", "CheckRegistryUser", "ListRepositories", "GetRepository",
+            "PutManifest", "RemoveTag", "RemoveManifest", "SignRegistryCertificate"),
+    ];
+
+    private static MethodRow OnCluster(string name, Right? right, string? action = null) =>
+        new(name, Admitted.People) { Right = right, Action = action is null ? null : _ => action };
+
+    private static MethodRow OnCluster<T>(string name, Right? right, Func<T, string?>? action) =>
+        OnCluster(name, right) with { Action = action is null ? null : request => action((T)request) };
+
+    private static MethodRow OnStack<T>(
+        string name, Right right, Func<T, Targets, string?> stack, Func<T, string?>? action = null) =>
+        OnCluster(name, right, action) with { StackOf = (request, of) => stack((T)request, of) ?? Rights.Cluster };
+
+    private static MethodRow List(string name, Right? right = View) => OnCluster(name, right) with { IsList = true };
+
+    private static MethodRow List<T>(string name, Right? right, Func<T, string?> action) =>
+        OnCluster(name, right, action) with { IsList = true };
+
+    private static MethodRow Public(string name, string? action = null) =>
+        OnCluster(name, null, action) with { Admits = Admitted.People | Admitted.Strangers };
+
+    private static IEnumerable<MethodRow> For(Admitted admitted, string service, params string[] methods) =>
+        methods.Select(method => new MethodRow($"{service}/{method}", admitted));
+
+    private static MethodRow First(MethodRow row) => row with { RecordsFirst = true };
+
+    private static MethodRow Local(MethodRow row) => row with { AtLeader = false };
+
+    // Arguments and variables may be passwords.
+    private static string Program(IEnumerable<string>? command) => command?.FirstOrDefault()?.Split(' ', '=')[0] ?? "";
+
+    private static string Word(Enum value, string prefix = " ") =>
+        value.ToString().Replace(prefix, "", StringComparison.Ordinal).ToLowerInvariant();
+}

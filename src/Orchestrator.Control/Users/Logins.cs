@@ -1,0 +1,124 @@
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Users;
+using Orchestrator.Model.Validation;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Users;
+
+/// <summary>Issues, lists and revokes sessions and tokens. The state has only their hashes.</summary>
+internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimeProvider time)
+{
+    public Task<IssuedLogin> BeginSessionAsync(
+        Login session, Caller caller, CancellationToken cancellation, params ChangeAccounts[] before)
+    {
+        caller.Actor.Call?.User = AccountRecords.NameOf(session);
+        return IssueAsync(session, AccountRules.SessionMs, caller, before, cancellation);
+    }
+
+    public Task<IssuedLogin> CreateAsync(CreateTokenRequest request, Caller caller, CancellationToken cancellation)
+    {
+        if (request.Grants.Count == 0)
+            throw Refusals.Invalid($"token {request.Name} needs a role: {GrantText.Accepted}");
+        if (request.LivesMs is < 0 or > AccountRules.TokenMostMs)
+            throw Refusals.Invalid($"the lifetime is {Amount.Seconds(request.LivesMs)}; it must be up to 366 days");
+        var token = Prepare("create", new() { Name = request.Name, Grants = { request.Grants } }, caller);
+        return IssueAsync(
+            token, request.LivesMs > 0 ? request.LivesMs : AccountRules.TokenMs, caller, [], cancellation);
+    }
+
+    public Task<IssuedLogin> RotateAsync(LoginName request, Caller caller, CancellationToken cancellation)
+    {
+        if (Find(request.Name, caller) is not { Kind: LoginKind.Token } old)
+            throw Refusals.Invalid("this is the session of a person, and only tokens can be rotated");
+        var token = Prepare("rotate", old.Clone(), caller);
+        return IssueAsync(token, old.ExpiresMs - old.CreatedMs, caller, [new() { RemoveLogin = old.Id }], cancellation);
+    }
+
+    public Task<Nothing> RevokeAsync(LoginName request, Caller caller, CancellationToken cancellation)
+    {
+        var login = Find(request.Name, caller);
+        Describe(caller, $"revoke login {login.Id} of {AccountRecords.NameOf(login)}", login);
+        return RemoveAsync(login, caller, cancellation);
+    }
+
+    public Task<Nothing> LogOutAsync(Nothing _, Caller caller, CancellationToken cancellation) => RemoveAsync(
+        caller.Login ?? throw Refusals.Precondition("a context file is no login; `orc cluster revoke admin` ends it"),
+        caller, cancellation);
+
+    public async Task<ListLoginsResponse> ListAsync(Nothing _, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        return new() { Logins = { ManagedBy(caller).OrderBy(login => login.CreatedMs).Select(Show) } };
+    }
+
+    public Task<Login> DescribeCallerAsync(Nothing _, Caller caller, CancellationToken __) =>
+        Task.FromResult(caller.Login is { } login ? Show(login) : new()
+        {
+            Kind = LoginKind.Context, Name = caller.Id, Grants = { caller.Rights.Grants },
+            ExpiresMs = caller.Until.ToUnixTimeMilliseconds(),
+        });
+
+    private static Login Prepare(string verb, Login token, Caller caller)
+    {
+        Describe(caller, $"{verb} token {token.Name} as {GrantText.Format(token.Grants)}", token);
+        foreach (var grant in token.Grants)
+            caller.Need(Right.Own, grant.Stack);
+        if (caller is { Login.Kind: LoginKind.Token, Rights.OwnsCluster: false })
+            throw Refusals.Precondition("the token of a stack cannot make tokens, because they would outlive it");
+        token.CreatedBy = caller.Name;
+        return token;
+    }
+
+    private static void Describe(Caller caller, string action, Login login)
+    {
+        caller.Actor.Call?.Action = action;
+        caller.Actor.Call?.Stack = login.Grants.Select(g => g.Stack).Distinct().ToList() is [var only] ? only : "";
+    }
+
+    private async Task<IssuedLogin> IssueAsync(
+        Login login, long livesMs, Caller caller, ChangeAccounts[] before, CancellationToken cancellation)
+    {
+        var (cluster, nowMs) = (store.State.Cluster!, time.GetUtcNow().ToUnixTimeMilliseconds());
+        var token = AccessToken.Create(AccessToken.Access, cluster.CaCertificatePem);
+        (login.Id, login.Hash, login.Address) = (token.Id, ByteString.CopyFrom(token.Hash), caller.Address);
+        (login.CreatedMs, login.ExpiresMs) = (nowMs, nowMs + livesMs);
+        caller.Actor.Call?.Action += $" (id {login.Id})";
+        await proposals.CommitAsync(caller, cancellation, [.. before, new() { AddLogin = login }]);
+        return new()
+        {
+            Login = Show(login), Token = token.Text, Servers = { cluster.Servers.Select(server => server.ApiAddress) },
+            CaCertificatePem = CertificateAuthority.Of(cluster, Role.Server).TrustedPem,
+        };
+    }
+
+    private async Task<Nothing> RemoveAsync(Login login, Caller caller, CancellationToken cancellation)
+    {
+        await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { RemoveLogin = login.Id });
+        return new();
+    }
+
+    // The name is not repeated, because people may give the token itself.
+    private Login Find(string name, Caller caller) => ManagedBy(caller).FirstOrDefault(login => login.Id == name)
+        ?? ManagedBy(caller).Where(login => login.Kind == LoginKind.Token && login.Name == name).ToList() switch
+        {
+            [var only] => only,
+            [] => throw Refusals.NotFound("no token or session has this id or name; `orc token ls` lists them"),
+            var all => throw Refusals.Precondition(
+                $"several tokens have this name; write the id of one: {string.Join(", ", all.Select(t => t.Id))}"),
+        };
+
+    private IEnumerable<Login> ManagedBy(Caller caller) => store.State.Accounts.Logins.Values.Where(login =>
+        caller.Rights.OwnsCluster || login.Id == caller.Login?.Id
+        || (login.Kind == LoginKind.Password && AccountRecords.NameOf(login) == caller.Name)
+        || (login.Kind == LoginKind.Token && login.Grants.All(grant => caller.Rights.Has(Right.Own, grant.Stack))));
+
+    private Login Show(Login login) => new(login)
+    {
+        Hash = ByteString.Empty,
+        Grants = { login.Kind == LoginKind.Token ? [] : store.State.Accounts.RightsOf(login).Grants },
+    };
+}

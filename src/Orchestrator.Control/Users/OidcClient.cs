@@ -1,0 +1,142 @@
+using System.IdentityModel.Tokens.Jwt;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
+using Orchestrator.Model;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Users;
+
+/// <summary>Talks to an OpenID Connect provider, by the code flow with PKCE. The user's client keeps the verifier, from
+/// which the nonce follows. So servers store nothing for a login that has only begun.</summary>
+internal sealed class OidcClient(OidcProvider provider) : IDisposable
+{
+    private const int AnswerBytesMost = 1 << 20;
+
+    private static readonly OpenIdConnectProtocolValidator s_protocol = new()
+    {
+        RequireTimeStampInNonce = false, RequireStateValidation = false,
+    };
+
+    private readonly HttpClient _http = new(CreateHandler(provider.RootPem))
+    {
+        Timeout = TimeSpan.FromSeconds(8), MaxResponseContentBufferSize = AnswerBytesMost,
+    };
+
+    public static bool IsFailure(Exception e) => e is IOException or HttpRequestException or ArgumentException
+        or JsonException or OpenIdConnectProtocolException or SecurityTokenException or InvalidOperationException
+        or TaskCanceledException { InnerException: TimeoutException };
+
+    /// <summary>Reads the provider's addresses and keys. Logins are rare, so no cache can have outdated keys.</summary>
+    public async Task<OpenIdConnectConfiguration> DiscoverAsync(CancellationToken cancellation)
+    {
+        var found = await OpenIdConnectConfigurationRetriever.GetAsync(
+            $"{provider.Issuer.TrimEnd('/')}/.well-known/openid-configuration",
+            new HttpDocumentRetriever(_http) { RequireHttps = !new Uri(provider.Issuer).IsLoopback }, cancellation);
+        if (found.Issuer?.TrimEnd('/') != provider.Issuer.TrimEnd('/'))
+            throw new OpenIdConnectProtocolException($"the provider calls itself '{found.Issuer}'");
+        return IsSafe(found.AuthorizationEndpoint) && IsSafe(found.TokenEndpoint) ? found
+            : throw new OpenIdConnectProtocolException("the provider has no endpoints with https");
+    }
+
+    public static bool IsSafe(string? url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed)
+        && parsed is { UserInfo: "" } and ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true });
+
+    public async Task<BeginOidcResponse> BeginAsync(string redirectUri, CancellationToken cancellation)
+    {
+        var (verifier, state) = (RandomNumberGenerator.GetHexString(64), RandomNumberGenerator.GetHexString(32));
+        var request = new OpenIdConnectMessage
+        {
+            IssuerAddress = (await DiscoverAsync(cancellation)).AuthorizationEndpoint, ClientId = provider.ClientId,
+            RedirectUri = redirectUri, ResponseType = OpenIdConnectResponseType.Code, EnableTelemetryParameters = false,
+            Scope = string.Join(' ', provider.Scopes.Prepend("openid").Distinct()), State = state,
+            Nonce = NonceOf(verifier),
+            Parameters = { ["code_challenge"] = Hash(verifier), ["code_challenge_method"] = "S256" },
+        };
+        return new() { Url = request.CreateAuthenticationRequestUrl(), State = state, Verifier = verifier };
+    }
+
+    /// <summary>Redeems a code, and returns the verified claims of the user.</summary>
+    public async Task<ILookup<string, string>> FinishAsync(
+        FinishOidcRequest request, string secret, CancellationToken cancellation)
+    {
+        var configuration = await DiscoverAsync(cancellation);
+        var answer = await RedeemAsync(configuration, request, secret, cancellation);
+        var login = new OpenIdConnectProtocolValidationContext
+        {
+            ClientId = provider.ClientId, Nonce = NonceOf(request.Verifier), ProtocolMessage = answer,
+            ValidatedIdToken = await VerifyAsync(answer.IdToken, configuration),
+        };
+        s_protocol.ValidateTokenResponse(login);
+        var claims = login.ValidatedIdToken.Claims.ToList();
+        if (!claims.Exists(claim => claim.Type == provider.GroupsClaim) && IsSafe(configuration.UserInfoEndpoint))
+            claims.AddRange((await ReadUserAsync(configuration.UserInfoEndpoint, login, cancellation)).Claims);
+        return claims.ToLookup(claim => claim.Type, claim => claim.Value);
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<OpenIdConnectMessage> RedeemAsync(
+        OpenIdConnectConfiguration configuration, FinishOidcRequest request, string secret,
+        CancellationToken cancellation)
+    {
+        var form = new OpenIdConnectMessage
+        {
+            GrantType = OpenIdConnectGrantTypes.AuthorizationCode, ClientId = provider.ClientId, Code = request.Code,
+            RedirectUri = request.RedirectUri, Parameters = { ["code_verifier"] = request.Verifier },
+        };
+        using var post = new HttpRequestMessage(HttpMethod.Post, configuration.TokenEndpoint);
+        post.Content = new FormUrlEncodedContent(form.Parameters);
+        var login = Encoding.UTF8.GetBytes($"{Uri.EscapeDataString(provider.ClientId)}:{Uri.EscapeDataString(secret)}");
+        post.Headers.Authorization = secret.Length > 0 ? new("Basic", Convert.ToBase64String(login)) : null;
+        var answer = new OpenIdConnectMessage(await SendAsync(post, cancellation));
+        return answer.Error is null ? answer
+            : throw new OpenIdConnectProtocolException($"{answer.Error}: {answer.ErrorDescription}");
+    }
+
+    private async Task<JwtSecurityToken> VerifyAsync(string token, OpenIdConnectConfiguration configuration)
+    {
+        var result = await new JsonWebTokenHandler().ValidateTokenAsync(token, new TokenValidationParameters
+        {
+            ValidIssuer = configuration.Issuer, ValidAudience = provider.ClientId,
+            IssuerSigningKeys = configuration.SigningKeys,
+        });
+        return result.IsValid ? JwtSecurityTokenConverter.Convert((JsonWebToken)result.SecurityToken)
+            : throw result.Exception;
+    }
+
+    private async Task<JwtPayload> ReadUserAsync(
+        string url, OpenIdConnectProtocolValidationContext login, CancellationToken cancellation)
+    {
+        using var get = new HttpRequestMessage(HttpMethod.Get, url);
+        get.Headers.Authorization = new("Bearer", login.ProtocolMessage.AccessToken);
+        login.UserInfoEndpointResponse = await SendAsync(get, cancellation);
+        s_protocol.ValidateUserInfoResponse(login);
+        return JwtPayload.Deserialize(login.UserInfoEndpointResponse);
+    }
+
+    private async Task<string> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    {
+        using var response = await _http.SendAsync(request, cancellation);
+        return await response.Content.ReadAsStringAsync(cancellation);
+    }
+
+    private static string NonceOf(string verifier) => Hash($"nonce {verifier}");
+
+    private static string Hash(string text) => Base64UrlEncoder.Encode(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static SocketsHttpHandler CreateHandler(string rootPem)
+    {
+        var policy = rootPem.Length == 0 ? null : new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
+        };
+        policy?.CustomTrustStore.AddRange(PemChain.ParseAll(rootPem));
+        return new() { SslOptions = { CertificateChainPolicy = policy } };
+    }
+}

@@ -1,0 +1,93 @@
+using System.Security.Cryptography;
+using System.Text;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Users;
+
+/// <summary>Logins through the OpenID Connect provider. The session is the cluster's own, so it does not end with the
+/// provider's short tokens.</summary>
+internal sealed class OidcLogins(
+    ReplicatedStore store, Proposals proposals, Logins logins, LoginLimits limits, Func<DataKey> key)
+{
+    private const int SettingsBytesMost = 64 << 10;
+
+    private OidcProvider Provider => store.State.Accounts.Oidc
+        ?? throw Refusals.Precondition("the cluster has no OpenID Connect provider; `orc auth oidc set` adds one");
+
+    public async Task<Nothing> SetAsync(SetOidcRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var provider = new OidcProvider(request.Provider ?? new()) { SealedSecret = null };
+        provider.GroupsClaim = provider.GroupsClaim.Length > 0 ? provider.GroupsClaim : "groups";
+        if (provider.Issuer.Length > 0)
+            await CheckAsync(request, cancellation);
+        if (Encoding.UTF8.GetBytes(request.ClientSecret) is { Length: > 0 } secret)
+            provider.SealedSecret = key().Seal(SecretKind.Secret, "", "oidc", secret, template: false);
+        await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { SetOidc = provider });
+        return new();
+    }
+
+    public Task<BeginOidcResponse> BeginAsync(BeginOidcRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var provider = Provider;
+        limits.Count(caller);
+        return AskAsync(provider, client =>
+            client.BeginAsync(request.RedirectUri, cancellation), Refusals.Precondition);
+    }
+
+    public async Task<IssuedLogin> FinishAsync(FinishOidcRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var provider = Provider;
+        limits.Count(caller);
+        var secret = Encoding.UTF8.GetString(provider.SealedSecret is { } kept ? key().Open(kept) ?? [] : []);
+        var claims = await AskAsync(provider, c =>
+            c.FinishAsync(request, secret, cancellation), Refusals.Unauthenticated);
+        var groups = claims[provider.GroupsClaim].Distinct().Where(store.State.Accounts.Groups.ContainsKey);
+        var session = new Login { Kind = LoginKind.Oidc, Name = NameIn(claims), Groups = { groups } };
+        if (session.Groups.Count == 0)
+            throw Refusals.Denied(
+                $"{session.Name} is in no group with a role; the claim '{provider.GroupsClaim}' has: "
+                + string.Join(", ", claims[provider.GroupsClaim].Take(20).DefaultIfEmpty("nothing")));
+        // The beginning of the login was counted, too.
+        limits.NoteSuccess(caller);
+        limits.NoteSuccess(caller);
+        return await logins.BeginSessionAsync(session, caller, cancellation);
+    }
+
+    // People can often choose their name and an unverified address, so these would let them pass for somebody else.
+    private static string NameIn(ILookup<string, string> claims) => ShortText.Line(
+        claims["email_verified"].Contains("true", StringComparer.OrdinalIgnoreCase) && claims.Contains("email")
+            ? claims["email"].First()
+            : string.Join('#', claims["preferred_username"].Concat(claims["email"]).Take(1)
+                .Select(name => ShortText.Line(name, 50)).Append(claims["sub"].First())),
+        AccountRules.NameMost);
+
+    private static async Task CheckAsync(SetOidcRequest request, CancellationToken cancellation)
+    {
+        if (!OidcClient.IsSafe(request.Provider.Issuer))
+            throw Refusals.Invalid($"issuer is '{request.Provider.Issuer}'; it must be a URL with https");
+        if (request.Provider.ClientId.Length == 0 || request.CalculateSize() > SettingsBytesMost)
+            throw Refusals.Invalid($"the provider needs a client id, and at most {Amount.Bytes(SettingsBytesMost)}");
+        await AskAsync(request.Provider, client => client.DiscoverAsync(cancellation), Refusals.Precondition);
+    }
+
+    private static async Task<T> AskAsync<T>(
+        OidcProvider provider, Func<OidcClient, Task<T>> ask, Func<string, RpcException> refuse)
+    {
+        try
+        {
+            using var client = new OidcClient(provider);
+            return await ask(client);
+        }
+        catch (Exception e) when (OidcClient.IsFailure(e) || e is FormatException or CryptographicException)
+        {
+            var reason = e.Data[Microsoft.IdentityModel.Protocols.HttpDocumentRetriever.StatusCode] is { } status
+                ? $"its configuration cannot be read ({status})" : e.GetBaseException().Message;
+            throw refuse($"provider {provider.Issuer}: {ShortText.Line(reason, 300)}");
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Validation;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Users;
+
+/// <summary>Adds, lists and removes users and groups.</summary>
+internal sealed class UserList(ReplicatedStore store, Proposals proposals, Func<DataKey> key, TimeProvider time)
+{
+    private const int TotpBytes = 20;
+
+    public static ListUsersResponse List(ClusterState state, Nothing _) => new()
+    {
+        Users = { state.Accounts.Users.Values.Select(user => new User(user) { Credentials = null }) },
+        Groups = { state.Accounts.Groups.Values },
+        Oidc = state.Accounts.Oidc is { } provider ? new(provider) { SealedSecret = null } : null,
+    };
+
+    public async Task<InviteUserResponse> InviteAsync(
+        InviteUserRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var cluster = store.State.Cluster!;
+        var invitation = AccessToken.Create(AccessToken.Invitation, cluster.CaCertificatePem);
+        var user = Create(request, invitation);
+        await ChangeAsync(request.Reset ? new() { ResetUser = user } : new() { AddUser = user }, caller, cancellation);
+        return new()
+        {
+            Invitation = invitation.Text, ExpiresMs = user.InvitedUntilMs,
+            Servers = { cluster.Servers.Select(server => server.ApiAddress) },
+        };
+    }
+
+    public Task<Nothing> SetRolesAsync(Grantee user, Caller caller, CancellationToken cancellation) =>
+        ChangeAsync(new() { SetUserRoles = user }, caller, cancellation);
+
+    public Task<Nothing> SetGroupAsync(Grantee group, Caller caller, CancellationToken cancellation) =>
+        ChangeAsync(new() { SetGroupRoles = group }, caller, cancellation);
+
+    public async Task<RemoveUserResponse> RemoveAsync(UserName user, Caller caller, CancellationToken cancellation)
+    {
+        await ChangeAsync(new() { RemoveUser = user.Name }, caller, cancellation);
+        var tokens = store.State.Accounts.Logins.Values.Where(token => token.CreatedBy == user.Name)
+            .Select(token => $"the token {token.Name}, which still works; run `orc token rotate {token.Id}`");
+        var contexts = store.State.Access.Administrators.Values.Where(made => made.CreatedBy == user.Name)
+            .Select(made => $"a context for {made.Name}; `orc cluster revoke admin {made.Name}` ends it");
+        return new() { Warnings = { tokens.Concat(contexts).Select(text => $"{user.Name} has made {text}") } };
+    }
+
+    private User Create(InviteUserRequest request, AccessToken invitation) => new()
+    {
+        Name = request.Name, Grants = { request.Grants },
+        InvitedUntilMs = time.GetUtcNow().ToUnixTimeMilliseconds() + AccountRules.InvitationMs,
+        Credentials = new()
+        {
+            InvitationHash = ByteString.CopyFrom(invitation.Hash),
+            Totp = key()
+                .Seal(SecretKind.Secret, "", "totp", RandomNumberGenerator.GetBytes(TotpBytes), template: false),
+        },
+    };
+
+    private async Task<Nothing> ChangeAsync(ChangeAccounts change, Caller caller, CancellationToken cancellation)
+    {
+        await proposals.CommitAsync(caller, cancellation, change);
+        return new();
+    }
+}

@@ -1,0 +1,97 @@
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Users;
+
+/// <summary>All names and values of a second stack contain a marker, which no user of the first may see.</summary>
+public sealed class MarkerTests
+{
+    private const string Marker = "zqx";
+
+    private const string Other = """
+        services:
+          zqx-api:
+            image: $IMAGE
+            environment: {zqx: zqx}
+            ports: ["8080:80"]
+            networks: {zqx-net: {aliases: [zqx-alias]}, proxy: {ipv4_address: 10.77.0.5}, theirs: }
+            volumes: ["zqx-data:/zqx", "/srv/zqx:/zqx2", "ours:/zqx3"]
+            configs: [zqx-config]
+            secrets: [zqx-secret]
+            x-orc-http: [{host: zqx.example.com, port: 80}, {host: both.example.com, port: 80}]
+          web: {image: $IMAGE, command: zqx}
+        networks:
+          zqx-net: {ipam: {config: [{subnet: 10.88.0.0/16}]}}
+          proxy: {external: true}
+          theirs: {external: true, name: shop_default}
+        volumes: {zqx-data: , ours: {external: true, name: shop_data}}
+        configs: {zqx-config: {content: zqx}}
+        secrets: {zqx-secret: {environment: IMAGE}}
+        """;
+
+    private static readonly (string Keys, string More)[] s_conflicts =
+    [
+        ("ports: ['8080:80']", ""), ("ports: ['80:80']", ""), ("x-orc-http: {host: both.example.com, port: 80}", ""),
+        ("networks: [n]", "networks: {n: {ipam: {config: [{subnet: 10.88.0.0/16}]}}}"),
+        ("networks: {proxy: {ipv4_address: 10.77.0.5}}", "networks: {proxy: {external: true}}"),
+        ("secrets: [missing]", "secrets: {missing: {external: true}}"),
+    ];
+
+    [Fact]
+    public async Task No_answer_to_the_owner_of_one_stack_names_another()
+    {
+        await using var cluster = await StartAsync();
+        var token = await cluster.CreateTokenAsync("shop=owner");
+        var (user, http) = (cluster.With(token), cluster.Http(token));
+        var cases = MethodCases.All.SkipLast(3).Select(c => (c.Method, c.Request)).ToList();
+        var missing = cases.Select(c => (c.Method, c.Request.Replace("shop/web", "nothing").Replace("_data", "_none")));
+        var shortened = cases.Select(c => (c.Method, c.Request.Replace("shop/web", "web")));
+        (string, string)[] lookups =
+        [
+            ("Api/ListNetworks", "'name':'none'"), ("Api/ListReplicas", "'node':'n1'"),
+            ("Api/ListReplicas", "'service':'none'"), ("Api/ListEndpoints", "'service':'web'"),
+            ("Api/ListSecrets", "'name':'none'"), ("Api/WhyReplica", "'replica':'db.1'"),
+            .. "0123456789abcdef".Select(digit => ("Api/WhyReplica", $"'replica':'{digit}'")),
+        ];
+
+        foreach (var (keys, rest) in s_conflicts)
+        {
+            Assert.Contains(Marker, (await cluster.Owner.TryAsync("Api/PlanCompose", cluster.Shop(keys, rest))).Text);
+            Assert.DoesNotContain(Marker, (await user.TryAsync("Api/ApplyCompose", cluster.Shop(keys, rest))).Text);
+        }
+        foreach (var (method, request) in cases.Union(missing).Union(shortened).Union(lookups))
+            Assert.DoesNotContain(
+                Marker, $"{await user.TryAsync(method, request)}{await JsonCaller.PostAsync(http, method, request)}");
+    }
+
+    [Fact]
+    public async Task A_guessed_name_gets_the_same_answer_as_one_that_does_not_exist()
+    {
+        await using var cluster = await StartAsync();
+        var user = await cluster.AsAsync("shop=owner");
+
+        foreach (var (method, request, _, _) in MethodCases.All.Where(c => c.Request.Contains("shop")))
+        {
+            var guess = request.Replace("shop_data", "shop_zqx-data").Replace("shop", Marker);
+            var (hit, miss) =
+                (await user.TryAsync(method, guess), await user.TryAsync(method, guess.Replace(Marker, "yyy")));
+            Assert.Equal($"{method} {miss}", $"{method} {hit}".Replace(Marker, "yyy"));
+        }
+    }
+
+    private static async Task<TeamCluster> StartAsync()
+    {
+        var cluster = await TeamCluster.StartAsync();
+        await cluster.EnableWebAsync();
+        await RoleTests.DeployWithVolumeAsync(cluster);
+        await cluster.Owner.AskAsync("Api/CreateNetwork", "'network':{'name':'proxy','subnet':'10.77.0.0/16'}");
+        await cluster.Owner.AskAsync("Api/CreateSecret", "'name':'zqx','content':'enF4'");
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'zqx','allow':['path:/zqx']");
+        await cluster.Owner.AskAsync(
+            "Api/UpdatePolicy",
+            "'stack':'shop','allow':['port:*','host:*','subnet:*','network:proxy','secret:missing']");
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Project(Marker, Other));
+        await cluster.CreateTokenAsync("zqx=deployer shop=viewer", Marker);
+        await Wait.UntilAsync(() => cluster.State.Volumes.ContainsKey("zqx_zqx-data"));
+        return cluster;
+    }
+}
