@@ -11,14 +11,4 @@ if (OperatingSystem.IsLinux() && args.Any(a => a.Contains('=', StringComparison.
 if (OperatingSystem.IsMacOS())
     AppContext.SetSwitch("System.Net.Security.UseNetworkFramework", true);
 
-return await new Shell(Streams.OfProcess(), named =>
-{
-    var path = SavedContexts.OfUser().Find(named);
-    var context = AdminContext.Load(path);
-    var credentials = context.ToCredentials();
-    if (OperatingSystem.IsLinux())
-        SystemCertificates.LeaveOut(credentials.Trusted.All[0]);
-    // The context in a server's data directory must also work after the machine has got another address.
-    var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "server/settings.json"));
-    return new ServerChannel(isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers, credentials);
-}).RunAsync(args);
+return await new Shell(Streams.OfProcess(), ClusterConnection.Open).RunAsync(args);

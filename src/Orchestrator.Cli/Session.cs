@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Orchestrator.Cli.Contexts;
@@ -35,7 +36,7 @@ internal sealed class Session(
     public string ContextPath => Contexts.Find(context);
 
     /// <summary>True if the user chose a cluster by an option, the environment or <c>orc context use</c>.</summary>
-    public bool NamesContext => Contexts.FindChosen(context) is not null;
+    public bool NamesContext => Contexts.FindChosen(context) is not null || ClusterConnection.HasTokenVariable;
 
     /// <summary>True if the command line has the option <c>--context</c>.</summary>
     public bool NamesContextFlag => context is not null;
@@ -45,6 +46,10 @@ internal sealed class Session(
     public CallInvoker Servers => _invoker ??= Connect();
 
     public Api.ApiClient Api => new(Servers);
+
+    public Auth.AuthClient Auth => new(Servers);
+
+    public Accounts.AccountsClient Accounts => new(Servers);
 
     public Upgrades.UpgradesClient Upgrades => new(Servers);
 
@@ -110,6 +115,13 @@ internal sealed class Session(
     public int Show(Func<System.Text.Json.Nodes.JsonNode> asJson, Func<Table> asTable)
     {
         Out.Write(json ? JsonOutput.Text(asJson()) : asTable().Render(streams.Terminal ? streams.Width() : 0));
+        return ExitCode.Done;
+    }
+
+    /// <summary>Prints the answer as JSON, or a sentence about it.</summary>
+    public int Say(IMessage answer, string text)
+    {
+        Out.Write(json ? JsonOutput.Text(JsonOutput.Of(answer)) : $"{text}\n");
         return ExitCode.Done;
     }
 

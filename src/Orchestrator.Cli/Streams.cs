@@ -13,6 +13,9 @@ namespace Orchestrator.Cli;
 /// <param name="Width">Returns the width of the terminal in columns, or 0 if it is unknown.</param>
 internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool Terminal, Func<int> Width)
 {
+    /// <summary>All questions of a command share this reader, because it reads ahead.</summary>
+    public TextReader Lines => field ??= new StreamReader(In, Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
+
     public TextWriter Out { get; } = Writer(RawOut);
 
     public TextWriter Error { get; } = Writer(RawError);

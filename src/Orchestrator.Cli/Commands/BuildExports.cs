@@ -19,7 +19,8 @@ internal static class BuildExports
         if (export.Destination is not { } destination)
             return;
         using var call = export.Type is "local" or "tar"
-            ? session.Images.ExportImage(new() { Name = built.Digest }, cancellationToken: cancellation)
+            ? session.Images.ExportImage(
+                new() { Name = names is [var first, ..] ? first : built.Digest }, cancellationToken: cancellation)
             : session.Images.Save(
                 new() { Names = { names.DefaultIfEmpty(built.Digest) } }, cancellationToken: cancellation);
         if (export.Type != "local")

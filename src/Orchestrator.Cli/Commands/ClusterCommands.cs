@@ -12,7 +12,7 @@ internal static class ClusterCommands
         "Make a cluster, show its servers, change its settings, lock its secrets, decide who has access")
     {
         SetupCommands.Init(shell), Info(shell), ClusterSettings.Create(shell),
-        LockCommands.Lock(shell), LockCommands.Unlock(shell),
+        LockCommands.Lock(shell), LockCommands.Unlock(shell), LockCommands.RotateKey(shell),
         BackupCommand.Create(shell), TokenCommands.Create(shell), ContextCommands.Create(shell),
         RevokeCommands.Revoke(shell), RevokeCommands.List(shell), AuthorityCommands.Create(shell),
     };

@@ -47,6 +47,16 @@ internal static class LockCommands
             return answer.Missed.Count == 0 ? ExitCode.Done : ExitCode.Failed;
         });
 
+    public static Command RotateKey(Shell shell) => shell.On(
+        new("rotate-key", "Encrypt all secrets with a new key; no service restarts"), async (session, _, stop) =>
+        {
+            var isLocked = (await session.Api.GetClusterInfoAsync(new(), cancellationToken: stop)).Locked;
+            var key = isLocked ? await HiddenLine.ReadAsync(session.Streams, "Unlock key: ", stop) : "";
+            var answer = await session.Api.RotateDataKeyAsync(new() { UnlockKey = key }, cancellationToken: stop);
+            session.Warn(answer.Missed.Select(server => $"{server}; it deletes the old key when it is back"));
+            return session.Say(answer, $"{answer.Secrets} secrets are now encrypted with the key {answer.KeyId}");
+        });
+
     /// <summary>Returns a message that names the locked servers, or null if every server can decrypt secrets.</summary>
     public static string? Waiting(IEnumerable<string> servers) =>
         string.Join(", ", servers) is { Length: > 0 } names

@@ -76,7 +76,7 @@ internal static class SavedContextCommands
         var context = AdminContext.Load(path);
         try
         {
-            context.ToCredentials();
+            _ = context.Token is null ? context.ToCredentials().Trusted : TrustedAuthorities.Parse(context.Ca);
             return context;
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
@@ -92,10 +92,11 @@ internal static class SavedContextCommands
         try
         {
             var context = Read(path);
-            var credentials = context.ToCredentials();
+            var credentials = context.Token is null ? context.ToCredentials() : null;
             row["servers"] = new JsonArray([.. context.Servers.Select(server => (JsonNode)server)]);
-            row["user"] = credentials.Id;
-            row["expires"] = Times.Of(new DateTimeOffset(credentials.Certificate.NotAfter).ToUnixTimeMilliseconds());
+            row["user"] = credentials?.Id ?? context.User;
+            row["expires"] = credentials is null ? "with the session"
+                : Times.Of(new DateTimeOffset(credentials.Certificate.NotAfter).ToUnixTimeMilliseconds());
         }
         catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
         {

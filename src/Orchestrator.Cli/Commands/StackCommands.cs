@@ -1,13 +1,50 @@
 using System.CommandLine;
 using System.Globalization;
+using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
+using Orchestrator.Linux.Tapes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Commands;
 
 internal static class StackCommands
 {
-    public static Command Create(Shell shell) => new("stack", "List and remove stacks") { List(shell), Remove(shell) };
+    public static Command Create(Shell shell) => new("stack", "List, roll back, limit and remove stacks")
+    {
+        List(shell), Remove(shell), History(shell), Rollback(shell), PolicyCommands.Allow(shell),
+        PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), PolicyCommands.List(shell),
+    };
+
+    public static Argument<string> Name() => new("STACK") { Description = "name of the stack" };
+
+    private static Command History(Shell shell)
+    {
+        var stack = Name();
+        return shell.On(new("history", "List the last applies of a stack") { stack }, async (session, parse, stop) =>
+        {
+            var request = new ListAppliesRequest { Stack = parse.GetRequiredValue(stack) };
+            var applies = (await session.Api.ListAppliesAsync(request, cancellationToken: stop)).Applies;
+            var table = new Table("APPLY", "TIME", "USER", "CHANGES");
+            foreach (var apply in applies)
+                table.Add($"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", apply.Changes));
+            return session.Show(() => JsonOutput.List(applies, JsonOutput.Of), () => table);
+        });
+    }
+
+    private static Command Rollback(Shell shell)
+    {
+        var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true));
+        var to = Flag.Number("--to", "a number from `orc stack history` [the apply before the last]");
+        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to };
+        waiting.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var (name, number) = (parse.GetRequiredValue(stack), int.CreateSaturating(parse.GetValue(to) ?? 0));
+            var answer = await session.Api.RevertStackAsync(
+                new() { Stack = name, Number = number, RequestId = Session.NewRequestId() }, cancellationToken: stop);
+            return await waiting.WaitAsync(session, parse, name, ApplyCommand.Print(session, name, answer), stop);
+        });
+    }
 
     private static Command List(Shell shell) => shell.On(new Command("ls", "List stacks"), async (session, _, cancellation) =>
     {

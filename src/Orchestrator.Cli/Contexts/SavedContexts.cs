@@ -57,7 +57,7 @@ internal sealed class SavedContexts(string directory)
     {
         var name = Enumerable.Range(1, int.MaxValue - 1)
             .Select(number => number == 1 ? wanted : $"{wanted[..Math.Min(wanted.Length, NameMost - 6)]}-{number}")
-            .First(candidate => !Has(candidate) || IsOfSameCluster(candidate, context));
+            .First(candidate => !Has(candidate) || MayReplace(candidate, context));
         Directory.CreateDirectory(directory);
         context.Save(PathOf(name));
         return name;
@@ -88,6 +88,10 @@ internal sealed class SavedContexts(string directory)
             throw new RefusedException(
                 $"there is no context \"{name}\"; the contexts are: {string.Join(", ", Names.Prepend(Default))}");
     }
+
+    // A session must not replace a certificate, which may be the user's only way into a cluster with broken logins.
+    private bool MayReplace(string name, AdminContext context) => IsOfSameCluster(name, context)
+        && (context.Token is null || AdminContext.Load(PathOf(name)).User == context.User);
 
     private bool IsOfSameCluster(string name, AdminContext context)
     {

@@ -20,6 +20,8 @@ internal static class JsonOutput
         return json;
     }
 
+    public static string Line(IMessage message) => s_formatter.Format(message) + "\n";
+
     public static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode> convert) => new([.. items.Select(convert)]);
 
     public static string Text(JsonNode node)

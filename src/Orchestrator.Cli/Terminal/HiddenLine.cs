@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Orchestrator.Cli.Terminal;
 
 /// <summary>Reads a line, such as a password, without showing it on the terminal. If standard input is a pipe or a
@@ -11,11 +9,10 @@ internal static class HiddenLine
         using var terminal = streams.In is FileStream && !Console.IsInputRedirected ? RawTerminal.WithoutEcho() : null;
         if (terminal is not null)
             await streams.Error.WriteAsync(prompt);
-        using var reader = new StreamReader(streams.In, Encoding.UTF8, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
         try
         {
             // Do not wait for the end of the line after Ctrl-C. The terminal must show typed text again at once.
-            return await reader.ReadLineAsync(cancellation).AsTask().WaitAsync(cancellation) ?? "";
+            return await streams.Lines.ReadLineAsync(cancellation).AsTask().WaitAsync(cancellation) ?? "";
         }
         finally
         {
