@@ -7,9 +7,10 @@ declare -A packages=(
   [build]="gcc libc6-dev zlib1g-dev"
   [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps"
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
-    curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd"
+    curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
+    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
-    lego knot python3-grpcio python3-h2 nghttp2-client chromium-headless-shell"
+    lego knot python3-grpcio python3-h2 nghttp2-client"
   [machines]="systemd-container openssh-client mmdebstrap"
   [v2]="qemu-system-x86 cpio busybox-static mmdebstrap e2fsprogs"
   [bench]="gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static curl util-linux procps docker.io podman conmon etcd-server etcd-client crun runc mmdebstrap wrk haproxy nginx-light caddy nghttp2-client openssl python3"
@@ -18,6 +19,7 @@ declare -A packages=(
 command -v dotnet >/dev/null || { echo "setup: the .NET SDK 10 is needed: https://dotnet.microsoft.com/download" >&2; exit 1; }
 
 missing=()
+command -v npm >/dev/null || missing+=(nodejs npm)
 for use in "${@:-build}"; do
   for package in ${packages[$use]:?setup: unknown use $use; one of: ${!packages[*]}}; do
     dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")

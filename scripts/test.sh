@@ -25,6 +25,7 @@ beside() { # BACKGROUND CMD...
 
 compile() { dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
 fetch_tools() { scripts/setup.sh test && scripts/images.sh busybox; }
+check_types() { scripts/check-types.sh && count 1 0; }
 lint() { scripts/lint.sh && count 1 0; }
 
 # Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
@@ -40,6 +41,7 @@ units() { local subject; for subject; do short "tests/Orchestrator.$subject.Test
 gate() {
   step "lint" 60 lint &&
     step "build with analyzers" 240 beside fetch_tools compile &&
+    step "types of TypeScript" 30 check_types &&
     step "programs" 180 publish_quickly &&
     step "model, images, HTTP and commands" 120 units Model Images Http Cli &&
     step "simulator with fixed seeds" 60 short tests/Orchestrator.Simulation &&

@@ -1,0 +1,1 @@
+after() { orc stack deny shop network:proxy 'image:ghcr.io/acme/*'; }
