@@ -20,13 +20,11 @@ internal sealed class RevocationWatch(ReplicatedStore store, OpenCalls calls, Up
             var (known, step) = (state.Access.Revocations, state.Cluster?.AuthorityStep);
             var accounts = state.Accounts;
             state = await store.WaitForRevisionAfterAsync(state.Revision, cancellation);
-            if (!ReferenceEquals(accounts, state.Accounts))
-                await calls.EndRevokedAsync(cancellation);
-            if (ReferenceEquals(known, state.Access.Revocations) && step == state.Cluster?.AuthorityStep)
-                continue;
-            if (state.Cluster is { } cluster)
+            var isSame = ReferenceEquals(known, state.Access.Revocations) && step == state.Cluster?.AuthorityStep;
+            if (!isSame && state.Cluster is { } cluster)
                 upkeep.TryRenewIfDue(cluster);
-            await calls.EndRevokedAsync(cancellation);
+            if (!isSame || !ReferenceEquals(accounts, state.Accounts))
+                await calls.EndRevokedAsync(cancellation);
         }
     }
 }

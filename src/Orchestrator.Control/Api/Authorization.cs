@@ -97,6 +97,9 @@ internal sealed class Authorization(
         if (caller.IsForwarded && revocations.RefusalOf(context.Connection.ClientCertificate) is { } revoked)
             return $"the call was forwarded with {revoked}";
         var refusal = RowOf(context).Refuse(caller.Role, caller.IsFormerNode, LoginCheck.HasToken(context.Request));
+        // Logins admit strangers, but a bad certificate would end the call without a reason.
+        if (caller.Role is null && RowOf(context).IsForPeople)
+            refusal ??= revocations.RefusalOf(context.Connection.ClientCertificate);
         return refusal is not null && caller.Role is null ? RanOut(context) ?? refusal : refusal;
     }
 
