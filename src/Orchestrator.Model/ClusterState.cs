@@ -16,6 +16,8 @@ public sealed class ClusterState
     /// and the change is not applied twice. The oldest result is dropped first.</summary>
     public const int AnswersMax = 10_000;
 
+    private static readonly AlertBook s_noAlerts = new();
+
     public static ClusterState Empty { get; } = new();
 
     /// <summary>The Raft index of the last applied change.</summary>
@@ -60,6 +62,8 @@ public sealed class ClusterState
     public AccountRecords Accounts { get; internal init; } = AccountRecords.None;
 
     public AuditTrail Audit { get; internal init; } = AuditTrail.None;
+
+    public AlertBook Alerts { get; internal init; } = s_noAlerts;
 
     /// <summary>The last applies by the name of their stack.</summary>
     public ImmutableSortedDictionary<string, StackHistory> Histories { get; internal init; } = ById<StackHistory>();

@@ -97,7 +97,8 @@ internal sealed class AccountChanges(Draft draft)
     private Refusal? EndOldestSessions(Login session)
     {
         var oldest = Known.Logins.Values.Where(login => (login.Kind, login.Name) == (session.Kind, session.Name))
-            .OrderByDescending(login => login.CreatedMs).Skip(AccountRules.SessionsOfUser - 1).ToList();
+            .OrderByDescending(login => (login.Id == session.Origin, login.CreatedMs))
+            .Skip(AccountRules.SessionsOfUser - 1).ToList();
         Keep(Known.WithoutLogins(oldest.Contains));
         return Check(null, [], Known.Logins.Values.Count(login => login.Kind == session.Kind));
     }

@@ -3,16 +3,17 @@ using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Applying;
 
-/// <summary>The operations for users, the audit trail, the HTTP API and the data key.</summary>
+/// <summary>The operations for users, the audit trail, alerts, the HTTP API and the data key.</summary>
 internal static class AdministrationChanges
 {
     public static bool Handles(Operation operation) => operation.KindCase
-        is >= Operation.KindOneofCase.ChangeAccounts and <= Operation.KindOneofCase.ResealSecrets;
+        is >= Operation.KindOneofCase.ChangeAccounts and <= Operation.KindOneofCase.ChangeAlerts;
 
     public static Refusal? Apply(Draft draft, Operation operation) => operation switch
     {
         _ when draft.Level < FormatLevel.Third => Refuse.Invalid(LevelRules.TooEarly("this command")),
         { ChangeAccounts: { } change } => new AccountChanges(draft).Apply(change),
+        { ChangeAlerts: { } change } => AlertChanges.Apply(draft, change),
         { AppendAudit: { } audit } => Append(draft, audit.Records),
         _ when draft.Cluster is null => Refuse.NotFound("cluster: there is none yet"),
         { SetWeb: { } listener } => SetWeb(draft, listener),

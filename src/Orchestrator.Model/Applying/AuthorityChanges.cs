@@ -21,6 +21,9 @@ internal static class AuthorityChanges
             Switch(draft, next, change);
         else
             Finish(next);
+        // A browser must not keep the rights of a context file that the new CA has locked out.
+        if (next.Rotation is null)
+            draft.Accounts = draft.Accounts.WithoutLogins(login => login.Kind == LoginKind.Context);
         draft.Put(next);
         return null;
     }

@@ -56,6 +56,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
 
     public AccountRecords Accounts { get; set; } = from.Accounts;
 
+    public AlertBook Alerts { get; set; } = from.Alerts;
+
     public AuditTrail Audit { get; set; } = from.Audit;
 
     public ImmutableSortedDictionary<string, StackHistory> Histories { get; set; } = from.Histories;
@@ -304,6 +306,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         Access = Access,
         Accounts = Accounts,
         Audit = Audit,
+        Alerts = Alerts,
         Histories = Histories,
         BrokenLaws = _laws.Broken(this),
     };

@@ -24,6 +24,7 @@ internal static class Snapshots
         snapshot.RegistryUsers.AddRange(state.Registry.Users.Values);
         state.Access.WriteTo(snapshot);
         snapshot.Accounts = state.Accounts.ToSnapshot();
+        snapshot.Alerts = state.Alerts.CalculateSize() > 0 ? state.Alerts : null;
         snapshot.Audit.AddRange(state.Audit.Records);
         snapshot.Histories.AddRange(state.Histories.Values);
         return snapshot;
@@ -43,6 +44,7 @@ internal static class Snapshots
             Registry = RegistryOf(snapshot),
             Access = AccessRecords.From(snapshot),
             Accounts = AccountRecords.From(snapshot.Accounts),
+            Alerts = snapshot.Alerts ?? new(),
             Audit = AuditTrail.From(snapshot.Audit),
             Answered = snapshot.Answered.Aggregate(Answers.None, (answers, a) => answers.Add(a.RequestId, a.Result.Clone())),
         };

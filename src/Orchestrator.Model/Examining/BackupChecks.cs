@@ -14,6 +14,7 @@ public static class BackupChecks
         "orc cluster backup schedule PLACE makes backups regularly; see docs/operating/backup.md";
 
     private const string OfVolumes = "orc volume backup schedule VOLUME PLACE; see docs/guides/volume-backups.md",
+        NoVolumes = "no volume has scheduled backups, and those of the cluster contain no volumes",
         Retries = "correct the problem; the cluster tries again every ten minutes",
         Correct = "correct the problem; the next backup is made at its regular time",
         LookIntoLog = "look into the log of the leading server";
@@ -26,9 +27,12 @@ public static class BackupChecks
         return
         [
             .. state.Stacks.IsEmpty ? [] : OfCluster(cluster, nowMs),
-            .. cluster.VolumeSchedules.SelectMany(s => OfVolume(s, nowMs)),
+            .. cluster.VolumeSchedules.SelectMany(s => OfVolume(s, nowMs), (s, found) => new Finding(found)
+            {
+                About = s.Volume, Stack = state.Volumes.GetValueOrDefault(s.Volume)?.Stack ?? "",
+            }),
             .. HasForgottenVolumes(state, cluster, nowMs)
-                ? [Finding("no volume has scheduled backups, and those of the cluster contain no volumes", OfVolumes)]
+                ? [new(Finding(NoVolumes, OfVolumes)) { Part = "volumes" }]
                 : Array.Empty<Finding>(),
         ];
     }

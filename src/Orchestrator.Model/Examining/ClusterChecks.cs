@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 using static Orchestrator.Model.Examining.MachineChecks;
 
@@ -53,6 +54,24 @@ public static class ClusterChecks
         .. servers.Where(s => s.Facts is not null && nodes.All(n => n.Hostname != s.Member.Hostname)).SelectMany(s => On(s.Member.Hostname, Disks(s.Facts!.Disks))),
     ];
 
+    /// <summary>Returns the findings for machines that the leader has lost. A drained node may be off on purpose, and
+    /// a machine that has joined anew has an old node.</summary>
+    public static IEnumerable<Finding> OfLost(ClusterState state, IEnumerable<ServerMember> servers) => Silent(
+        state.Nodes.Values.Where(n => n is { Status: NodeStatus.NodeDown, Availability: Availability.Active })
+            .ExceptBy(state.Nodes.Values.Where(n => n.Status == NodeStatus.NodeReady).Select(n => n.Hostname), n =>
+                n.Hostname)
+            .Select(node => new ExaminedNode(node.Id, node.Hostname, "", null, null)
+            {
+                IsLockedOut = RotationRules.IsLockedOut(state.Cluster!, node),
+            }),
+        servers.Select(server => new ExaminedServer(server, null, null))).Reverse();
+
+    public static IEnumerable<Finding> OfMembers(Cluster cluster) =>
+        Servers([.. cluster.Servers.Select(server => new ExaminedServer(server, null, null))]);
+
+    public static IEnumerable<Finding> OfDisks(string machine, IEnumerable<DiskFacts> disks) =>
+        On(machine, disks.SelectMany(d => Disks([d]), (d, found) => new Finding(found) { Part = d.Volume }));
+
     private static IEnumerable<Finding> Silent(IEnumerable<ExaminedNode> nodes, IEnumerable<ExaminedServer> servers) =>
     [
         .. servers.Where(s => s.Facts is null).SelectMany(s => On(s.Member.Hostname, [Finding(
@@ -65,8 +84,7 @@ public static class ClusterChecks
             "run `orcd leave --force` there, and let it join again with a token; it keeps its volumes")])),
         .. nodes.Where(n => n.Facts is null && !n.IsLockedOut).SelectMany(n => On(n.Hostname, [Finding(
             "agent",
-            "the agent does not answer, so this machine was not "
-            + "examined",
+            "the agent does not answer, so the cluster cannot use this machine",
             "check that the machine is up and that `orcd agent` runs there; then run there: orc doctor --machine")])),
     ];
 

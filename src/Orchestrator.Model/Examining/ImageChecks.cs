@@ -1,4 +1,5 @@
 using Orchestrator.Model.Copying;
+using Orchestrator.Model.Rules;
 
 namespace Orchestrator.Model.Examining;
 
@@ -16,7 +17,7 @@ public static class ImageChecks
         group use by (use.Service, Holder: holders.FirstOrDefault()?.Hostname) into uses
         select new Finding
         {
-            Subject = "image",
+            Subject = "image", Stack = ServiceIds.StackOf(uses.Key.Service), About = uses.Key.Service,
             Problem = $"image {uses.First().Image} of {uses.Key.Service}"
                 + (uses.Count() > 1 ? $" ({uses.Count()} versions)" : "")
                 + (uses.Key.Holder is { } node ? $" has a single copy, on node {node}" : " is on no active node"),

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Rules;
+
 namespace Orchestrator.Model.Examining;
 
 /// <summary>The state of the certificate for a host of HTTP routes.</summary>
@@ -21,6 +23,7 @@ public sealed record RouteCertificate(
     private Finding Report(string problem) => new()
     {
         Subject = "certificate", Problem = $"service {Service}: {problem}",
+        Stack = ServiceIds.StackOf(Service), About = Service, Part = Host,
         Remedy = Secret.Length > 0 ? $"put a new certificate into the secret {Secret}, and apply the stack again"
             : Host.StartsWith('*') ? "check the setting acme-dns, and that each server has the program lego"
             : $"check that port 80 of {Host} leads to a worker, and that the servers reach the authority",

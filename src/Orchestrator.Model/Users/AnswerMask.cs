@@ -14,7 +14,7 @@ public sealed class AnswerMask(ClusterState state, Rights rights)
     public T Apply<T>(T answer)
         where T : class
     {
-        if (rights.OwnsCluster || answer is LogLine or ExecOutput or CopyChunk or VolumeData or PortData)
+        if (rights.OwnsCluster || answer is LogLine or FoundLines or ExecOutput or CopyChunk or VolumeData or PortData)
             return answer;
         var copy = ((IMessage)answer).Descriptor.Parser.ParseFrom(((IMessage)answer).ToByteString());
         Visit(copy, Rights.Cluster);
@@ -61,6 +61,8 @@ public sealed class AnswerMask(ClusterState state, Rights rights)
             case Rollout rollout: rollout.Message = _names.Hide(rollout.Message); break;
             case ServiceVersion version: version.Message = _names.Hide(version.Message); break;
             case Run run: run.Message = _names.Hide(run.Message); break;
+            case Finding finding: finding.Problem = _names.Hide(finding.Problem); break;
+            case ClusterEvent happened: happened.Text = _names.Hide(happened.Text); break;
             case NodeVerdict verdict: verdict.Refusal = _names.Hide(verdict.Refusal); break;
             case VolumeProgress progress: progress.Step = _names.Hide(progress.Step); break;
             case PlannedAction action: Hide(action.Placement); break;

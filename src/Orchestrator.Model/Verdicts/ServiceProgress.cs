@@ -81,7 +81,8 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
             && r.State() is ReplicaState.Failed or ReplicaState.Rejected)
             .OrderBy(r => r.Slot).FirstOrDefault();
         var detail =
-            $"version {Number(version.Version)} was rolled back to {Number(service.Version)}: {ReplicaText.OneLine(version.Message)}";
+            $"version {Number(version.Version)} was rolled back to {Number(service.Version)}: "
+            + $"{ReplicaText.OneLine(version.Message)}";
         return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Failed, detail, culprit);
     }
 

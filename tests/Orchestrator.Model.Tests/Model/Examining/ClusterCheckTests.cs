@@ -35,7 +35,7 @@ public sealed class ClusterCheckTests
         _servers.Add(new ExaminedServer(new ServerMember { Hostname = "server2", ApiAddress = "10.0.0.2:4600" }, null, null));
         Assert.Equal(
             ["server2: server: the leader gets no answer from this server at 10.0.0.2:4600",
-                "c: agent: the agent does not answer, so this machine was not examined",
+                "c: agent: the agent does not answer, so the cluster cannot use this machine",
                 ": servers: the cluster has two servers, and stops accepting changes if either of them fails"],
             Say());
     }

@@ -47,6 +47,36 @@ public sealed class WorkloadCheckTests
         }
     }
 
+    [Fact]
+    public void A_replica_that_crashes_every_few_minutes_is_named_until_it_stays_up()
+    {
+        _cluster.AddNode("a");
+        _cluster.Apply(Specs.Service("web"));
+
+        for (var crashes = 0; crashes < 4; crashes++)
+        {
+            _cluster.Sleep(180_000);
+            Assert.Equal(crashes > 1, Problems().Any(problem => problem.Contains("fails repeatedly")));
+            _cluster.End(_cluster.Live("web")[0], 1);
+            _cluster.Settle();
+        }
+
+        _cluster.Sleep(400_000);
+        Assert.Empty(Problems());
+    }
+
+    [Theory]
+    [InlineData(1, 0f, 1f, 0.2f)]
+    [InlineData(0, 0f, 0f, 1f)]
+    [InlineData(0, 1f, 1f, 0.01f)]
+    public void A_quiet_route_fails_if_its_last_two_steps_did(int findings, params float[] shares)
+    {
+        var steps = shares.Select(share =>
+            new Usage { Subject = "route:shop/web a.example/", Values = { new float[7], 0.06f, 0.06f * share } });
+
+        Assert.Equal(findings, RouteChecks.Of(steps).Count());
+    }
+
     [Theory]
     [InlineData(0, 3, true)]
     [InlineData(3, 6, true)]

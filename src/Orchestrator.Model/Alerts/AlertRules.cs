@@ -1,0 +1,41 @@
+using Orchestrator.Model.Rules;
+
+namespace Orchestrator.Model.Alerts;
+
+/// <summary>Decides which findings are the same problem, and which alerts a channel must get.</summary>
+public static class AlertRules
+{
+    /// <summary>Returns what identifies a problem while its words change.</summary>
+    public static string KeyOf(Finding finding) =>
+        IsLoss(finding) ? $"lost {finding.Machine}"
+            : $"{finding.Subject} {finding.Machine} {finding.About} {finding.Part}";
+
+    public static bool IsLoss(Finding finding) => finding is { Subject: "agent" or "server", Machine.Length: > 0 };
+
+    /// <summary>Returns the alerts whose start or end the channel does not know yet. A channel of one stack does not
+    /// learn of lost machines, so it gets their effects.</summary>
+    public static IEnumerable<Alert> DueFor(AlertChannel channel, AlertBook book, long nowMs) =>
+        from alert in book.Alerts
+        where channel.Kind != ChannelKind.Ping
+        where alert.Told.Contains(channel.Name) ? alert.EndedMs > 0
+            : alert.EndedMs == 0 && !IsSilenced(alert, book, nowMs)
+                && (channel.Stack.Length > 0 ? channel.Stack == alert.Finding.Stack : alert.CausedBy.Length == 0)
+        select alert;
+
+    public static bool IsSilenced(Alert alert, AlertBook book, long nowMs) => book.Silences.Any(silence =>
+        silence.UntilMs > nowMs && (silence.Stack.Length == 0 || silence.Stack == alert.Finding.Stack)
+        && (silence.Service.Length == 0 || ServiceIds.Of(silence.Stack, silence.Service) == alert.Finding.About)
+        && (silence.Machine.Length == 0 || silence.Machine == alert.Finding.Machine
+            || silence.Machine == alert.CausedBy));
+
+    public static string Describe(AlertSilence silence) => silence switch
+    {
+        { Service.Length: > 0 } => $"service {silence.Stack}/{silence.Service}",
+        { Stack.Length: > 0 } => $"stack {silence.Stack}",
+        { Machine.Length: > 0 } => $"machine {silence.Machine}",
+        _ => "all alerts",
+    };
+
+    public static string Describe(Finding finding) =>
+        finding.Machine.Length > 0 ? $"{finding.Machine}: {finding.Problem}" : finding.Problem;
+}
