@@ -2,6 +2,7 @@ using System.Net.Quic;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Examining;
+using Orchestrator.Agent.History;
 using Orchestrator.Agent.Http;
 using Orchestrator.Agent.Local;
 using Orchestrator.Agent.Local.Serving;
@@ -84,7 +85,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
             options.Time);
         using var files = DeliveriesOf(engine, kept);
-        using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logger);
+        using var logs = OpenLogArchive(logger);
+        using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logs, logger);
         var replicas = new ReplicaTable(around, options.Time, cancellationToken);
         around.Owners.Replicas = () => replicas.All;
         using var local = new LocalTable(new LocalSurroundings(
@@ -95,19 +97,22 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
         await using var socket = await EngineSocket.StartAsync(
             options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, kept, builder.Cache),
-            builder, listed, new(files, kept), loggers);
+            builder, listed, new(files, kept), new(replicas, engine, logs, http, options), loggers);
         var pulls = new ImagePulls(
             (pull, stop) => around.PullAsync(pull, _ => { }, stop), reports, options.Time, logger,
             cancellationToken);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var ended = await Task.WhenAny(
             _cleaning.RunAsync(Cleaner(local, replicas, kept, builder), cancellationToken),
-            ImageRepair.RunAsync(images, options.Time, logger, cancellationToken),
+            ImageRepair.RunAsync(images, options.Time, logger, cancellationToken), logs.RunAsync(cancellationToken),
             ServeAsync(
                 membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
                 reports, lease, around.Paths, kept, logger, cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
+
+    private LogArchive OpenLogArchive(ILogger logger) =>
+        new(Path.Combine(options.DataDirectory, "log-history"), options.LogHistory, options.LogHistoryBytes, logger);
 
     private FileDeliveries DeliveriesOf(ContainerEngine engine, RegistryNode registry) => new(
         Path.Combine(options.RunDirectory, "project-files"),
@@ -115,10 +120,11 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private ReplicaSurroundings SurroundingsOf(
         ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, FileDeliveries files,
-        ObservedReports reports, NodeLease lease, ILogger logger) =>
+        ObservedReports reports, NodeLease lease, LogArchive logs, ILogger logger) =>
         new(Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, files, reports, logger)
         {
             Lease = lease,
+            KeepLog = (replica, directory) => logs.Keep(ReplicaLog.Of(replica, directory)),
             Hostname = options.Hostname,
             Owners = new(engine, new(Path.Combine(options.RunDirectory, "shm")), options.Time),
         };

@@ -8,6 +8,8 @@ namespace Orchestrator.Agent;
 
 public sealed record AgentOptions
 {
+    public const long UsualLogHistoryBytes = 1 << 30;
+
     /// <summary>The directory for data that must survive a reboot: credentials, records, images, containers and
     /// volumes.</summary>
     public required string DataDirectory { get; init; }
@@ -46,6 +48,11 @@ public sealed record AgentOptions
 
     /// <summary>The address at which Prometheus metrics are served, as HOST:PORT and without TLS.</summary>
     public string? Metrics { get; init; }
+
+    /// <summary>The time for which the logs of removed replicas are kept.</summary>
+    public TimeSpan LogHistory { get; init; } = TimeSpan.FromDays(7);
+
+    public long LogHistoryBytes { get; init; } = UsualLogHistoryBytes;
 
     /// <summary>The TCP port at which other nodes read images from this one. 0 means that the node shares no
     /// images.</summary>

@@ -22,6 +22,9 @@ public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnly
     /// <summary>The steps that a request passes. They are set before the table is used.</summary>
     internal RouteStep[] Steps { get; set; } = [];
 
+    /// <summary>The counters of the route, kept here so that only the first request looks them up.</summary>
+    internal RouteRecords? Records { get; set; }
+
     /// <summary>
     /// Returns the replicas that may get a request: canaries or others, depending on a random number.
     /// </summary>

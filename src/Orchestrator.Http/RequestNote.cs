@@ -24,7 +24,9 @@ internal readonly ref struct RequestNote
     public long Sent { get; init; }
 
     /// <summary>The id of the service; empty if no route matched.</summary>
-    public required string Service { get; init; }
+    public string Service => Destination?.ServiceId ?? "";
+
+    public Destination<HttpBackend>? Destination { get; init; }
 
     /// <summary>The number of times that a replica was chosen for the request; 0 if the node answered itself.</summary>
     public int Attempts { get; init; }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Orchestrator.Http.Http1;
+using Orchestrator.Model;
+using Orchestrator.Model.Validation;
 using Prometheus;
 
 namespace Orchestrator.Http;
@@ -12,6 +14,7 @@ public sealed class RequestRecords(AccessLog log, MetricFactory metrics)
     private static ByteWriter? t_line;
 
     private readonly ConcurrentDictionary<string, ServiceRecords> _services = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Service, string Name), RouteRecords> _routes = [];
     private readonly Counter _requests = metrics.CreateCounter(
         "orchestrator_http_requests_total", "HTTP requests answered, by service and status.", "service", "code");
     private readonly Counter _retries = metrics.CreateCounter(
@@ -24,8 +27,13 @@ public sealed class RequestRecords(AccessLog log, MetricFactory metrics)
     public IReadOnlyDictionary<string, long> Passed =>
         _services.Where(s => s.Value.Passed > 0).ToDictionary(s => s.Key, s => s.Value.Passed, StringComparer.Ordinal);
 
+    public IEnumerable<RouteCounters> Routes => _routes.Select(r => r.Value.ToMessage(r.Key.Service, r.Key.Name));
+
     internal void Note(in RequestNote note)
     {
+        if (note.Destination is { } to)
+            (to.Records ??= _routes.GetOrAdd((to.ServiceId, HttpRoutes.Name(to.Route)), _ => new()))
+                .Count(note.Status, note.Took);
         _services.GetOrAdd(note.Service, static (name, all) => new ServiceRecords(all, name), this).Count(note);
         var line = t_line ??= new ByteWriter();
         line.Clear();

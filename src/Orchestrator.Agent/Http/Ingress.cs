@@ -139,6 +139,8 @@ internal sealed class Ingress : IAsyncDisposable
     /// <summary>Returns the metrics in Prometheus' text format.</summary>
     public async Task<ByteString> MetricsAsync() => Current is { } current ? await current.MetricsAsync() : ByteString.Empty;
 
+    public IEnumerable<RouteCounters> Routes => Current?.Status.Routes ?? [];
+
     /// <summary>
     /// Disconnects from the process that serves HTTP routes. The process continues to run, so that clients do not
     /// notice a restart of the agent.

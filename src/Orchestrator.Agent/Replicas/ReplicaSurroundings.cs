@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Digest = Orchestrator.Oci.Digest;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Networking;
@@ -13,6 +12,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Sidecars;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Runtime;
+using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Agent.Replicas;
 
@@ -114,8 +114,14 @@ internal sealed class ReplicaSurroundings(
         }
     }
 
+    /// <summary>Gets the directory with the log of a replica, before its container is removed.</summary>
+    public required Action<Assignment, string> KeepLog { private get; init; }
+
     public async Task RemoveAsync(string replicaId)
     {
+        if (Engine.Find(replicaId) is { } ended && File.Exists(PathOf(replicaId))
+            && ReplicaRecord.Load(PathOf(replicaId)) is { } record)
+            KeepLog(record.Assignment, Path.GetDirectoryName(ended.LogPath)!);
         if (Engine.Find(replicaId) is { } container)
             await Engine.RemoveAsync(container);
         dataPlane.Forget(replicaId);

@@ -33,7 +33,7 @@ internal sealed class ContextServer(Gateway gateway)
             RecordRequest(
                 context, request,
                 own?.Status ?? (exchange.Status > 0 ? exchange.Status : context.Response.StatusCode),
-                sent, exchange.Service, selection, began);
+                sent, exchange.Destination, selection, began);
             await exchange.FinishAsync();
         }
     }
@@ -55,8 +55,8 @@ internal sealed class ContextServer(Gateway gateway)
     }
 
     private void RecordRequest(
-        HttpContext context, Request request, int status, long sent, string service, BackendSelection? selection,
-            long began)
+        HttpContext context, Request request, int status, long sent, Destination<HttpBackend>? to,
+        BackendSelection? selection, long began)
     {
         var target = Encoding.Latin1.GetString(request.Target);
         var line = Encoding.Latin1.GetBytes($"{context.Request.Method} {target} {context.Request.Protocol}");
@@ -69,7 +69,7 @@ internal sealed class ContextServer(Gateway gateway)
             Host = request.Host,
             Status = status,
             Sent = sent,
-            Service = service,
+            Destination = to,
             Attempts = selection?.Attempts ?? 0,
             Backend = selection?.Backend,
             Took = Stopwatch.GetElapsedTime(began),

@@ -11,7 +11,6 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     private const int AnswerHeadMax = 256 << 10, BrokenMax = 3;
 
     private Func<Destination<HttpBackend>?>? _find;
-    private Destination<HttpBackend>? _destination;
     private RouteTable<HttpBackend>? _routes;
     private RouteEdits? _edits;
     private bool _isSilent;
@@ -26,8 +25,8 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     /// <summary>The size of the response's body in bytes.</summary>
     public long Sent { get; protected set; }
 
-    /// <summary>The id of the service that <see cref="AdmitAsync"/> has found; empty if no route fits.</summary>
-    public string Service => _destination?.ServiceId ?? "";
+    /// <summary>The route that <see cref="AdmitAsync"/> has found; null if none fits.</summary>
+    public Destination<HttpBackend>? Destination { get; private set; }
 
     /// <summary>True if the request must go to the replica by HTTP/2, whatever its route says.</summary>
     protected virtual bool NeedsHttp2 => Request.IsGrpc;
@@ -51,10 +50,10 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     public ValueTask<OwnAnswer?> AdmitAsync(bool isTls)
     {
         (_routes, Status, Sent) = (gateway.Routes, 0, 0);
-        _destination = _routes.Find(Request.Host, Request.Path);
+        Destination = _routes.Find(Request.Host, Request.Path);
         isTls |= forwarding.SaysTls(Request.Head);
-        return _destination is { Steps.Length: > 0 } destination
-            ? RunStepsAsync(destination, isTls) : gateway.AnswerAsync(Request, _destination, isTls);
+        return Destination is { Steps.Length: > 0 } destination
+            ? RunStepsAsync(destination, isTls) : gateway.AnswerAsync(Request, Destination, isTls);
     }
 
     /// <summary>Passes the request to a replica, and the response to the client.</summary>
@@ -87,7 +86,7 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     {
         Writer.Release();
         _edits?.Release();
-        (_routes, _destination) = (null, null);
+        (_routes, Destination) = (null, null);
     }
 
     /// <summary>Begins to send the rest of the request's body to the replica.</summary>
@@ -139,9 +138,10 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     }
 
     // The routes may change while a request waits. Steps of one service must neither be skipped nor reach another.
-    private Destination<HttpBackend>? FindAgain() => gateway.Routes == _routes ? _destination
+    private Destination<HttpBackend>? FindAgain() => gateway.Routes == _routes ? Destination
         : gateway.Routes.Find(Request.Host, Request.Path) is { } now
-            && (now.ServiceId == Service || (now.Steps.Length == 0 && Request.Edits is null)) ? now : null;
+            && (now.ServiceId == Destination?.ServiceId || (now.Steps.Length == 0 && Request.Edits is null)) ? now
+                : null;
 
     private OwnAnswer ExplainNoReplica() => BackendSelection switch
     {

@@ -119,12 +119,12 @@ internal sealed class Http1Connection
         {
             own = isPassed ? await ForwardAsync() : own;
             var sent = own is null ? _exchange.Sent : await SendAsync(own);
-            RecordRequest(own?.Status ?? _exchange.Status, sent, _exchange.Service, isPassed);
+            RecordRequest(own?.Status ?? _exchange.Status, sent, _exchange.Destination, isPassed);
         }
         catch (Exception e) when (Client.IsEnd(e))
         {
             RecordRequest(
-                _exchange.Status is > 0 and var last ? last : 499, _exchange.Sent, _exchange.Service,
+                _exchange.Status is > 0 and var last ? last : 499, _exchange.Sent, _exchange.Destination,
                 isPassed);
             return false;
         }
@@ -180,13 +180,13 @@ internal sealed class Http1Connection
         var reason = status == 408 ? "the request did not arrive in time" : _request.Head.Error;
         _writer.Clear();
         var sent = OwnAnswer.Because(status, reason).Write(_writer, _request);
-        RecordRequest(status, sent, "", false);
+        RecordRequest(status, sent, null, false);
         await _client.WriteAsync(_writer.Written);
         await _client.LingerAsync();
         return false;
     }
 
-    private void RecordRequest(int status, long sent, string service, bool isPassed)
+    private void RecordRequest(int status, long sent, Destination<HttpBackend>? to, bool isPassed)
     {
         var head = _request.Head;
         _gateway.Records.Note(new RequestNote
@@ -198,7 +198,7 @@ internal sealed class Http1Connection
             Host = _request.Host,
             Status = status,
             Sent = sent,
-            Service = service,
+            Destination = to,
             Attempts = isPassed ? _exchange.BackendSelection.Attempts : 0,
             Backend = isPassed ? _exchange.BackendSelection.Backend : null,
             Took = Stopwatch.GetElapsedTime(_began),

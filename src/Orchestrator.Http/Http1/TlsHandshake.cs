@@ -45,7 +45,6 @@ internal sealed class TlsHandshake(
             records.Note(new RequestNote
             {
                 Client = client.Address, Line = "-"u8, Host = unknown, Status = 421,
-                Service = ""
             });
             return false;
         }

@@ -96,7 +96,7 @@ internal sealed class Http2Stream : Exchange
             Status = Status > 0 ? Status : 499;
             Reset(Http2Error.Internal);
         }
-        RecordRequest(Service, selection);
+        RecordRequest(Destination, selection);
         await FinishAsync();
     }
 
@@ -330,7 +330,7 @@ internal sealed class Http2Stream : Exchange
         _connection.Remove(this);
     }
 
-    private void RecordRequest(string service, BackendSelection? selection)
+    private void RecordRequest(Destination<HttpBackend>? to, BackendSelection? selection)
     {
         var head = Request.Head;
         Gateway.Records.Note(new RequestNote
@@ -342,7 +342,7 @@ internal sealed class Http2Stream : Exchange
             Host = Request.Host,
             Status = Status,
             Sent = Sent,
-            Service = service,
+            Destination = to,
             Attempts = selection?.Attempts ?? 0,
             Backend = selection?.Backend,
             Took = Stopwatch.GetElapsedTime(_began),

@@ -164,6 +164,7 @@ public sealed class IngressProcess : IAsyncDisposable
         var status = new IngressStatus { Applied = _setup.Number, Troubles = { _ingress.Troubles }, Http3Port = _ingress.Ports.Http3 };
         foreach (var (service, requests) in _records.Passed)
             status.Passed[service] = requests;
+        status.Routes.AddRange(_records.Routes);
         if (!withMetrics)
             return status;
         using var text = new MemoryStream();

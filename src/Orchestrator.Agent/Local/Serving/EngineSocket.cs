@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.History;
 using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Building;
 using Orchestrator.Linux;
@@ -25,7 +26,7 @@ internal sealed class EngineSocket : IAsyncDisposable
     /// <exception cref="IOException">The socket cannot be created.</exception>
     public static async Task<EngineSocket> StartAsync(
         string runDirectory, MachineUseCases machine, ImageBuilder builder, ReplicaList replicas,
-        NodeFilesEndpoint files, ILoggerFactory loggers)
+        NodeFilesEndpoint files, NodeHistoryEndpoint history, ILoggerFactory loggers)
     {
         var path = Path.Combine(runDirectory, FileName);
         // Delete the socket of an earlier agent. That agent has ended, because the lock of the data directory allows
@@ -34,7 +35,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         var app = Build(
             path, loggers, new ContainersEndpoint(machine, replicas), new VolumesEndpoint(machine.Volumes),
             new ImagesEndpoint(machine.Images, machine.Pushes, machine.Commits, machine.Copies, machine.Disk),
-            new BuildsEndpoint(builder, machine.Images), files);
+            new BuildsEndpoint(builder, machine.Images), files, history);
         await app.StartAsync();
         FileSystem.ChangeMode(path, OwnerOnly);
         return new EngineSocket(app);
@@ -74,6 +75,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         app.MapGrpcService<ImagesEndpoint>();
         app.MapGrpcService<BuildsEndpoint>();
         app.MapGrpcService<NodeFilesEndpoint>();
+        app.MapGrpcService<NodeHistoryEndpoint>();
         return app;
     }
 }

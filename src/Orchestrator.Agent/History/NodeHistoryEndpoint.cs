@@ -1,0 +1,66 @@
+using Grpc.Core;
+using Orchestrator.Agent.Examining;
+using Orchestrator.Agent.Http;
+using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Stats;
+using Orchestrator.Model;
+
+namespace Orchestrator.Agent.History;
+
+/// <summary>Answers the leader's questions about the counters and the logs of this node.</summary>
+internal sealed class NodeHistoryEndpoint(
+    ReplicaTable replicas, ContainerEngine engine, LogArchive archive, Ingress http, AgentOptions options)
+    : NodeHistory.NodeHistoryBase
+{
+    private const int SearchesMost = 8;
+    private static readonly TimeSpan s_search = TimeSpan.FromSeconds(15);
+
+    private readonly MachineCounters _machine = new($"{options.DataAddress ?? options.Address}");
+    private readonly DiskLook _disks = new();
+    private int _searches;
+
+    private IEnumerable<(Assignment Replica, Container Container)> Containers =>
+        from replica in replicas.All
+        let container = engine.Find(replica.Id)
+        where container is not null
+        select (replica.Assignment, container);
+
+    public override async Task<NodeCounters> Measure(Nothing request, ServerCallContext context)
+    {
+        var counters = new NodeCounters
+        {
+            ClockMs = Environment.TickCount64, Machine = _machine.Read(), Routes = { http.Routes },
+        };
+        foreach (var (replica, container) in Containers)
+            if (container is { State: ContainerState.Running, Record.Process: { } process })
+                counters.Replicas[container.Id] = CountersOf(engine.CgroupOf(container).Usage(process.Pid), replica);
+        counters.Disks.Add((await _disks.AskAsync([options.DataDirectory])).Values.Select(found => found.Disk));
+        counters.Disks.Add(await _disks.VolumesAsync(options.DataDirectory));
+        return counters;
+    }
+
+    public override async Task<FoundLines> SearchLogs(SearchLogsRequest request, ServerCallContext context)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
+        limit.CancelAfter(s_search);
+        var present = Containers.Select(c => ReplicaLog.Of(c.Replica, Path.GetDirectoryName(c.Container.LogPath)!));
+        try
+        {
+            return Interlocked.Increment(ref _searches) > SearchesMost ? new() { Missed = { "too many searches run" } }
+                : await Task.Factory.StartNew(
+                    () => archive.Search(present, request, limit.Token), TaskCreationOptions.LongRunning);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _searches);
+        }
+    }
+
+    // The traffic in the network of the node or of another replica is not this replica's.
+    private static Counters CountersOf(ContainerUsage used, Assignment replica)
+    {
+        double[] traffic = replica.Spec.NetworkMode.Length == 0 ? [used.ReceivedBytes, used.SentBytes] : [0, 0];
+        return new() { Totals = { used.CpuNs / 1e9, used.MemoryBytes, traffic, used.ReadBytes, used.WrittenBytes } };
+    }
+}
