@@ -4,8 +4,8 @@
 set -euo pipefail
 
 declare -A packages=(
-  [build]="gcc libc6-dev zlib1g-dev"
-  [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps"
+  [build]="gcc libc6-dev zlib1g-dev libsqlite3-dev"
+  [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps socat"
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
     curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
     chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool"
@@ -20,7 +20,7 @@ command -v dotnet >/dev/null || { echo "setup: the .NET SDK 10 is needed: https:
 
 missing=()
 command -v npm >/dev/null || missing+=(nodejs npm)
-for use in "${@:-build}"; do
+for use in build "$@"; do
   for package in ${packages[$use]:?setup: unknown use $use; one of: ${!packages[*]}}; do
     dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done

@@ -11,8 +11,8 @@ internal static class ChangeText
     private const int Most = 5;
 
     public static string Of(Change change) =>
-        change is { Operations: [{ ChangeAccounts: not null }, ..], Actor.Call: { } call } ? call.Action
-            : FirstOf(change.Operations, Of);
+        change is { Operations: [{ ChangeAccounts: not null } or { ChangeAlerts: not null }, ..] }
+        && change.Actor.Call is { } call ? call.Action : FirstOf(change.Operations, Of);
 
     /// <summary>Names the first items and counts the others, so that a log line stays short.</summary>
     public static string FirstOf<T>(IReadOnlyCollection<T> items, Func<T, string> text)

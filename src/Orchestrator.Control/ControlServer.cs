@@ -53,6 +53,7 @@ public sealed class ControlServer : IAsyncDisposable
     private readonly MachineUpgrade _upgrade;
     private readonly AuditWriter _audit;
     private readonly WebUpkeep _web;
+    private readonly Monitoring _monitoring;
     private readonly WebApplication _api;
     private readonly KestrelMetricServer? _metrics;
     private readonly ILogger _logger;
@@ -103,7 +104,8 @@ public sealed class ControlServer : IAsyncDisposable
             new Api.Authorization(identity, refusals, revocations, calls, _admission) { Audit = _audit };
         var loginCheck = new LoginCheck(store, calls, _audit, time);
         _web = new(store, settings.Member(Id), WebSettingsOf(authorization), Key, options.RunWeb, _logger);
-        var api = BindMethods(images, relay, registries, info, new Examination(store, _leader, look, identity));
+        _monitoring = new(Parts, directory.Root, metrics, loggers.CreateLogger("monitoring"));
+        var api = BindMethods(images, relay, registries, info, look);
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store,
             authorization, refusals, loggers, [api, loginCheck, new CallGuard(store, loginCheck, _audit),
@@ -212,6 +214,7 @@ public sealed class ControlServer : IAsyncDisposable
         await _api.DisposeAsync();
         if (_metrics is not null)
             await _metrics.StopAsync();
+        await _monitoring.DisposeAsync();
         await _store.DisposeAsync();
         _servers.Dispose();
         _directory.Dispose();
@@ -249,11 +252,14 @@ public sealed class ControlServer : IAsyncDisposable
         return directory.SaveIdentity(authority.Issue(Role.Server, cluster.Servers[0].Id, now));
     }
 
+    private ServerParts Parts => new(_store, _proposals, _leader, _directory.DataKey, _identity, TimeProvider.System);
+
     private MethodBinder BindMethods(
-        Images images, NodeRelay relay, RegistryOptions registries, ClusterInfo info, Examination examination)
+        Images images, NodeRelay relay, RegistryOptions registries, ClusterInfo info, ServerLook look)
     {
-        var api = new MethodBinder(_store);
-        var parts = new ServerParts(_store, _proposals, _leader, _directory.DataKey, _identity, TimeProvider.System);
+        var (api, parts) = (new MethodBinder(_store), Parts);
+        var examination = new Examination(_store, _leader, look, _identity) { FindMonitored = _monitoring.Find };
+        _monitoring.Bind(api);
         StackMethods.Bind(api, parts, images, relay);
         VolumeMethods.Bind(api, parts);
         SecretMethods.Bind(api, parts, registries);
@@ -304,7 +310,7 @@ public sealed class ControlServer : IAsyncDisposable
         _metrics?.Start();
         _background = Together.RunAsync(
             _stop.Token, _leader.RunAsync, _upkeep.RunAsync, _keyUpkeep.RunAsync, _levelUpkeep.RunAsync,
-            _audit.RunAsync, _web.RunAsync,
+            _audit.RunAsync, _web.RunAsync, _monitoring.RunAsync,
             _revocationWatch.RunAsync, _admission.RunAsync, stop => _store.Completion.WaitAsync(stop),
             stop => new Standing(_directory, _settings, _identity).RunAsync(_store, stop),
             stop => AddressWatch.RunAsync(_settings, _logger, stop),

@@ -68,6 +68,13 @@ internal sealed class AgentCommand
     private readonly Option<long?> _reserveMemory = FlagValue.Bytes(
         "--reserve-memory", 0,
         "memory of this that containers cannot use (default: a twentieth of the machine's, 128M to 1G)");
+    private readonly Option<ushort> _logDays = new("--log-history-days")
+    {
+        Description = "keep the logs of removed replicas this long", HelpName = "N", DefaultValueFactory = _ => 7,
+        CustomParser = result => FlagValue.Read(result, "a number from 1 to 65535", FlagValue.ParsePort) ?? 0,
+    };
+    private readonly Option<long?> _logBytes = FlagValue.Bytes(
+        "--log-history-size", 0, "room for the logs of removed replicas (default: 1G)");
     private readonly Option<string[]> _resources = new("--resource")
     {
         Description = "countable resource that replicas may reserve, such as gpu=2 (repeatable)", HelpName = "NAME=N",
@@ -115,6 +122,8 @@ internal sealed class AgentCommand
             command.Add(option);
         foreach (var option in new Option[] { agent._cpus, agent._memory, agent._reserveCpus, agent._reserveMemory, agent._resources, agent._metrics, agent._http })
             command.Add(option);
+        command.Add(agent._logDays);
+        command.Add(agent._logBytes);
         command.SetAction((parsed, _) => agent.RunAsync(parsed));
         return command;
     }
@@ -164,6 +173,8 @@ internal sealed class AgentCommand
         RegistryMirrors = [.. parsed.GetRequiredValue(_daemon.RegistryMirrors).Select(m => RegistryMirror.Parse(m)!)],
         IsShuttingDown = SystemState.IsStoppingAsync,
         Metrics = parsed.GetValue(_metrics),
+        LogHistory = TimeSpan.FromDays(parsed.GetValue(_logDays)),
+        LogHistoryBytes = parsed.GetValue(_logBytes) ?? AgentOptions.UsualLogHistoryBytes,
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),
         HttpSettings = parsed.GetRequiredValue(_http),
         NanoCpus = parsed.GetValue(_cpus) ?? 0,

@@ -12,7 +12,7 @@ internal static class UserMethods
     public static void Bind(MethodBinder api, ServerParts parts, AuditWriter audit)
     {
         var (logins, limits) = (new Logins(parts.Store, parts.Proposals, parts.Time), new LoginLimits(parts.Time));
-        BindLogins(api, logins);
+        BindLogins(api, logins, new(logins, limits, parts.Time));
         BindPasswords(api, new PasswordLogins(parts.Store, logins, limits, parts.Key, parts.Time));
         BindOidc(api, parts.Store, new(parts.Store, parts.Proposals, logins, limits, parts.Key));
         BindUsers(api, new(parts.Store, parts.Proposals, parts.Key, parts.Time));
@@ -20,8 +20,10 @@ internal static class UserMethods
             "Accounts/ListAudit", new AuditReader(parts.Store, parts.Proposals, audit).ListAsync);
     }
 
-    private static void BindLogins(MethodBinder api, Logins logins)
+    private static void BindLogins(MethodBinder api, Logins logins, LoginLinks links)
     {
+        api.Unary<Nothing, LoginLink>("Auth/CreateLink", links.CreateAsync);
+        api.Unary<LoginLink, IssuedLogin>("Auth/RedeemLink", links.RedeemAsync);
         api.Unary<Nothing, Login>("Auth/WhoAmI", logins.DescribeCallerAsync);
         api.Unary<Nothing, Nothing>("Auth/LogOut", logins.LogOutAsync);
         api.Unary<Nothing, ListLoginsResponse>("Accounts/ListLogins", logins.ListAsync);

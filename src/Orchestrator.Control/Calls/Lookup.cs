@@ -118,6 +118,9 @@ internal static class Lookup
         };
     }
 
+    public static Secret? ClusterSecret(ClusterState state, string? name) => name is not { Length: > 0 } ? null
+        : state.Secrets.Values.FirstOrDefault(s => s is { Newest: true, Kind: SecretKind.Secret } && s.Name == name);
+
     public static string FullName(Service service) => $"{service.Stack}/{service.Name}";
 
     private static bool Is(Service service, string name) =>

@@ -22,6 +22,17 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
     // other. A machine that has not answered after this time is reported as a problem.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(8);
 
+    public required Func<IEnumerable<Finding>> FindMonitored { private get; init; }
+
+    /// <summary>Returns the findings for which no machine must be asked.</summary>
+    public static IEnumerable<Finding> FindKnown(ClusterState state, LeaderWork work) =>
+    [
+        .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. UnclaimedReplicas.Findings(state),
+        .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state), .. WorkloadChecks.Of(state, NowMs),
+        .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
+        .. work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
+    ];
+
     public async Task<ExamineResponse> RunAsync(CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
@@ -40,11 +51,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         {
             Findings =
             {
-                work.Sessions.Claims.Refused.Select(c => c.ToFinding()), UnclaimedReplicas.Findings(state),
-                BackupChecks.Of(state, NowMs), await backups, RotationRules.Findings(state),
-                ClusterChecks.Of(nodes, await servers), WorkloadChecks.Of(state, NowMs), Troubles(state, work),
-                ImageChecks.Of(state, NowMs),
-                work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
+                ClusterChecks.Of(nodes, await servers), FindKnown(state, work), await backups, FindMonitored(),
             },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };
@@ -57,6 +64,8 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         {
             Machine = state.Nodes.GetValueOrDefault(trouble.NodeId)?.Hostname ?? trouble.NodeId, Subject = "node",
             Problem = trouble.Message, Remedy = "the log of the agent on this machine tells more",
+            // The first words name the port or the volume, and later ones may change.
+            Part = string.Join(' ', trouble.Message.Split(' ').Take(2)),
         };
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();

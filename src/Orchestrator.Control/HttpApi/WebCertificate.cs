@@ -12,13 +12,10 @@ namespace Orchestrator.Control.HttpApi;
 /// <summary>The certificate of the HTTP API with its key, in PEM. It gives no role in the cluster.</summary>
 internal static class WebCertificate
 {
-    public static Secret? Find(ClusterState state, string? name) => name is not { Length: > 0 } ? null
-        : state.Secrets.Values.FirstOrDefault(s => s is { Newest: true, Kind: SecretKind.Secret } && s.Name == name);
-
     /// <exception cref="Grpc.Core.RpcException">The secret is missing or unfit.</exception>
     public static string Read(ClusterState state, string name, DataKey key)
     {
-        var secret = Find(state, name) ?? throw Refusals.Precondition(
+        var secret = Lookup.ClusterSecret(state, name) ?? throw Refusals.Precondition(
             $"the cluster has no secret '{name}'; make it with: orc secret create {name} FILE");
         var pem = Encoding.UTF8.GetString(key.Open(secret) ?? []);
         try

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
@@ -81,7 +82,7 @@ internal sealed class WebUpkeep(
 
     private static Inputs InputsOf(ClusterState state) => new(
         state.Cluster?.Web, state.Cluster?.AuthorityStep,
-        WebCertificate.Find(state, state.Cluster?.Web?.Certificate)?.Version);
+        Lookup.ClusterSecret(state, state.Cluster?.Web?.Certificate)?.Version);
 
     private sealed record Inputs(WebListener? Listener, int? AuthorityStep, string? Certificate);
 

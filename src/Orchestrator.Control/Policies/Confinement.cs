@@ -3,7 +3,6 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.Routes;
 using Orchestrator.Model.Sharing;
 using Orchestrator.Oci;
 

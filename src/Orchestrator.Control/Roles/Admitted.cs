@@ -1,4 +1,3 @@
-using Orchestrator.Control.Users;
 
 namespace Orchestrator.Control.Roles;
 

@@ -66,7 +66,8 @@ internal sealed class GuardedCall(
         var reachesAll = rights.OwnsCluster || (stack == Rights.Cluster && rights.Has(right, stack));
         return _caller with
         {
-            Stack = stack, Reaches = reachesAll ? null : other =>
+            Stack = stack,
+            Reaches = reachesAll ? null : other =>
                 row.IsList ? rights.Has(right, other) : other == stack,
         };
     }

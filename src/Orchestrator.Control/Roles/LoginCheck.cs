@@ -51,14 +51,19 @@ internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWr
         TimeSpan.FromMilliseconds(Math.Clamp(login.ExpiresMs - NowMs, 0, int.MaxValue)));
 
     private Rights? FindRights(Login login) =>
-        store.State.Accounts is var accounts && accounts.Logins.ContainsKey(login.Id) && login.ExpiresMs > NowMs
-            ? accounts.RightsOf(login) : null;
+        !IsRevoked(login, store.State) && login.ExpiresMs > NowMs ? store.State.Accounts.RightsOf(login) : null;
+
+    private static bool IsRevoked(Login login, ClusterState state) => !state.Accounts.Logins.ContainsKey(login.Id)
+        || (login.Kind == LoginKind.Context
+            ? state.Access.Find(CredentialKind.CredentialAdmin, login.Name, login.Origin) is not null
+            : login.Origin.Length > 0 && !state.Accounts.Logins.ContainsKey(login.Origin));
 
     private Caller Identify(Caller caller, HttpRequest request)
     {
         var token = AccessToken.Parse(AccessToken.Access, request.Headers.Authorization.ToString()[Scheme.Length..])
             ?? throw Refusals.Unauthenticated("the token is malformed: expected ORC-1-access-...");
-        if (store.State.Accounts.Logins.GetValueOrDefault(token.Id) is not { } login || !token.HasHash(login.Hash.Span))
+        if (store.State.Accounts.Logins.GetValueOrDefault(token.Id) is not { } login || !token.HasHash(login.Hash.Span)
+            || IsRevoked(login, store.State))
             throw Refusals.Unauthenticated(
                 "the token is unknown: it was revoked, has expired, or belongs to another cluster; people log in with "
                 + "`orc auth login`");

@@ -1,6 +1,8 @@
 using System.Collections.Frozen;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
+using Orchestrator.Model.History;
 using Orchestrator.Model.Users;
 using static Orchestrator.Model.Users.Right;
 
@@ -13,7 +15,7 @@ internal static class MethodTable
     public static IReadOnlyList<MethodRow> Rows { get; } =
     [
         .. Stacks(), .. Replicas(), .. Builds(), .. Volumes(), .. Resources(), .. Cluster(), .. Access(), .. Users(),
-        .. Machines(),
+        .. Monitoring(), .. Machines(),
     ];
 
     private static readonly FrozenDictionary<string, MethodRow> s_byPath =
@@ -123,7 +125,10 @@ internal static class MethodTable
         {
             AtLeader = false,
         },
-        OnCluster<UpdateNodeRequest>("Api/UpdateNode", Operate, r => $"update the node {r}"),
+        OnCluster<UpdateNodeRequest>("Api/UpdateNode", Operate, r =>
+            r is { HasAvailability: true, SetLabels.Count: 0, RemoveLabels.Count: 0 }
+                ? $"{(r.Availability == Availability.Drain ? "drain" : "activate")} node {r.Node}"
+                : $"update the node {r}"),
         OnCluster<RemoveNodeRequest>("Api/RemoveNode", Own, r => $"remove node {r.Node}"),
         OnCluster<UpdateClusterRequest>("Api/UpdateCluster", Own, r => $"change the settings {r.Update}"),
         OnCluster<WebListener>("Api/SetWeb", Own, r => $"switch the HTTP API {(r.Port > 0 ? $"on {r}" : "off")}"),
@@ -153,6 +158,8 @@ internal static class MethodTable
         Public("Auth/GetLoginOptions"), Public("Auth/ReadInvitation"), Public("Auth/BeginOidc"),
         Public("Auth/LogIn", "log in"), Public("Auth/AcceptInvitation", "accept an invitation"),
         Public("Auth/FinishOidc", "log in with OpenID Connect"),
+        List<Nothing>("Auth/CreateLink", null, _ => "make a link for a browser"),
+        Public("Auth/RedeemLink", "log in with a link"),
         List("Auth/WhoAmI", null), List<Nothing>("Auth/LogOut", null, _ => "log out"),
         List("Accounts/ListLogins", null), List<LoginName>("Accounts/RevokeLogin", null, _ => "revoke a login"),
         List<CreateTokenRequest>("Accounts/CreateToken", Own, _ => "create a token"),
@@ -166,8 +173,21 @@ internal static class MethodTable
         OnCluster<SetOidcRequest>("Accounts/SetOidc", Own, r => $"set the login provider to '{r.Provider?.Issuer}'"),
     ];
 
+    private static MethodRow[] Monitoring() =>
+    [
+        List("Histories/ListUsage"), List("Histories/ListEvents"), List("Histories/SearchLogs", Logs),
+        OnStack<ReadMetricsRequest>("Histories/ReadMetrics", View, (r, _) => Subjects.StackOf(r.Subject)),
+        List("Alerting/ListAlerts"), List("Alerting/ListCertificates"),
+        OnStack<SetSilenceRequest>("Alerting/SetSilence", Operate, (r, _) => r.Silence?.Stack,
+            r => $"silence {AlertRules.Describe(r.Silence ?? new())} for {Amount.Seconds(r.LastsMs)}"),
+        OnCluster<SetChannelRequest>("Alerting/SetChannel", Own, r => $"set alert channel {r.Channel?.Name}"),
+        OnCluster<ChannelName>("Alerting/RemoveChannel", Own, r => $"remove alert channel {r.Name}"),
+        OnCluster<ChannelName>("Alerting/TestChannel", Own, r => $"test alert channel {r.Name}"),
+    ];
+
     private static MethodRow[] Machines() =>
     [
+        .. For(Admitted.Servers, "ServerHistory", "Store", "ReadMetrics", "ListEvents").Select(Local),
         // Only the leader checks join tokens, because a follower may not know yet that a token was removed.
         new("Joining/Join", Admitted.Strangers), Local(new("Joining/GetAuthority", Admitted.Strangers)),
         new("Membership/Renew", Admitted.Servers | Admitted.Agents | Admitted.FormerAgents | Admitted.Contexts),

@@ -24,7 +24,7 @@ internal sealed class Targets(ClusterState state, Caller caller)
     public string Replica(string? name) =>
         Lookup.TryService(Seen, name ?? "")?.Stack ?? Lookup.Replica(Seen, name ?? "").Stack;
 
-    /// <exception cref="Grpc.Core.RpcException">The volume is a path of the nodes, and the caller is not their owner.</exception>
+    /// <exception cref="Grpc.Core.RpcException">Only the cluster's owner may name a path.</exception>
     public string Volume(string? name)
     {
         if (DataPaths.IsPath(name ?? ""))

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Orchestrator.Control.Api;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;

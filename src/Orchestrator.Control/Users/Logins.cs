@@ -16,7 +16,9 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         Login session, Caller caller, CancellationToken cancellation, params ChangeAccounts[] before)
     {
         caller.Actor.Call?.User = AccountRecords.NameOf(session);
-        return IssueAsync(session, AccountRules.SessionMs, caller, before, cancellation);
+        var leftMs = session.ExpiresMs > 0 ? session.ExpiresMs - time.GetUtcNow().ToUnixTimeMilliseconds()
+            : long.MaxValue;
+        return IssueAsync(session, Math.Min(AccountRules.SessionMs, leftMs), caller, before, cancellation);
     }
 
     public Task<IssuedLogin> CreateAsync(CreateTokenRequest request, Caller caller, CancellationToken cancellation)
@@ -119,6 +121,6 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
     private Login Show(Login login) => new(login)
     {
         Hash = ByteString.Empty,
-        Grants = { login.Kind == LoginKind.Token ? [] : store.State.Accounts.RightsOf(login).Grants },
+        Grants = { login.Grants.Count > 0 ? [] : store.State.Accounts.RightsOf(login).Grants },
     };
 }

@@ -1,14 +1,13 @@
 using System.IdentityModel.Tokens.Jwt;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Protocols;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
+using Orchestrator.Control.Certificates;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Users;
 
@@ -130,13 +129,6 @@ internal sealed class OidcClient(OidcProvider provider) : IDisposable
 
     private static string Hash(string text) => Base64UrlEncoder.Encode(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private static SocketsHttpHandler CreateHandler(string rootPem)
-    {
-        var policy = rootPem.Length == 0 ? null : new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
-        };
-        policy?.CustomTrustStore.AddRange(PemChain.ParseAll(rootPem));
-        return new() { SslOptions = { CertificateChainPolicy = policy } };
-    }
+    private static SocketsHttpHandler CreateHandler(string rootPem) =>
+        new() { SslOptions = { CertificateChainPolicy = PrivateRoots.PolicyOf(rootPem) } };
 }

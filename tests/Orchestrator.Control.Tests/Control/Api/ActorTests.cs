@@ -22,7 +22,7 @@ public sealed class ActorTests
         await foreach (var change in leader.Store.WatchAsync(before, ServerGroup.Deadline))
             if (change.Changes.FirstOrDefault(c => c.RequestId == "r1") is { } asked)
             {
-                Assert.Equal(new Actor { Kind = ActorKind.ActorPerson, Name = "ada" }, asked.Actor);
+                Assert.Equal((ActorKind.ActorPerson, "ada"), (asked.Actor.Kind, asked.Actor.Name));
                 break;
             }
         Assert.Contains(log.Lines, l => l.Contains("person ada: create network shared", StringComparison.Ordinal));

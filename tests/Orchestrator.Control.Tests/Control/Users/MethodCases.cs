@@ -11,21 +11,25 @@ internal static class MethodCases
     private const string Table = """
         anybody any
           Auth/GetLoginOptions; Auth/LogIn; Auth/ReadInvitation; Auth/AcceptInvitation; Auth/BeginOidc; Auth/FinishOidc
+          Auth/RedeemLink
         viewer any
           Api/ListStacks; Api/ListServices; Api/ListEndpoints; Api/ListReplicas 'all':true; Api/ListNodes; Api/GetWeb
           Api/ListVolumes; Api/ListVolumeBackups; Api/ListNetworks; Api/ListPolicies; Api/WatchCluster; Auth/WhoAmI
-          Api/GetClusterInfo; LocalContainers/Stats; Accounts/ListLogins; Accounts/RevokeLogin
+          Api/GetClusterInfo; LocalContainers/Stats; Accounts/ListLogins; Accounts/RevokeLogin; Auth/CreateLink
+          Histories/ListUsage; Histories/ListEvents; Alerting/ListAlerts; Alerting/ListCertificates
         viewer shop
           Api/WatchStack 'stack':'shop'; Api/AwaitStack 'stack':'shop'; Api/ListApplies 'stack':'shop'
           Api/WhyReplica 'replica':'shop/web.1'; Api/WatchRun 'run':'shop/web@1'
+          Histories/ReadMetrics 'subject':'service:shop/web'; Histories/ListEvents 'stacks':['shop']
         viewer cluster
-          Api/Examine; Api/ListRegistry
+          Api/Examine; Api/ListRegistry; Histories/ReadMetrics 'subject':'node:a'
         operator shop
+          Alerting/SetSilence 'silence':{'stack':'shop'}
           Api/ScaleService 'service':'shop/web','replicas':1; Api/SteerRollout 'service':'shop/web'
           Api/StartRun 'service':'shop/web'; Api/StopRun 'run':'shop/web@1'; Api/BackupVolume 'volume':'shop_data'
           Api/MoveVolume 'name':'shop_data','to':'none'; Api/VerifyVolumeBackup 'schedule':{'volume':'shop_data'}
         operator cluster
-          Api/UpdateNode; LocalBuilds/PruneCache
+          Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
         deployer any
           Builders/Choose
         deployer shop
@@ -52,12 +56,15 @@ internal static class MethodCases
           ClusterAccess/AdvanceAuthority 'fromStep':9; Accounts/ListUsers; Accounts/InviteUser; Accounts/SetUserRoles
           Accounts/RemoveUser; Accounts/SetGroupRoles; Accounts/SetOidc; Api/MoveVolume 'name':'/srv'
           Accounts/CreateToken 'name':'t','grants':[{'role':1}]; Api/RemoveSecret 'name':'cluster-backup-password'
+          Alerting/SetChannel; Alerting/RemoveChannel; Alerting/TestChannel
         secrets any
           Api/ListSecrets; Api/ListSecrets 'kind':1
         secrets cluster
           Api/CreateSecret 'name':'a'; Api/RemoveSecret 'name':'a'
+        logs any
+          Histories/SearchLogs
         logs shop
-          Api/Logs 'service':'shop/web'
+          Api/Logs 'service':'shop/web'; Histories/SearchLogs 'stacks':['shop']
         shell shop
           Api/Exec 'start':{'replica':'shop/web.1','command':['sh']}; LocalContainers/Top 'name':'shop/web.1'
           LocalContainers/CopyOut 'name':'shop/web.1'; LocalContainers/CopyIn 'start':{'name':'shop/web.1'}

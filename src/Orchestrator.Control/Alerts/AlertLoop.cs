@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Users;
+
+namespace Orchestrator.Control.Alerts;
+
+/// <summary>Looks for problems every few seconds, and tells the channels. It runs on the leader. A message is recorded
+/// after it was sent, so it can come twice if the leader fails just then.</summary>
+internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func<DataKey> key, ILogger logger)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(3), s_retry = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_ping = TimeSpan.FromSeconds(57);
+
+    private readonly ConcurrentDictionary<string, string?> _problems = [];
+    private AlertTracker? _tracker;
+
+    public IReadOnlyList<Alert> Current =>
+        _tracker?.Current ?? [.. store.State.Alerts.Alerts.Where(a => a.EndedMs == 0)];
+
+    public IEnumerable<Finding> Findings =>
+        from channel in store.State.Alerts.Channels
+        where ProblemOf(channel).Length > 0
+        select new Finding
+        {
+            Subject = "alerts", About = channel.Name, Remedy = $"correct it, and run orc alert test {channel.Name}",
+            Problem = $"channel {channel.Name} gets no messages: {ProblemOf(channel)}",
+        };
+
+    public string ProblemOf(AlertChannel channel) => _problems.GetValueOrDefault(channel.Name) ?? "";
+
+    public void NoteResult(AlertChannel channel, string? problem) => _problems[channel.Name] = problem;
+
+    public async Task RunAsync(LeaderWork work, Func<IEnumerable<Finding>> find, CancellationToken cancellation)
+    {
+        var (tracker, sending) = (new AlertTracker(), new Dictionary<AlertChannel, Task>());
+        for (_tracker = null; ; _tracker = tracker)
+        {
+            await Task.Delay(s_pause, cancellation);
+            if (tracker.Next(store.State.Alerts, find(), proposals.NowMs) is { } change)
+                await CommitAsync(change, work, cancellation);
+            // Each channel has its own task, so that a dead mail server delays no other one.
+            sending = store.State.Alerts.Channels.ToDictionary(channel => channel, channel =>
+                sending.GetValueOrDefault(channel) is { IsCompleted: false } busy ? busy
+                    : DeliverAsync(channel, work, cancellation));
+        }
+    }
+
+    private async Task DeliverAsync(AlertChannel channel, LeaderWork work, CancellationToken cancellation)
+    {
+        var due = AlertRules.DueFor(channel, store.State.Alerts, proposals.NowMs).ToList();
+        if (due.Count == 0 && channel.Kind != ChannelKind.Ping)
+            return;
+        // A leader that is cut off must neither repeat what its successor sends, nor claim that the cluster works.
+        await store.ReadBarrierAsync(cancellation);
+        var problem = await SendAsync(channel, Word(channel, due, store.State), cancellation);
+        if (problem is not null && problem != ProblemOf(channel))
+            logger.LogWarning("channel {Channel} gets no alerts: {Reason}", channel.Name, problem);
+        NoteResult(channel, problem);
+        await (problem is not null || due.Count == 0 ? Task.Delay(problem is null ? s_ping : s_retry, cancellation)
+            : CommitAsync(new() { Delivery = DeliveryOf(channel, due) }, work, cancellation));
+    }
+
+    private AlertMessage Word(AlertChannel channel, List<Alert> due, ClusterState state)
+    {
+        var mask = new AnswerMask(state, new([new() { Stack = channel.Stack, Role = UserRole.Owner }]));
+        return due.Count == 0 ? AlertMessage.Test(state) : AlertMessage.Of(state, due.ConvertAll(mask.Apply), Current);
+    }
+
+    private async Task<string?> SendAsync(AlertChannel channel, AlertMessage message, CancellationToken cancellation)
+    {
+        try
+        {
+            return await AlertSender.For(channel, store.State, key).TrySendAsync(message, cancellation);
+        }
+        catch (RpcException locked)
+        {
+            return locked.Status.Detail;
+        }
+    }
+
+    private static AlertDelivery DeliveryOf(AlertChannel channel, List<Alert> sent) => new()
+    {
+        Channel = channel.Name, Started = { sent.Where(alert => alert.EndedMs == 0).Select(alert => alert.Id) },
+        Ended = { sent.Where(alert => alert.EndedMs > 0).Select(alert => alert.Id) },
+    };
+
+    // The change is repeated until it is stored, because a message would otherwise be sent again in each round.
+    private async Task CommitAsync(ChangeAlerts alerts, LeaderWork work, CancellationToken cancellation)
+    {
+        while (proposals.Level >= FormatLevel.Third)
+            try
+            {
+                var change = new Change { Term = work.Term, Operations = { new Operation { ChangeAlerts = alerts } } };
+                await proposals.ProposeAsync(change, Actors.Leader, cancellation);
+                return;
+            }
+            catch (Exception e) when (e is NoRoomException or OutcomeUnknownException or NotLeaderException)
+            {
+                await Task.Delay(s_pause, cancellation);
+            }
+    }
+}

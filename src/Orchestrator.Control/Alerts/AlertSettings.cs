@@ -1,0 +1,131 @@
+using System.Text;
+using MimeKit;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Users;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Alerts;
+
+/// <summary>Lists alerts, and changes channels and silences.</summary>
+internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, AlertLoop loop, Func<DataKey> key)
+{
+    private const int ChannelBytesMost = 32 << 10, NameMost = 40;
+    private const long SilenceMostMs = 30 * AccountRules.DayMs;
+
+    public async Task<AlertBook> ListAsync(Nothing _, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var (book, rights, nowMs) = (store.State.Alerts, caller.Rights, proposals.NowMs);
+        var alerts = loop.Current.Where(alert => rights.Has(Right.View, alert.Finding.Stack)).Select(alert => new Alert
+        {
+            Id = alert.Id, Finding = alert.Finding, SinceMs = alert.SinceMs, CausedBy = alert.CausedBy,
+            Silenced = AlertRules.IsSilenced(alert, book, nowMs), Told = { rights.OwnsCluster ? alert.Told : [] },
+        });
+        return new()
+        {
+            Alerts = { alerts.OrderBy(alert => (alert.CausedBy.Length > 0, alert.SinceMs)) },
+            Silences = { book.Silences.Where(s => s.UntilMs > nowMs && rights.Has(Right.View, s.Stack)) },
+            Channels = { book.Channels.Where(_ => rights.OwnsCluster).Select(WithProblem) },
+        };
+    }
+
+    public async Task<Nothing> SetChannelAsync(SetChannelRequest request, Caller caller, CancellationToken cancellation)
+    {
+        proposals.NeedLevel(FormatLevel.Third, "alerts");
+        var channel = request.Channel ??= new();
+        if (FindError(request) is { } error)
+            throw Refusals.Invalid($"channel {channel.Name}: {error}");
+        channel.Host = channel.Kind == ChannelKind.Email ? channel.Host : new Uri(request.Secret).Host;
+        var secret = ChangeSecret(channel.Name, request.Secret);
+        await TestAsync(channel, new(channel, request.Secret), cancellation);
+        return await CommitAsync(new() { PutChannel = channel }, secret, caller, cancellation);
+    }
+
+    public Task<Nothing> RemoveChannelAsync(ChannelName channel, Caller caller, CancellationToken cancellation) =>
+        CommitAsync(new() { RemoveChannel = Find(channel).Name }, ChangeSecret(channel.Name, ""), caller, cancellation);
+
+    public Task<Nothing> TestChannelAsync(ChannelName channel, Caller _, CancellationToken cancellation) =>
+        TestAsync(Find(channel), AlertSender.For(Find(channel), store.State, key), cancellation);
+
+    public async Task<AlertSilence> SilenceAsync(
+        SetSilenceRequest request, Caller caller, CancellationToken cancellation)
+    {
+        proposals.NeedLevel(FormatLevel.Third, "alerts");
+        var asked = request.Silence ?? new();
+        var silence = new AlertSilence { Stack = asked.Stack, Service = asked.Service, Machine = asked.Machine };
+        if (request.LastsMs is < 0 or > SilenceMostMs)
+            throw Refusals.Invalid($"the silence would last {Amount.Seconds(request.LastsMs)}; at most 30 days fit");
+        if (request.LastsMs > 0 ? !Exists(silence, store.State)
+            : store.State.Alerts.Silences.All(known => AlertRules.Describe(known) != AlertRules.Describe(silence)))
+            throw Refusals.NotFound(
+                $"there is no {(request.LastsMs > 0 ? "" : "silence of ")}{AlertRules.Describe(silence)}");
+        (silence.User, silence.UntilMs) = (caller.Name, request.LastsMs > 0 ? proposals.NowMs + request.LastsMs : 0);
+        await CommitAsync(new() { PutSilence = silence }, [], caller, cancellation);
+        return silence;
+    }
+
+    private static bool Exists(AlertSilence silence, ClusterState state) => silence switch
+    {
+        { Machine.Length: > 0 } => silence is { Stack: "", Service: "" } && state.Nodes.Values.Select(n => n.Hostname)
+            .Concat(state.Cluster!.Servers.Select(server => server.Hostname)).Contains(silence.Machine),
+        { Service.Length: > 0 } => state.Services.ContainsKey($"{silence.Stack}/{silence.Service}"),
+        _ => silence.Stack.Length == 0 || state.Stacks.ContainsKey(silence.Stack),
+    };
+
+    private AlertChannel WithProblem(AlertChannel channel) => new(channel) { Problem = loop.ProblemOf(channel) };
+
+    private async Task<Nothing> TestAsync(AlertChannel channel, AlertSender sender, CancellationToken cancellation)
+    {
+        if (await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation) is { } problem)
+            throw Refusals.Precondition($"channel {channel.Name}: the test message has failed: {problem}");
+        loop.NoteResult(channel, null);
+        return new();
+    }
+
+    private AlertChannel Find(ChannelName name) => store.State.Alerts.Channels.FirstOrDefault(c => c.Name == name.Name)
+        ?? throw Refusals.NotFound($"there is no channel '{name.Name}'; `orc alert channel ls` lists them");
+
+    private Operation[] ChangeSecret(string channel, string content)
+    {
+        var name = AlertSender.SecretName(channel);
+        if (content.Length == 0)
+            return Lookup.ClusterSecret(store.State, name) is null ? []
+                : [new() { RemoveSecret = new() { Name = name } }];
+        var secret = key().Seal(SecretKind.Secret, "", name, Encoding.UTF8.GetBytes(content), template: false);
+        return [new() { PutSecret = new() { Secret = secret, Replace = true } }];
+    }
+
+    private async Task<Nothing> CommitAsync(
+        ChangeAlerts change, Operation[] more, Caller caller, CancellationToken cancellation)
+    {
+        await proposals.CommitAsync(caller.Actor, cancellation, [new() { ChangeAlerts = change }, .. more]);
+        return new();
+    }
+
+    private static string? FindError(SetChannelRequest request) => request.Channel switch
+    {
+        { Name: var name } when !Names.IsGood(name) || name.Length > NameMost =>
+            $"the name must be up to {NameMost} letters, digits, '-' or '_'",
+        _ when request.CalculateSize() > ChannelBytesMost =>
+            $"it may have {Amount.Bytes(ChannelBytesMost)} of settings",
+        { Stack: { Length: > 0 } stack } when !Names.IsGood(stack) => AccountRules.StackError(stack),
+        { Kind: ChannelKind.Email } channel => FindError(channel.Mail ?? new()),
+        { Kind: ChannelKind.Webhook or ChannelKind.Ping } =>
+            Uri.TryCreate(request.Secret, UriKind.Absolute, out var url)
+                && url is { Scheme: "http" or "https", UserInfo: "" }
+                ? null : "expected a URL with http or https, and without a user",
+        _ => "the kind must be email, webhook or ping",
+    };
+
+    private static string? FindError(MailSettings mail) => mail switch
+    {
+        { Tls: not ("starttls" or "tls" or "none") } => $"tls is '{mail.Tls}'; it must be starttls, tls or none",
+        { Tls: "none", User.Length: > 0 } => "a password is not sent without TLS",
+        _ => mail.To.DefaultIfEmpty("").Append(mail.From)
+            .Where(address => !address.Contains('@') || !MailboxAddress.TryParse(address, out _))
+            .Select(address => $"'{address}' is no e-mail address").FirstOrDefault(),
+    };
+}
