@@ -47,6 +47,8 @@ internal sealed class Session(
 
     public Api.ApiClient Api => new(Servers);
 
+    public Alerting.AlertingClient Alerting => new(Servers);
+
     public Auth.AuthClient Auth => new(Servers);
 
     public Accounts.AccountsClient Accounts => new(Servers);

@@ -147,6 +147,8 @@ internal sealed class Shell(
         ("token", AccessTokenCommands.Create),
         ("audit", AuditCommand.Create),
         ("api", HttpApiCommands.Create),
+        ("dashboard", DashboardCommand.Create),
+        ("alert", AlertCommands.Create),
         ("registry", RegistryCommands.Create),
         ("image", ImageCommands.Create),
         ("build", BuildCommand.Create),

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
-using Orchestrator.Linux.Tapes;
 using Orchestrator.Model;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;

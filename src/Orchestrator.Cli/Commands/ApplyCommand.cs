@@ -3,7 +3,6 @@ using Orchestrator.Cli.Building;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.ProjectFiles;
-using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Verdicts;
 

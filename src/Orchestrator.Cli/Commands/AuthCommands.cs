@@ -3,7 +3,6 @@ using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Terminal;
-using Orchestrator.Linux.Tapes;
 using Orchestrator.Model;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;

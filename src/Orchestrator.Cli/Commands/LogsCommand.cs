@@ -16,7 +16,8 @@ internal static class LogsCommand
         var source = new Argument<string>("NAME")
         {
             Description = "container of this machine; otherwise STACK/SERVICE, the unique name of a service, or the "
-                + "id of a replica",
+                + "id of a replica. A search needs none",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         var options = new LogOptionSet();
         var bare = new Option<bool>("--no-prefix")
@@ -25,9 +26,20 @@ internal static class LogsCommand
         };
         var command = new Command("logs", "Show the logs of a container or of a service") { source, bare };
         options.AddTo(command);
+        var search = new LogSearchOptions(options);
+        search.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
-            var name = parse.GetRequiredValue(source);
+            var name = parse.GetValue(source) ?? "";
+            var lines = new LogLines(session, parse.GetValue(options.Timestamps), prefix: !parse.GetValue(bare))
+            {
+                UntilMs = parse.GetValue(options.Until),
+            };
+            if (search.IsAsked(parse) || (name.Length == 0 && parse.GetValue(options.Since) > 0))
+                return await search.RunAsync(session, parse, name, lines, cancellation);
+            if (name.Length == 0)
+                throw new RefusedException(
+                    "name a service, or search with --grep (try: orc logs --help)", ExitCode.Usage);
             if (await LocalStreams.FindAsync(session, name, cancellation) is { } container)
                 return await LocalStreams.LogsAsync(session, options.Local(parse, container.Id), parse.GetValue(options.Timestamps), cancellation);
             var request = new LogsRequest
@@ -38,7 +50,7 @@ internal static class LogsCommand
                 SinceMs = parse.GetValue(options.Since),
                 Timestamps = parse.GetValue(options.Timestamps),
             };
-            return await OfServiceAsync(session, request, new LogLines(session, request.Timestamps, prefix: !parse.GetValue(bare)), cancellation);
+            return await OfServiceAsync(session, request, lines, cancellation);
         });
     }
 

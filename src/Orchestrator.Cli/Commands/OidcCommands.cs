@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Containers;
-using Orchestrator.Linux.Tapes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Commands;

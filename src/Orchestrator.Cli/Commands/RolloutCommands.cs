@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Output;
-using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Verdicts;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
-using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Verdicts;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
-using Orchestrator.Linux.Tapes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Commands;

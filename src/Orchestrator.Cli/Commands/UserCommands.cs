@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Orchestrator.Cli.Output;
-using Orchestrator.Linux.Tapes;
 using Orchestrator.Model;
 using Orchestrator.Model.Users;
 

@@ -14,6 +14,9 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
     private int _width;
     private bool _silent;
 
+    /// <summary>Later lines are left out, unless it is 0.</summary>
+    public long UntilMs { get; init; }
+
     public bool AnySourceFailed { get; private set; }
 
     /// <summary>The time of the newest line. If the stream breaks, the log is read again from this time on.</summary>
@@ -41,7 +44,7 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
         }
         if (!_written.TryGetValue(line.ReplicaId, out var written))
             _written[line.ReplicaId] = written = new WrittenLines();
-        if (!written.IsNew(line.TimeNs))
+        if (!written.IsNew(line.TimeNs) || (UntilMs > 0 && line.TimeNs / NanosecondsOfMillisecond > UntilMs))
             return;
         _silent = false;
         var target = line.Stderr ? session.Streams.RawError : session.Streams.RawOut;

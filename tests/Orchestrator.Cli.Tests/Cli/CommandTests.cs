@@ -26,7 +26,7 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("service scale web -- -1", "0 or more")]
     [InlineData("node label a b", "NAME=VALUE")]
     [InlineData("cluster set rebalance=yes", "rebalance=on, rebalance=off")]
-    [InlineData("cluster set acme-eab=id:/nowhere/key", "acme-eab=KEYID:FILE")]
+    [InlineData("cluster set acme-eab=id:/nowhere/key", "there is no file /nowhere/key")]
     [InlineData("cluster set acme-eab=id:/etc/passwd", "/etc/passwd has no valid key")]
     [InlineData("apply --wait --detach -f x", "--detach")]
     [InlineData("apply --timeout soon -f x", "soon")]

@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Cli;
 public sealed class CompletionTests
 {
     [Theory]
-    [InlineData("ap", "apply")]
+    [InlineData("app", "apply")]
     [InlineData("node a", "activate add")]
     [InlineData("node add --s", "--server")]
     [InlineData("node drain ", "one two")]

@@ -26,6 +26,8 @@ public sealed class FlagValueTests
         ["agent --memory"] = (["1", "512M", "16g"], ["x", "0", "-1", "1.5G", "M", "99999999T"],
             "1 or more bytes, or a number with K, M, G or T"),
         ["agent --reserve-memory"] = (["0", "1G"], ["x", "-1"], "0 or more bytes, or a number with K, M, G or T"),
+        ["agent --log-history-size"] = (["0", "1G"], ["x", "-1"], "0 or more bytes"),
+        ["agent --log-history-days"] = (["1", "30"], ["x", "0", "7d"], "a number from 1 to 65535"),
         ["agent --resource"] = (["gpu=2"], ["gpu", "gpu=x", "gpu=-1"], "NAME=N"),
         ["registry --cache-size"] = (["100M", "2T"], ["x", "99M"],
             "104857600 or more bytes, or a number with K, M, G or T"),

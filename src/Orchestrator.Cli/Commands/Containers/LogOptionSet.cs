@@ -19,7 +19,7 @@ internal sealed class LogOptionSet
     };
     public Option<long> Since { get; } = Time("--since", "show lines since a time, or since a duration ago");
     public Option<long> Until { get; } =
-        Time("--until", "show lines until a time, or until a duration ago (only for containers of this machine)");
+        Time("--until", "show lines until a time, or until a duration ago");
     public Option<bool> Timestamps { get; } = Flag.Switch("--timestamps", "show timestamps", "-t");
 
     public void AddTo(Command command)
