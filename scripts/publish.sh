@@ -21,7 +21,7 @@ sources_of() { # PROJECT
 
 is_new() { # FILE PROGRAM
   [ -e "$1" ] && [ -z "$(find $(sources_of "${projects[$2]}" | sort -u) {.,src}/Directory.*.props global.json \
-    \( -name obj -o -name bin -o -name '*.md' \) -prune -o -type f -newer "$1" -print -quit)" ]
+    package-lock.json \( -name obj -o -name bin -o -name '*.md' \) -prune -o -type f -newer "$1" -print -quit)" ]
 }
 
 publish() { # PROGRAM

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.HttpOverrides;
+using Microsoft.AspNetCore.ResponseCompression;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Model;
@@ -26,6 +27,8 @@ public static class WebFront
         var bridge = new Bridge(server, settings);
         app.UseWebSockets(
             new() { KeepAliveInterval = EventStream.KeepAlive, KeepAliveTimeout = TimeSpan.FromMinutes(1) });
+        app.Use(new DashboardFiles().HandleAsync);
+        app.UseResponseCompression();
         app.Run(bridge.HandleAsync);
         await app.StartAsync(cancellation);
         listens();
@@ -40,12 +43,20 @@ public static class WebFront
         builder.Services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Error)
             .AddFilter("Microsoft.Extensions.Hosting", LogLevel.None)
             .AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
+        builder.Services.AddResponseCompression(CompressStreams);
         builder.WebHost.UseKestrelCore()
             .ConfigureKestrel(kestrel => new WebPort(certificate, proxies).Configure(kestrel, address));
         var app = builder.Build();
         if (proxies.Count > 0)
             app.UseForwardedHeaders(Trust(proxies));
         return app;
+    }
+
+    // The first message of a watch is large. Only callers with a login get a stream, and none contains a token.
+    private static void CompressStreams(ResponseCompressionOptions options)
+    {
+        (options.EnableForHttps, options.MimeTypes) = (true, ["text/event-stream"]);
+        options.Providers.Add<GzipCompressionProvider>();
     }
 
     private static ForwardedHeadersOptions Trust(List<IPNetwork> proxies)

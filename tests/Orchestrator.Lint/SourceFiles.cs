@@ -5,7 +5,7 @@ internal static class SourceFiles
 {
     private static readonly HashSet<string> s_extensions = [".cs", ".md", ".proto", ".service", ".sh"];
 
-    private static readonly HashSet<string> s_skipped = ["bin", "obj", "out"];
+    private static readonly HashSet<string> s_skipped = ["bin", "node_modules", "obj", "out"];
 
     /// <summary>Paths from the root, in order.</summary>
     public static IEnumerable<string> In(string root) =>

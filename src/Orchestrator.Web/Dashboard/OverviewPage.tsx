@@ -1,0 +1,123 @@
+import { useState } from "preact/hooks";
+import { Problems, Silences } from "./alerts/Problems";
+import { clusterStore, listServices, listStacks, type Service } from "./api/cluster";
+import { may, mayAnywhere } from "./api/session";
+import { type Metric, type UsageOf, useUsage } from "./api/usage";
+import { useCall } from "./api/useCall";
+import { MachineTable } from "./machines/MachineTable";
+import { StateBadge, stateOfService } from "./services/states";
+import { formatBytes, formatCount, formatNumber } from "./ui/format";
+import { Empty, Loaded, Notice, Warnings } from "./ui/Loaded";
+import { Card, Page, Tile } from "./ui/layout";
+import { Prose, type Tone } from "./ui/marks";
+import { linkTo } from "./ui/route";
+
+const urgency: Record<Tone, number> = { bad: 0, warn: 1, info: 2, good: 2, idle: 2 };
+
+export function OverviewPage() {
+  const usage = useUsage();
+  const book = useCall("Alerting/ListAlerts", {}, 3000);
+  const [filter, setFilter] = useState("");
+  const ranked = listServices().map((service) => ({ service, rank: urgency[stateOfService(service)[0]] }));
+  const services = ranked.sort((a, b) => a.rank - b.rank).map(({ service }) => service);
+  const troubled = ranked.filter(({ rank }) => rank < urgency.good).length;
+  const stacks = Map.groupBy(
+    services.filter(({ id }) => id.toLowerCase().includes(filter.toLowerCase())),
+    ({ stack }) => stack,
+  );
+  const finder = (
+    <input
+      type="search"
+      aria-label="Find a service"
+      placeholder="Find a service"
+      onInput={(event) => setFilter(event.currentTarget.value)}
+    />
+  );
+  return (
+    <Page title="Overview" actions={services.length > 0 && finder}>
+      <Loaded result={book}>
+        {({ alerts, silences, channels }) => (
+          <>
+            {alerts.length + troubled === 0 && !book.error && <Notice tone="good">No problem is known.</Notice>}
+            <Problems alerts={alerts} />
+            <Warnings
+              texts={channels
+                .filter(({ problem }) => problem)
+                .map(({ name, problem }) => `Alerts do not reach ${name}: ${problem}`)}
+            />
+            <Silences silences={silences} />
+          </>
+        )}
+      </Loaded>
+      <Totals services={services} troubled={troubled} usage={usage} />
+      {stacks.size === 0 && (
+        <div class="card">
+          <Empty>
+            {filter ? (
+              "No service has such a name."
+            ) : (
+              <>No stack runs yet. {mayAnywhere("deploy") && <a href="#/apply">Apply a compose file.</a>}</>
+            )}
+          </Empty>
+        </div>
+      )}
+      <div class="stacks">
+        {[...stacks].map(([stack, own]) => (
+          <Stack key={stack} stack={stack} services={own} usage={usage} />
+        ))}
+      </div>
+      <Card title="Machines">
+        <MachineTable usage={usage} />
+      </Card>
+      {may("own") && book.data?.channels.length === 0 && (
+        <small>
+          <Prose text="Nobody is told of problems yet. Add a receiver with `orc alert channel`." />
+        </small>
+      )}
+    </Page>
+  );
+}
+
+function Totals({ services, troubled, usage }: { services: Service[]; troubled: number; usage: UsageOf }) {
+  const nodes = [...clusterStore.value.nodes.values()];
+  const sum = (value: (service: Service) => number | undefined) =>
+    services.reduce((total, service) => total + (service.spec?.job ? 0 : (value(service) ?? 0)), 0);
+  const measured = (metric: Metric) => formatNumber(sum(({ id }) => usage(`service:${id}`, metric)));
+  return (
+    <div class="tiles">
+      <Tile label="Services" value={`${services.length}`}>
+        {troubled ? `${troubled} in trouble` : `in ${formatCount(listStacks().length, "stack")}`}
+      </Tile>
+      <Tile label="Replicas" value={`${sum(({ status }) => status.running)} of ${sum(({ status }) => status.asked)}`}>
+        ready and up to date
+      </Tile>
+      <Tile label="Workers" value={`${nodes.filter((node) => node.status === "NODE_READY").length} of ${nodes.length}`}>
+        ready
+      </Tile>
+      <Tile label="Requests per second" value={measured("requests")}>
+        {measured("errors")} of them fail
+      </Tile>
+    </div>
+  );
+}
+
+function Stack({ stack, services, usage }: { stack: string; services: Service[]; usage: UsageOf }) {
+  return (
+    <Card title={stack} actions={<a href={linkTo("timeline", { stack })}>Timeline</a>}>
+      <ul>
+        {services.map((service) => (
+          <li key={service.id} class="service">
+            <a href={linkTo(`services/${service.id}`)}>{service.name}</a>
+            <StateBadge state={stateOfService(service)} />
+            <span title="Ready replicas">
+              {service.spec?.job ? "job" : `${service.status.running}/${service.status.asked}`}
+            </span>
+            <span title="Memory" class="muted">
+              {formatBytes(usage(`service:${service.id}`, "memory"))}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

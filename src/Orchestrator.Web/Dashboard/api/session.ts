@@ -1,0 +1,34 @@
+import { Store } from "./Store";
+import type { Message } from "./types";
+
+// A proxy may offer several clusters under one host name.
+const key = `orc-token:${location.pathname}`;
+const roles = ["USER_ROLE_VIEWER", "USER_ROLE_OPERATOR", "USER_ROLE_DEPLOYER", "USER_ROLE_OWNER"];
+const ranks = { view: 0, operate: 1, deploy: 2, own: 3, logs: 3, shell: 3 };
+
+export type Right = keyof typeof ranks;
+export const tokenStore = new Store(localStorage.getItem(key) ?? "");
+export const loginStore = new Store<Message<"Login"> | undefined>(undefined);
+
+addEventListener("storage", () => tokenStore.set(localStorage.getItem(key) ?? ""));
+
+export function setToken(token: string): void {
+  localStorage.setItem(key, token);
+  loginStore.set(undefined);
+  tokenStore.set(token);
+}
+
+/** Decides only which buttons are shown, because the servers check each call. Without a stack, it means the cluster. */
+export function may(right: Right, stack = ""): boolean {
+  return grantsWith(right).some((grant) => grant.stack === "" || grant.stack === stack);
+}
+
+export function mayAnywhere(right: Right): boolean {
+  return grantsWith(right).length > 0;
+}
+
+function grantsWith(right: Right): Message<"Grant">[] {
+  return (loginStore.value?.grants ?? []).filter(
+    (grant) => roles.indexOf(grant.role) >= ranks[right] || ((right === "logs" || right === "shell") && grant[right]),
+  );
+}

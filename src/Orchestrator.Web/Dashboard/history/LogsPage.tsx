@@ -1,0 +1,52 @@
+import { listServices, listStacks } from "../api/cluster";
+import { may } from "../api/session";
+import { Field, Form } from "../ui/Form";
+import { QuerySelect, QueryTime, useQueryTime } from "../ui/filters";
+import { Page } from "../ui/layout";
+import { Command } from "../ui/marks";
+import { routeStore, setQuery } from "../ui/route";
+import { LogView } from "./LogView";
+
+export function LogsPage() {
+  const { stack = "", source = "", text = "" } = routeStore.use().query;
+  const [since, until] = [useQueryTime("since"), useQueryTime("until")];
+  const stacks = listStacks().filter((name) => may("logs", name));
+  const services = listServices().filter((service) => (stack ? [stack] : stacks).includes(service.stack));
+  const flags = {
+    stack,
+    grep: text,
+    since: since && new Date(since).toISOString(),
+    until: until && new Date(until).toISOString(),
+  };
+  const words = Object.entries(flags).flatMap(([name, value]) => (value ? [`--${name}`, value] : []));
+  return (
+    <Page title="Logs" about="Search running and ended replicas on all machines.">
+      <div class="filters">
+        <Form label="Search" submit={async (values) => setQuery({ text: values.text })}>
+          <Field label="Text">
+            <input key={text} type="search" name="text" defaultValue={text} />
+          </Field>
+        </Form>
+        <QuerySelect
+          label="Stack"
+          name="stack"
+          options={[["", "All"], ...stacks.map((name): [string, string] => [name, name])]}
+        />
+        <QuerySelect
+          label="Service"
+          name="source"
+          options={[["", "All"], ...services.map(({ id }): [string, string] => [id, id])]}
+        />
+        <QueryTime label="From" name="since" />
+        <QueryTime label="Until" name="until" />
+      </div>
+      <div class="card tall">
+        <LogView
+          limit={500}
+          search={{ stacks: stack ? [stack] : [], source, text, sinceMs: `${since}`, untilMs: `${until}` }}
+        />
+      </div>
+      <Command words={["logs", "--all", ...words, ...(source ? [source] : [])]} />
+    </Page>
+  );
+}
