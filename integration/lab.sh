@@ -17,6 +17,7 @@
 #   lab.sh run DIR HOST|laptop CMD...    run a command on a host, or as the user of the CLI
 #   lab.sh run DIR client CMD...         run a command as root in the network of the CLI, with this machine's files
 #   lab.sh push DIR NAME TAR ARGS...     import a root file system into the lab's registry as NAME
+#   lab.sh forward DIR ADDRESS:PORT      offer a port of the lab on this machine's 127.0.0.1, and print that address
 #   lab.sh pid DIR HOST                  print the pid of its orcd
 #   lab.sh save-logs DIR TARGET          copy the logs of all programs into a directory
 #   lab.sh down DIR                      end and remove everything
@@ -309,10 +310,22 @@ save_logs() { # TARGET
   on laptop timeout 10 "$bin/orc" ps --all >"$1/replicas.txt" 2>&1 || true
 }
 
+forward() { # ADDRESS:PORT
+  kill_orcd forwarder TERM
+  mkdir -p "$(dirname "$(pidfile forwarder)")"
+  TARGET=TCP:$1 setsid socat TCP4-LISTEN:0,bind=127.0.0.1,fork \
+    "SYSTEM:exec ip netns exec $(prefix)-client socat - \$TARGET" </dev/null >/dev/null 2>&1 &
+  echo $! >"$(pidfile forwarder)"
+  await "the forwarder" listens_at $!
+  listens_at $!
+}
+listens_at() { ss -Hltnp | awk "/pid=$1,/ { print \$4 }" | grep .; } # PID
+
 down() {
   [ -e "$dir/prefix" ] || { rmdir --ignore-fail-on-non-empty "$dir"; return; }
   local host
   for host in $(hosts); do clean_host "$host"; done
+  kill_orcd forwarder TERM
   kill_orcd registry KILL
   unmount_disk laptop
   ip netns del "$(prefix)-client" 2>/dev/null || true
@@ -329,6 +342,7 @@ case $verb in
   power-off) power_off "$1" ;;
   blackout) blackout ;;
   new-servers) new_servers "$@" ;;
+  forward) forward "$1" ;;
   cut) cut_cable "$1" ;;
   heal) heal_cable "$1" ;;
   orc) orc "$@" ;;

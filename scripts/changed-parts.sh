@@ -15,6 +15,8 @@ parts_of() { # FILE
     src/Protos/* | src/Daemon/*) echo shipped cluster release ;;
     src/Cli/Upgrading/* | src/Control/Upgrading/* | src/Upgrading/* | deploy/* | tests/cgroup-v2/*) echo release ;;
     src/Cli/Setup/* | src/Cli/Commands/SetupCommands.cs | src/Setup/*) echo release ;;
+    src/Web/* | src/Control/Alerts/* | src/Control/History/* | src/Control/Users/*) echo shipped cluster ;;
+    integration/web/* | package*.json) echo shipped cluster ;;
     src/Cli/* | src/Compose/* | src/Display/*) echo shipped cluster ;;
     src/Control/Store/* | src/Backups/*) echo store cluster release ;;
     src/Control/Backups/* | src/Http/* | src/Passwords/*) echo cluster peers ;;

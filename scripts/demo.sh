@@ -67,9 +67,14 @@ say "Noticed after $(((noticed - lost) / 1000000)) ms, all replicas run again af
 [ "$after" -ge "$before" ] || { echo "hits were forgotten" >&2; exit 1; }
 
 if [ -n "${KEEP:-}" ]; then
+  say "Open the dashboard in a browser on this machine, and accept the cluster's own certificate"
+  orc api enable --host 127.0.0.1 >/dev/null
+  url=https://$($lab forward "$dir" 10.99.0.1:4603)/
+  orc dashboard --url "$url"
   say "Left running. Try:"
   cat <<EOF
   export ORC_BIN=$ORC_BIN DOTNET_ROOT=$DOTNET_ROOT
+  $lab orc $dir dashboard --url $url
   $lab orc $dir ps
   $lab orc $dir service scale hits/web 6
   $lab orc $dir logs -f web

@@ -39,8 +39,8 @@ public sealed partial class GuideTests(Lab lab) : LabTest
     private static string MachineFor(string guide) => guide switch
     {
         "build" or "images" or "one-machine" or "registry" => Host,
-        // This guide restarts an agent, so its shell must see the lab.
-        "networks" => "client",
+        // These guides restart an agent or start a mail server, so their shells must see the lab.
+        "networks" or "alerts" => "client",
         _ => "laptop",
     };
 
@@ -73,6 +73,7 @@ public sealed partial class GuideTests(Lab lab) : LabTest
     private static string InLab(string text) =>
         PublicImage().Replace(PublicRegistry().Replace(text, Lab.Registry), $"{Lab.Registry}/$0")
             .Replace("worker-", "agent", StringComparison.Ordinal)
+            .Replace("mail.example", "10.99.0.254", StringComparison.Ordinal)
             .Replace("node1", Lab.Address(Host), StringComparison.Ordinal);
 
     [GeneratedRegex(@"registry\.example\.org|registry\.lan:5000|[\w.-]+\.amazonaws\.com")]

@@ -6,6 +6,7 @@ import https from "node:https";
 import Provider from "oidc-provider";
 import type { Page } from "playwright-core";
 import { computeCode, directory, orc, startOrcAs, withBrowser } from "./lab";
+import { awaitText, checkAccessibility, press } from "./pages";
 
 const [url = "", providerPort, localPort = ""] = process.argv.slice(2);
 const [address, servers] = ["10.99.0.254", new URL(url).hostname];
@@ -65,6 +66,27 @@ async function usePassword(): Promise<void> {
   await orc("user", "rm", "alice");
 }
 
+async function usePasswordInBrowser(page: Page): Promise<void> {
+  await page.goto(url);
+  await press(page, "Invitation");
+  await page.getByLabel("Invitation").fill(await orc("user", "add", "carol", "--role", "viewer"));
+  await press(page, "Continue");
+  const totp = await page.locator("form code").innerText();
+  await checkAccessibility(page);
+  const logIn = async (fields: Record<string, string>) => {
+    for (const [name, value] of Object.entries(fields)) await page.fill(`[name=${name}]`, value);
+    await press(page, "Log in");
+  };
+  await logIn({ password, again: password, code: computeCode(totp) });
+  await press(page, "Log out");
+  await logIn({ user: "carol", password: "not the password", code: computeCode(totp, 30) });
+  await awaitText(page.getByRole("alert"), "wrong");
+  await logIn({ password });
+  await awaitText(page, "carol");
+  await orc("user", "rm", "carol");
+  await page.getByLabel("Password").waitFor();
+}
+
 async function useProvider(page: Page): Promise<void> {
   // The provider's own pages ask for a font on the internet.
   await page.route(/googleapis/, (route) => route.abort());
@@ -75,11 +97,17 @@ async function useProvider(page: Page): Promise<void> {
   await orc("user", "group", "set", "team bob", "--role", "shop=deployer");
   assert.match(await logInByProvider(page, "eve", command), /eve@example.com is in no group with a role/);
   assert.match(await logInByProvider(page, "bob", command), /as oidc:bob@example.com \(shop=deployer\)/);
+  await page.goto(`${url}?code=a&state=forged`);
+  await awaitText(page, "did not begin in this tab");
+  await press(page, `Continue with ${address}`);
+  await confirmAtProvider(page, "bob");
+  await awaitText(page, "shop=deployer");
   await orc("user", "group", "rm", "team bob");
   assert.match(await startOrcAs("bob", "ps").ended, /permission denied/);
   await orc("auth", "oidc", "rm");
 }
 
 await usePassword();
+await withBrowser(usePasswordInBrowser);
 const provider = startProvider();
 await withBrowser(useProvider).finally(() => provider.closeAllConnections());

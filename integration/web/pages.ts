@@ -1,0 +1,59 @@
+// The steps and checks that the tests of the dashboard share.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import axe from "axe-core";
+import type { Locator, Page } from "playwright-core";
+import { directory, orc } from "./lab";
+
+export async function apply(stack: string, compose: object, ...options: string[]): Promise<void> {
+  const file = `${directory}/laptop/${stack}.yaml`;
+  writeFileSync(file, JSON.stringify(compose));
+  await orc("apply", "-f", file, "--name", stack, ...options);
+}
+
+export function press(within: Page | Locator, name: string): Promise<void> {
+  return within.getByRole("button", { name, exact: true }).first().click();
+}
+
+export function follow(within: Page | Locator, name: string): Promise<void> {
+  return within.getByRole("link", { name, exact: true }).first().click();
+}
+
+export function awaitText(within: Page | Locator, text: string | RegExp): Promise<void> {
+  return within.getByText(text).filter({ visible: true }).first().waitFor();
+}
+
+/** Confirms the open dialog, after it has shown the command that does the same. */
+export async function confirm(page: Page, command: string): Promise<void> {
+  const dialog = page.getByRole("dialog");
+  await awaitText(dialog, command);
+  await dialog.locator("[type=submit]").click();
+  await dialog.waitFor({ state: "detached" });
+}
+
+export async function useShell(page: Page): Promise<void> {
+  await follow(page, "Shell");
+  await press(page, "Connect");
+  await awaitText(page, "/ #");
+  await page.keyboard.type("echo $((6 * 7)) apples\n");
+  await awaitText(page, "42 apples");
+}
+
+export async function checkAccessibility(page: Page): Promise<void> {
+  if (!(await page.evaluate("!!window.axe"))) await page.evaluate(axe.source);
+  const violations: axe.Result[] = await page.evaluate("axe.run({ preload: false }).then((all) => all.violations)");
+  const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
+  assert.deepEqual(
+    serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`),
+    [],
+  );
+}
+
+/** Collects errors of scripts, and requests that leave the dashboard's own address. */
+export function collectFaults(page: Page, url: string): string[] {
+  const faults: string[] = [];
+  page.on("pageerror", (error) => faults.push(`${error.stack}`));
+  page.on("request", (request) => request.url().startsWith(url) || faults.push(request.url()));
+  page.on("console", (message) => /Content Security Policy/.test(message.text()) && faults.push(message.text()));
+  return faults;
+}
