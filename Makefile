@@ -85,9 +85,16 @@ bench-runtime: ## A container from start to exit, beside crun and runc
 	@scripts/setup.sh bench
 	@scripts/bench-runtime.sh
 
-bench-memory: ## What supervises 100 containers, in memory, beside conmon and containerd-shim
+bench-memory: ## The memory of the keeper and the daemons with 100 containers, beside conmon, dockerd and containerd
 	@scripts/setup.sh bench
 	@scripts/bench-memory.sh
+	@scripts/bench-daemons.sh
+
+.PHONY: bench-history
+bench: bench-history
+bench-history: ## The dashboard's first page, the size of the history, a search in logs, and the cost of collecting
+	@scripts/setup.sh test
+	@scripts/bench-history.sh
 
 bench-scale: ## Placements, one change, memory and a million containers on 5,000 nodes, of the model alone
 	@scripts/bench-scale.sh

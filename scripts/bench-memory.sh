@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What supervises COUNT running containers, in memory: our keeper, Podman's conmon, Docker's containerd-shim-runc-v2. busybox `sleep`, no network, each
 # peer with runc. Proportional (PSS: shared pages divided among those that share them) and resident (RSS) size from /proc/PID/smaps_rollup, summed
-# over the supervising processes; neither the containers' own processes nor the daemons that ask for them are counted.
+# over the supervising processes; the containers' own processes are not counted.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "$(id -u)" -eq 0 ] || { echo "bench-memory: root is needed" >&2; exit 1; }
@@ -81,6 +81,7 @@ shim() {
   mapfile -t pids < <(of containerd-shim-runc-v2)
   [ ${#pids[@]} -eq "$count" ] || { echo "bench-memory: ${#pids[@]} shims" >&2; return 1; }
   sum "containerd-shim-runc-v2" "${pids[@]}"
+  sum "dockerd with containerd" "$(of dockerd)" "$(of containerd)"
 }
 end_shim() {
   [ -s "$dir/d/pid" ] || return 0

@@ -1,4 +1,5 @@
 using Orchestrator.Bench.Cluster;
+using Orchestrator.Bench.History;
 using Orchestrator.Bench.Http;
 using Orchestrator.Bench.Network;
 using Orchestrator.Bench.Scale;
@@ -10,6 +11,13 @@ if (args is ["scale", ..])
     return new ScaleBench(Number(args, "--nodes", 5000)).Run(Number(args, "--containers", 1_000_000));
 if (args is ["cluster", ..])
     return await ClusterBench.RunAsync(Number(args, "--nodes", 1000), Numbers(args, "--replicas", "2000,20000"));
+if (args is ["history", var orcd, var browserProgram, var directory])
+{
+    await PageBench.RunAsync(orcd, browserProgram);
+    await StorageBench.RunAsync(Directory.CreateDirectory($"{directory}/metrics"));
+    SearchBench.Run(Directory.CreateDirectory($"{directory}/logs"));
+    return 0;
+}
 if (args is ["network", ..])
     return await NetworkBench.RunAsync(Numbers(args, "--services", "10,1000"), backends: Number(args, "--backends", 5), changes: Number(args, "--changes", 300));
 if (args is ["http", var port, var tlsPort, var backend, var certificate, var log])
@@ -22,6 +30,7 @@ Console.Error.WriteLine("       Orchestrator.Bench scale [--nodes N] [--containe
 Console.Error.WriteLine("       Orchestrator.Bench cluster [--nodes N] [--replicas N,N]");
 Console.Error.WriteLine("       Orchestrator.Bench network [--services N,N] [--backends N] [--changes N]");
 Console.Error.WriteLine("       Orchestrator.Bench http PORT TLS-PORT BACKEND:PORT CERTIFICATE-FILE LOG-FILE");
+Console.Error.WriteLine("       Orchestrator.Bench history ORCD BROWSER-PROGRAM DIRECTORY");
 return 2;
 
 static int[] Numbers(string[] args, string option, string otherwise) =>

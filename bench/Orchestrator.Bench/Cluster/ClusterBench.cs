@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Model;
-using Orchestrator.Transport;
 
 namespace Orchestrator.Bench.Cluster;
 
@@ -21,12 +20,7 @@ internal sealed class ClusterBench(ServerGroup servers, Tally tally)
         var tally = new Tally();
         using var stop = new CancellationTokenSource();
         await using var servers = await ServerGroup.StartAsync(program, 3);
-        var token = (await servers.Api.GetClusterInfoAsync(new() { Tokens = true })).AgentToken;
-        if (!JoinToken.TryParse(token, out var parsed, out var error))
-            throw new InvalidOperationException(error);
-        var agents = new List<SimulatedNode>();
-        for (var i = 0; i < nodes; i++)
-            agents.Add(new((await Joiner.JoinAsync(servers.Addresses, parsed, $"n{i}", default)).Credentials, servers.Addresses, i, tally));
+        var agents = await SimulatedNode.JoinAsync(servers, nodes, tally);
         var running = agents.Select(a => a.RunAsync(stop.Token)).ToList();
         var bench = new ClusterBench(servers, tally);
         await AwaitAsync("all nodes ready", async () => (await servers.Api.GetClusterInfoAsync(new())).NodesReady == nodes);

@@ -14,7 +14,9 @@ internal sealed class ServerGroup : IAsyncDisposable
     private readonly List<ServerProcess> _servers = [];
     private ServerChannel? _channel;
 
-    public Api.ApiClient Api => new(_channel!);
+    public ServerChannel Channel => _channel!;
+
+    public Api.ApiClient Api => new(Channel);
 
     public IReadOnlyList<string> Addresses => [.. _servers.Select(s => s.ApiAddress)];
 

@@ -44,6 +44,18 @@ internal sealed class SimulatedNode(Credentials credentials, IReadOnlyList<strin
     private int _number;
     private bool _isRegistered;
 
+    public static async Task<List<SimulatedNode>> JoinAsync(ServerGroup group, int count, Tally tally)
+    {
+        var token = (await group.Api.GetClusterInfoAsync(new() { Tokens = true })).AgentToken;
+        if (!JoinToken.TryParse(token, out var parsed, out var error))
+            throw new InvalidOperationException(error);
+        var (nodes, addresses) = (new List<SimulatedNode>(), group.Addresses);
+        for (var i = 0; i < count; i++)
+            nodes.Add(
+                new((await Joiner.JoinAsync(addresses, parsed, $"n{i}", default)).Credentials, addresses, i, tally));
+        return nodes;
+    }
+
     public async Task RunAsync(CancellationToken cancellation)
     {
         var pause = s_shortestPause;
