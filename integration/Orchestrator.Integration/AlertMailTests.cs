@@ -18,7 +18,7 @@ public sealed class AlertMailTests(Lab lab) : LabTest
         Assert.Equal("ready", await ReadAsync());
         await PlaceServicesAsync("agent2");
         Assert.Contains("certificate", (await AddChannelAsync("letter box")).Refused());
-        Assert.Contains("535", (await AddChannelAsync("wrong", "--ca", "mail.pem")).Refused());
+        Assert.Contains("credentials invalid", (await AddChannelAsync("wrong", "--ca", "mail.pem")).Refused());
         (await AddChannelAsync("letter box", "--ca", "mail.pem")).Succeeded();
         Assert.Contains("Test message", await ReadAsync());
 
