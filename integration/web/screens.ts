@@ -128,6 +128,7 @@ await withBrowser(async (page) => {
   await inspect(page, "stale", "This page is stale");
   proxy.kill("SIGCONT");
   await awaitText(page, /^Live$/);
+  await orc("volume", "backup", "schedule", "shop_data", "--off");
   await orc("token", "rm", "wall");
   await page.getByLabel("Password").waitFor();
   assert.deepEqual(faults, []);
