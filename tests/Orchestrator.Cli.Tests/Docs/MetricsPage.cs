@@ -22,6 +22,9 @@ internal static partial class MetricsPage
             `/metrics`.
             There is neither TLS nor a password, so choose an address that only your monitoring reaches.
 
+            The leader offers the newest values of the [history](../guides/history.md) as `orchestrator_usage_*`.
+            Their label `kind` is `node`, `service`, `replica` or `route`.
+
             `make docs` writes this page from the programs.
 
             | metric | type | labels | meaning | program |
@@ -45,7 +48,7 @@ internal static partial class MetricsPage
             + $"| {metric.Groups["help"].Value} | `{place.Program}` |";
 
     [GeneratedRegex("""
-        \.Create(?<type>Counter|Gauge|Histogram)\(\s*"(?<name>\w+)",\s*"(?<help>[^"]*)"(?<labels>[^;]*);
+        \.Create(?<type>Counter|Gauge|Histogram)\(\s*"(?<name>\w+)",\s*"(?<help>[^"]*)"(?<labels>[^;]*?)(?=;|\.Create)
         """)]
     private static partial Regex Creation();
 
