@@ -7,8 +7,7 @@ using Orchestrator.Model.History;
 
 namespace Orchestrator.Agent.History;
 
-/// <summary>One search through logs. It reads each from its end, and stops where no line can get into the result.
-/// </summary>
+/// <summary>Searches each log from its end, and stops where no older line can get into the result.</summary>
 internal sealed class LogSearch(SearchLogsRequest request, CancellationToken limit)
 {
     private const long Million = 1_000_000;

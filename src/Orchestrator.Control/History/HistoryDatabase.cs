@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Orchestrator.Control.History;
 
-/// <summary>One connection to the SQLite file with metrics and events. Only one thread may use it at a time.</summary>
+/// <summary>Holds the connection to the SQLite file with metrics and events. It is not thread-safe.</summary>
 internal sealed class HistoryDatabase(string path) : IDisposable
 {
     // The page count limits the file to 1 GiB.
