@@ -57,7 +57,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         var asked = request.Silence ?? new();
         var silence = new AlertSilence { Stack = asked.Stack, Service = asked.Service, Machine = asked.Machine };
         if (request.LastsMs is < 0 or > SilenceMostMs)
-            throw Refusals.Invalid($"the silence would last {Amount.Seconds(request.LastsMs)}; at most 30 days fit");
+            throw Refusals.Invalid($"the silence would last {Amount.Time(request.LastsMs)}; at most 30 days fit");
         if (request.LastsMs > 0 ? !Exists(silence, store.State)
             : store.State.Alerts.Silences.All(known => AlertRules.Describe(known) != AlertRules.Describe(silence)))
             throw Refusals.NotFound(

@@ -88,7 +88,9 @@ internal sealed class HistoryQueries(
 
     private static void CheckTimes(long sinceMs, long untilMs)
     {
-        if (sinceMs is < 0 or > LatestMs || untilMs is < 0 or > LatestMs || (untilMs > 0 && untilMs < sinceMs))
-            throw Refusals.Invalid($"the time from {sinceMs} to {untilMs} ms is invalid; it must begin before its end");
+        if (sinceMs is < 0 or > LatestMs || untilMs is < 0 or > LatestMs)
+            throw Refusals.Invalid($"the time from {sinceMs} to {untilMs} ms is out of range");
+        if (untilMs > 0 && untilMs < sinceMs)
+            throw Refusals.Invalid($"since is {Amount.Time(sinceMs - untilMs)} after until; it must be before");
     }
 }
