@@ -12,7 +12,7 @@ namespace Orchestrator.Compose;
 /// </summary>
 internal sealed class StackDraft(Func<string, Stream?> open)
 {
-    private readonly List<Action> _checks = [];
+    private readonly List<Action> _checks = [], _lastChecks = [];
 
     public StackSpec Spec { get; } = new();
 
@@ -66,6 +66,9 @@ internal sealed class StackDraft(Func<string, Stream?> open)
 
     public void Afterwards(Action check) => _checks.Add(check);
 
+    /// <summary>Adds a check that needs the results of the others, such as the volumes of all mounts.</summary>
+    public void AtLast(Action check) => _lastChecks.Add(check);
+
     public void RunChecks()
     {
         _checks.ForEach(check => check());
@@ -73,6 +76,7 @@ internal sealed class StackDraft(Func<string, Stream?> open)
         MachineNetworks.ForEach(network => Spec.Networks.Remove(network));
         SidecarReader.Apply(this);
         LinkReader.Apply(this);
+        _lastChecks.ForEach(check => check());
         RemoveBuildSecrets();
     }
 

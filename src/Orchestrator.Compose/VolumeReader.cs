@@ -17,6 +17,7 @@ internal static class VolumeReader
         { "driver_opts", DriverOptionsReader.Read },
         { "labels", (f, v) => KeyValues.ReadLabels(f, v.Labels) },
         { "x-orc-ephemeral", (f, v) => v.Ephemeral = f.Flag() ?? false },
+        { "x-orc-standby", StandbyReader.Read },
     };
 
     public static IEnumerable<string> Keys => s_keys;

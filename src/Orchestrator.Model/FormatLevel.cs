@@ -20,7 +20,7 @@ public static class FormatLevel
     /// <summary>
     /// The third level. It adds the operations SetPathKind, InheritVolume and SetSurroundings. It also adds records of
     /// bind mounts, replicas that return with their node, the pool of subnets, and new fields of mounts and routes.
-    /// Users, policies, the audit trail, the history of applies and the rotation of the data key need it, too.
+    /// Users, policies, the audit trail, the history of applies, the rotation of the data key and standbys need it.
     /// </summary>
     public const int Third = 3;
 

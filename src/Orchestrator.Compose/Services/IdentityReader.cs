@@ -55,6 +55,7 @@ internal static class IdentityReader
         service.Spec.FenceAfterMs = afterMs;
         if (afterMs is < StableIdentity.FenceAfterMsMin or > StableIdentity.FenceAfterMsMax)
             field.Expected("10s to 24h");
-        service.Stack.Afterwards(() => field.WarnIf(!service.Spec.StableIdentity, "has no effect without x-orc-identity: stable"));
+        service.Stack.AtLast(() => field.WarnIf(
+            !service.Spec.IsFenced(), "has no effect without x-orc-identity: stable or x-orc-standby"));
     }
 }

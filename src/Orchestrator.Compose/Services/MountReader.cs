@@ -160,6 +160,11 @@ internal static class MountReader
             service.Stack.BindSources.Resolve(item, mount);
         if (mount.Type == MountType.Volume && mount.Source.Length > 0)
             Resolve(item, mount, service.Stack);
+        service.Stack.AtLast(() =>
+        {
+            if (StandbyRules.Error(service.Stack.Spec.Name, service.Spec, mount) is { } error)
+                item.Refuse(error);
+        });
         service.Container.Mounts.Add(mount);
     }
 
@@ -171,7 +176,7 @@ internal static class MountReader
                 + "or write a path with ./ or / for a bind mount");
             return;
         }
-        mount.Ephemeral = volume.Ephemeral;
+        (mount.Ephemeral, mount.Standby) = (volume.Ephemeral, volume.Standby);
         mount.DriverOptions.Add(volume.DriverOptions);
         mount.VolumeId = volume.Id;
         if (volume.ExternalName.Length > 0)

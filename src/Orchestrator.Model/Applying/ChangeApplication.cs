@@ -80,6 +80,7 @@ internal static class ChangeApplication
         Operation.KindOneofCase.ReleaseVolume => VolumeChanges.Release(draft, operation.ReleaseVolume),
         Operation.KindOneofCase.PutVolume => VolumeChanges.Put(draft, operation.PutVolume),
         Operation.KindOneofCase.ForgetVolume => VolumeChanges.Forget(draft, operation.ForgetVolume),
+        Operation.KindOneofCase.ChangeStandby => StandbyChanges.Apply(draft, operation.ChangeStandby),
         Operation.KindOneofCase.SetPathKind => PathChanges.SetKind(draft, operation.SetPathKind),
         Operation.KindOneofCase.InheritVolume => InheritedVolumes.Apply(draft, operation.InheritVolume),
         Operation.KindOneofCase.SetSurroundings => NodeChanges.SetSurroundings(draft, operation.SetSurroundings),

@@ -117,7 +117,7 @@ internal static class NodeChanges
             return Refuse.Conflict(reason);
         if (!remove.Force && RegistryCopies.WhyNodeMustStay(draft, node) is { } image)
             return Refuse.Conflict(image);
-        if (!remove.Force && held.All.Values.FirstOrDefault(r => r.IsLive() && r.Spec.StableIdentity) is { } kept)
+        if (!remove.Force && held.All.Values.FirstOrDefault(r => r.IsLive() && r.Spec.IsFenced()) is { } kept)
             return Refuse.Conflict($"node {node.Hostname}: {StableIdentity.NameOf(kept)} may still run there and must not run twice; "
                 + "wait until it is replaced (`orc ps` says when), or use --force if the machine is off");
         foreach (var replica in held.All.Values.Where(r => r.IsLive()))

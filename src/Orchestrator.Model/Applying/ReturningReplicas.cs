@@ -9,9 +9,9 @@ namespace Orchestrator.Model.Applying;
 internal static class ReturningReplicas
 {
     /// <summary>Returns the state to remember for a replica that is given up, or null if it must never return. A
-    /// replica with a stable identity is given up only after its node has stopped it.</summary>
+    /// replica with a lease is given up only after its node has stopped it.</summary>
     public static Observed? StateToKeep(Draft draft, Replica lost) =>
-        draft.Level >= FormatLevel.Third && lost is { Desired: DesiredState.DesiredRunning, Spec.StableIdentity: false }
+        draft.Level >= FormatLevel.Third && lost.Desired == DesiredState.DesiredRunning && !lost.Spec.IsFenced()
         && IsWorthKeeping(lost.Observed) ? lost.Observed : null;
 
     /// <summary>Applies a report on a replica that was given up, so that it does not return after it has
@@ -38,7 +38,7 @@ internal static class ReturningReplicas
 
     private static bool IsWanted(Draft draft, Node node, Replica replica) =>
         draft.Service(replica.ServiceId) is { Removing: false, Run: null or { State: RunState.RunActive } } service
-        && service.Spec.Mode == replica.Spec.Mode && !service.Spec.StableIdentity && !service.Spec.IsScheduled()
+        && service.Spec.Mode == replica.Spec.Mode && !service.Spec.IsFenced() && !service.Spec.IsScheduled()
         && (service.Spec.Mode == ServiceMode.Global
             ? AskedSlots.MayRun(service, node, draft.Cluster) : replica.Slot <= service.Spec.Replicas);
 

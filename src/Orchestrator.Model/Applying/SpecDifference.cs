@@ -1,3 +1,4 @@
+using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Scheduling;
 
 namespace Orchestrator.Model.Applying;
@@ -9,7 +10,12 @@ internal static class SpecDifference
     /// <summary>Returns whether running replicas must be replaced. They stay if only fields changed that the container
     /// does not see, such as the number of replicas, labels, routes, policies and start conditions. A new constraint
     /// moves only replicas on nodes that it does not allow. Other placement rules apply only to new replicas.</summary>
-    public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after) => !OfTheReplica(before).Equals(OfTheReplica(after)) || BeginsToKeep(before, after);
+    public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after) =>
+        !OfTheReplica(before).Equals(OfTheReplica(after)) || BeginsToKeep(before, after)
+        || LeaseOf(before) != LeaseOf(after);
+
+    private static (long, long) LeaseOf(ServiceSpec spec) =>
+        (StableIdentity.FenceAfterMs(spec), StableIdentity.LeaseMs(spec));
 
     // When a replica is placed, the state records which node has the data of its volumes. Ephemeral volumes and shared
     // paths have no such record. So when a mount loses this mark, new replicas are needed to create the record.
@@ -38,7 +44,7 @@ internal static class SpecDifference
             container.PullPolicy = "";
             container.UnnamedVolumes.Clear();
             foreach (var mount in container.Mounts)
-                mount.Ephemeral = mount.Shared = false;
+                (mount.Ephemeral, mount.Shared, mount.Standby) = (false, false, mount.Standby is null ? null : new());
         }
         var hostPorts = part.Ports.Where(p => p.Mode == PortMode.Host).ToList();
         part.Ports.Clear();

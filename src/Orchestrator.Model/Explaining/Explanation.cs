@@ -55,6 +55,9 @@ internal sealed record Explanation
 
     public static Explanation Moves(Node target) => new(ReplicaReason.Moves, $"moves to {target.Hostname}");
 
+    public static Explanation WaitsForStandby(Node standby) => new(
+        ReplicaReason.WaitsToMove, $"waits to move: {standby.Hostname} must be ready for its volumes (orc volume ls)");
+
     public static Explanation WaitsToMove(Service service, int atOnce) =>
         new(ReplicaReason.WaitsToMove, Text(
             $"waits to move: at most {atOnce} of the replicas of {service.Name} at a time"));

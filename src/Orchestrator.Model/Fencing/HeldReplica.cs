@@ -14,7 +14,7 @@ public static class HeldReplica
     {
         if (!replica.IsLive() || state.Nodes.GetValueOrDefault(replica.NodeId) is not { } node || !LostReplicas.IsHeld(replica, node))
             return null;
-        if (!replica.Spec.StableIdentity)
+        if (!replica.Spec.IsFenced())
             return $"{node.Hostname} stopped answering together with other nodes, probably because the network failed, "
                 + "so its replicas are replaced slowly";
         var left = Math.Max(1000, node.StatusSinceMs + StableIdentity.GoneAfterMs(replica.Spec) - nowMs) / 1000 * 1000;

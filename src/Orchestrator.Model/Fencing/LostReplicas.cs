@@ -11,7 +11,8 @@ public static class LostReplicas
 
     /// <summary>Returns whether the replica's node is down, but the replica is not replaced yet because it may still
     /// run.</summary>
-    public static bool IsHeld(Replica replica, Node node) => node.Status == NodeStatus.NodeDown && (replica.Spec.StableIdentity || node.CutOff);
+    public static bool IsHeld(Replica replica, Node node) =>
+        node.Status == NodeStatus.NodeDown && (replica.Spec.IsFenced() || node.CutOff);
 
     /// <summary>Returns replicas of services with a stable identity whose nodes were silent for too long. The nodes
     /// themselves must have killed them by now.</summary>
@@ -37,6 +38,7 @@ public static class LostReplicas
         let silentMs = silenceOf(node.Id).Ms
         where silentMs >= patienceMs
         from replica in state.ReplicasOn(node.Id).All.Values
-        where replica.IsLive() && IsHeld(replica, node) && (!replica.Spec.StableIdentity || silentMs >= StableIdentity.GoneAfterMs(replica.Spec))
+        where replica.IsLive() && IsHeld(replica, node)
+            && (!replica.Spec.IsFenced() || silentMs >= StableIdentity.GoneAfterMs(replica.Spec))
         select replica;
 }

@@ -23,7 +23,7 @@ public sealed record MachinePause(long NoticedMs, long SilentMs)
 
     /// <summary>Returns whether the replica may have been replaced during the pause. Then it must stay paused until a
     /// server has confirmed that it may run, because two replicas of a slot must never run at once.</summary>
-    public bool IsInDoubt(ServiceSpec spec) => spec.StableIdentity && SilentMs >= StableIdentity.FenceAfterMs(spec);
+    public bool IsInDoubt(ServiceSpec spec) => spec.IsFenced() && SilentMs >= StableIdentity.FenceAfterMs(spec);
 
     /// <summary>Returns whether the doubt about the replicas is over: the servers have heard this node since the pause,
     /// and the node has applied their decisions.</summary>

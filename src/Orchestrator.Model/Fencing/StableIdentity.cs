@@ -8,7 +8,7 @@ public static class StableIdentity
 {
     public const long FenceAfterMsMin = 10_000, FenceAfterMsMax = 86_400_000;
 
-    private const long FenceAfterMsDefault = 20_000, GraceMsDefault = 10_000;
+    private const long FenceAfterMsDefault = 20_000, GraceMsDefault = 10_000, GraceMsMin = 500;
 
     // After the lease of a replica has ended, the leader waits for this time before it replaces the replica. A busy
     // machine may kill the replica late, and a large process takes a moment to end.
@@ -19,11 +19,17 @@ public static class StableIdentity
     private const int DriftShare = 1000;
 
     /// <summary>A node without contact to the servers begins to stop the replica after this time.</summary>
-    public static long FenceAfterMs(ServiceSpec spec) => spec.FenceAfterMs > 0 ? spec.FenceAfterMs : FenceAfterMsDefault;
+    public static long FenceAfterMs(ServiceSpec spec) => spec.FenceAfterMs > 0 ? spec.FenceAfterMs
+        : Math.Clamp(LeaseBudgetMs(spec) - GraceMs(spec), FenceAfterMsMin, FenceAfterMsDefault);
 
     /// <summary>The lease of a replica. If the node had no contact to the servers for this time, the replica is killed,
     /// even if the agent does not run.</summary>
-    public static long LeaseMs(ServiceSpec spec) => FenceAfterMs(spec) + GraceMs(spec);
+    public static long LeaseMs(ServiceSpec spec) =>
+        FenceAfterMs(spec) + Math.Min(GraceMs(spec), Math.Max(GraceMsMin, LeaseBudgetMs(spec) - FenceAfterMs(spec)));
+
+    // A cut-off replica writes until its lease ends, and a failover loses these writes. So the lease gets one half of
+    // the allowed loss, and the lag of the standby gets the other.
+    private static long LeaseBudgetMs(ServiceSpec spec) => (spec.MaxLossMs() ?? long.MaxValue) / 2;
 
     /// <summary>The time between the stop signal and the kill.</summary>
     public static long GraceMs(ServiceSpec spec) => spec.Container?.StopGracePeriodMs is > 0 and var grace ? grace : GraceMsDefault;

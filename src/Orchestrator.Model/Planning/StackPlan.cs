@@ -61,7 +61,8 @@ public static class StackPlan
         if (spec.Encrypted != known.Encrypted)
             fields.Add($"encrypted: {(known.Encrypted ? "true" : "false")} -> {(spec.Encrypted ? "true" : "false")}");
         if (spec.Attachable != known.Attachable)
-            fields.Add($"attachable: {(known.Attachable ? "true" : "false")} -> {(spec.Attachable ? "true" : "false")}");
+            fields.Add(
+                $"attachable: {(known.Attachable ? "true" : "false")} -> {(spec.Attachable ? "true" : "false")}");
         return Action(fields.Count > 0 ? PlannedVerb.Update : PlannedVerb.Unchanged, "network", spec.Name, fields);
     }
 
@@ -77,8 +78,12 @@ public static class StackPlan
         if (known is null)
             return Action(PlannedVerb.Create, "volume", spec.Name, []);
         var fields = HiddenFields.Differences("driver_opts", known.DriverOptions, spec.DriverOptions).ToList();
+        if (!Equals(known.Standby, spec.Standby))
+            fields.Add(
+                $"x-orc-standby: {StandbySpecs.Describe(known.Standby)} -> {StandbySpecs.Describe(spec.Standby)}");
         if (known.Ephemeral != spec.Ephemeral)
-            fields.Add($"x-orc-ephemeral: {(known.Ephemeral ? "true" : "false")} -> {(spec.Ephemeral ? "true" : "false")}");
+            fields.Add(
+                $"x-orc-ephemeral: {(known.Ephemeral ? "true" : "false")} -> {(spec.Ephemeral ? "true" : "false")}");
         return Action(fields.Count > 0 ? PlannedVerb.Update : PlannedVerb.Unchanged, "volume", spec.Name, fields);
     }
 

@@ -118,7 +118,7 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
     // excluded, because the old and the new one must not run at once. A normal update replaces them.
     private bool IsLeftOver(Replica replica) =>
         IsThere(replica) && replica.SpecRevision != service.SpecRevision && service.HasNoTraffic(replica.SpecRevision)
-        && !(service.Spec.StableIdentity && replica.Spec.StableIdentity);
+        && !(service.Spec.IsFenced() && replica.Spec.IsFenced());
 
     private bool IsThere(Replica replica) => replica.IsLive() && !NodeRules.IsLost(replica, NodeOf(replica));
 }

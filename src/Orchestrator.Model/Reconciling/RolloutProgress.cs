@@ -36,7 +36,7 @@ internal sealed class RolloutProgress
         IsLate = IsLateWith(views);
     }
 
-    public RolloutOrder Order => _service.Spec.StableIdentity ? RolloutOrder.StopFirst : _policy.Order;
+    public RolloutOrder Order => _service.Spec.IsFenced() ? RolloutOrder.StopFirst : _policy.Order;
 
     /// <summary>Returns whether the slot must not get a replica of the current spec now. If its replica is missing, it
     /// gets one of the earlier version.</summary>

@@ -218,6 +218,12 @@ internal sealed partial class ServiceRound(
     private void Move(SlotView view, Replica old)
     {
         view.IsGood = old.IsHealthy();
+        // The replica serves until the standby is nearly current. `StandbyPlan` stops it then.
+        if (VolumeNames.StandbyOf(round.State, old) is { } standby)
+        {
+            round.Explain(old, Explanation.WaitsForStandby(standby));
+            return;
+        }
         if (RunsAlone(view))
         {
             // Call MayGo first, because it also explains to users why the replica stays. If the slot's replica does not
@@ -393,7 +399,8 @@ internal sealed partial class ServiceRound(
 
     // Returns whether two replicas of the slot must never run at once. Replicas of an earlier version are also checked,
     // because a moved or restarted replica may still have that version.
-    private bool RunsAlone(SlotView view) => service.Run is not null || service.Spec.StableIdentity || view.Up.Concat(view.Going).Any(r => r.Spec.StableIdentity);
+    private bool RunsAlone(SlotView view) => service.Run is not null || service.Spec.IsFenced()
+        || view.Up.Concat(view.Going).Any(r => r.Spec.IsFenced());
 
     // Returns whether another slot of the service is moving to another node. If the old replica of a slot must stop
     // before the new one starts, slots move one after the other.

@@ -52,6 +52,7 @@ public static class RegisterCheck
         (next.Version, next.Kernel) = (remarks.Within(TextMost, next.Version, "version"), remarks.Within(TextMost, next.Kernel, "kernel"));
         Put(next.GenericResources, remarks.First(ResourcesMost, next.GenericResources, "resources").Where(r => r.Key.Length is > 0 and <= TextMost)
             .ToDictionary(r => r.Key, r => remarks.Within(0, MachineLimits.Countable, r.Value, $"resource {r.Key}")));
+        next.StandbyObstacle = remarks.Within(TextMost, next.StandbyObstacle, "standby_obstacle");
         CheckOwnership(state, register, next, remarks);
         return next;
 

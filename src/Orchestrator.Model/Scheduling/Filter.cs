@@ -17,6 +17,9 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 
     public static Filter NotDrained { get; } = new("drained", c => c.Node.Availability == Availability.Active);
 
+    /// <summary>Replaces <see cref="NotDrained"/> for a replica whose volumes wait for their standby.</summary>
+    public static Filter EvenIfDrained { get; } = new("", _ => true);
+
     /// <summary>Nodes must have a GPU, but the number does not matter, because containers that ask for all GPUs of a
     /// machine share them.</summary>
     public static Filter HasGpu { get; } = new(

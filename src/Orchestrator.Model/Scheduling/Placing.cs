@@ -8,7 +8,11 @@ namespace Orchestrator.Model.Scheduling;
 /// <param name="more">Further rules for a single replica.</param>
 internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec spec, params IEnumerable<Filter> more)
 {
-    private readonly IReadOnlyList<Filter> _ofNode = [.. Filter.Of(spec), .. scheduler.Networks.FiltersOf(serviceId, spec)];
+    private readonly IReadOnlyList<Filter> _ofNode =
+    [
+        .. Filter.Of(spec).Where(filter => filter != Filter.NotDrained || !more.Contains(Filter.EvenIfDrained)),
+        .. scheduler.Networks.FiltersOf(serviceId, spec),
+    ];
     private readonly IReadOnlyList<Filter> _ofNeighbours = [.. Neighbours.FiltersOf(serviceId, spec, scheduler), .. more];
 
     public string ServiceId => serviceId;

@@ -92,7 +92,7 @@ internal sealed class VolumePlaces(ClusterState state)
     private List<Bound> BoundTo(Service service, ServiceSpec spec, int slot, Node? only)
     {
         var bound = (from volume in Own(service, spec, slot)
-                     let copies = only is null ? CopiesFor(volume, service, slot) : CopyOn(volume, only)
+                     let copies = only is null ? CopiesFor(volume, service, spec, slot) : CopyOn(volume, only)
                      where copies is not null
                      select new Bound(volume, copies)).ToList();
         if (only is not null)
@@ -120,10 +120,13 @@ internal sealed class VolumePlaces(ClusterState state)
 
     /// <summary>Returns the copies of the volume that the slot may use, or null if the slot may begin with an empty
     /// volume on any node.</summary>
-    private List<VolumeCopy>? CopiesFor(string volume, Service service, int slot)
+    private List<VolumeCopy>? CopiesFor(string volume, Service service, ServiceSpec spec, int slot)
     {
         if (Find(volume)?.Of(service.Id, slot) is { } own)
             return own.IsOnlyHere() ? [own] : null;
+        // A volume with a standby exists only once, so all slots share it.
+        if (spec.HasStandby() && !DataPaths.IsPath(volume) && Current(volume) is [_, ..] common)
+            return common.FindAll(c => c.Users.Count > 0) is [_, ..] used ? used : common;
         // Services that constraints keep on different nodes often use the same path, and mean a directory each.
         var free = Current(volume)
             .FindAll(c => !c.IsOf(service.Id) && (!DataPaths.IsPath(volume) || Allows(service, c)));
@@ -140,6 +143,8 @@ internal sealed class VolumePlaces(ClusterState state)
         Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Filter> avoided)
     {
         var wishes = NewGroup(wanted.Service, spec, wanted.Replica.Slot)?.Wishes(spec, NodesOf).ToList() ?? [];
+        if (spec.HasStandby())
+            wishes.Add(new("without btrfs", c => c.Node.Description.KeepsStandbys));
         for (var count = wishes.Count; ; count--)
         {
             var found = scheduler.PlaceAtHome(wanted.Service.Id, spec, homeId, [.. avoided, .. wishes[..count]]);
@@ -161,17 +166,32 @@ internal sealed class VolumePlaces(ClusterState state)
         var nodes = free.Aggregate((a, b) => a.Intersect(b, StringComparer.Ordinal)).Select(id => state.Nodes.GetValueOrDefault(id)).OfType<Node>().ToList();
         if (nodes.Count == 0)
             return ([], Explanation.NoNode(string.Join(", ", bound.Select(WhereIs))));
+        // A failed handover must not leave the service stopped, so it runs here again until the drain's deadline.
+        if (spec.HasStandby() && nodes is [var owner] && AwaitsStandby(bound, owner, scheduler.State.NowMs))
+            avoided = [.. avoided, Filter.EvenIfDrained];
         var (best, refusals) = scheduler.PlaceAmong(serviceId, spec, nodes, avoided);
         if (best is not null)
             return ([best], null);
         var places = string.Join(" and ", nodes.Zip(refusals, (n, r) => n.Hostname + Why(n, r!)));
         var shared = DataPaths.IsPath(bound[0].Volume) ? "; if all nodes have these files, add x-orc-shared" : "";
-        return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{WayOut(refusals)}{shared}"));
+        var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready)) ?? WayOut(refusals);
+        return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
     }
+
+    private bool AwaitsStandby(List<Bound> bound, Node owner, long nowMs) =>
+        (owner.DrainDeadlineMs == 0 || nowMs < owner.DrainDeadlineMs) && bound.SelectMany(b => b.Copies)
+            .Any(copy => copy.NodeId == owner.Id && state.Nodes.ContainsKey(copy.Standby?.NodeId ?? ""));
+
+    private static string? AdviceForStandby(Bound bound, bool isLost) =>
+        bound.Copies[0].Standby is not { NodeId.Length: > 0 } ? null
+        : isLost ? $"; `orc volume failover {bound.Volume}` continues with its standby"
+        : "; `orc volume ls` shows its standby";
 
     private string WhereIs(Bound bound)
     {
         var nodes = string.Join(" and ", bound.Copies.Select(HostnameOf));
+        if (bound.Copies[0].RemovedNode.Length > 0 && AdviceForStandby(bound, isLost: true) is { } advice)
+            return $"volume {bound.Volume} was on {nodes}, which was removed from the cluster{advice}";
         return bound.Copies.Any(c => c.RemovedNode.Length == 0) ? $"volume {bound.Volume} is on {nodes}"
             : $"volume {bound.Volume} was on {nodes}, which was removed from the cluster: `orc volume restore {bound.Volume} FILE --node NODE` brings a backup, "
                 + $"`orc volume rm --force {bound.Volume}` lets its services begin with an empty one";

@@ -59,6 +59,7 @@ public static class LevelRules
     [
         .. service.Container?.Mounts.Where(m => m.Shared).Select(_ => "x-orc-shared") ?? [],
         .. service.Container?.Mounts.SelectMany(m => m.TmpfsOptions).Select(option => $"tmpfs option {option}") ?? [],
+        .. service.Container?.Mounts.Where(m => m.Standby is not null).Select(_ => "x-orc-standby") ?? [],
         .. SidecarLinks.OwnersOf(service).Select(owner => $"joining the service {owner}"),
         .. service.Http.Where(r => r.Options is not null).Select(_ => "an option of x-orc-http"),
         .. service.Http.Where(r => r.Ordered && HttpRoutes.IsWildcard(r.Host)).Select(r => $"tls auto for {r.Host}"),

@@ -17,6 +17,8 @@ public static class StackValidation
             return options;
         if (LevelRules.Errors(spec, state.FormatLevel).ToList() is { Count: > 0 } early)
             return early;
+        if (StandbyRules.Errors(spec, state).ToList() is { Count: > 0 } standbys)
+            return standbys;
         var ports = ClusterPorts.Of(state.Cluster);
         var impossible = spec.Services.SelectMany(s => ports.Errors(s).Concat(TooBig(s, state))).ToList();
         return impossible.Count > 0 || RefusalOf(spec, state) is not { } refusal ? impossible : [refusal.Message];

@@ -93,5 +93,15 @@ public static class VolumeNames
         Of(stack, StableIdentity.MountOf(spec, mount, slot)) is not { } name ? null
         : TextTemplate.IsTemplate(name) ? new TemplateValues(stack, spec.Name, spec, slot).Fill(name) : name;
 
+    /// <summary>Returns the mounts by which a slot uses the volume.</summary>
+    internal static IEnumerable<MountSpec> MountsOf(string stack, ServiceSpec spec, int slot, string volume) =>
+        spec.Container.Mounts.Where(mount => Pins(mount) && OfSlot(stack, spec, mount, slot) == volume);
+
+    /// <summary>Returns the node that will take over the replica's volumes when their node is drained.</summary>
+    internal static Node? StandbyOf(ClusterState state, Replica replica) => !replica.Spec.HasStandby() ? null
+        : Named(replica.Stack, replica.Spec, replica.Slot)
+            .Select(name => state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)?.Standby?.NodeId ?? "")
+            .Select(id => state.Nodes.GetValueOrDefault(id)).FirstOrDefault(node => node is not null);
+
     private static bool Pins(MountSpec mount) => mount is { Ephemeral: false, DriverOptions.Count: 0 };
 }

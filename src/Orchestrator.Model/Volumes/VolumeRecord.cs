@@ -71,7 +71,7 @@ internal static class VolumeRecord
     public static void LeaveBehind(this VolumeCopy making)
     {
         making.Users.Clear();
-        (making.LeftBehind, making.Held) = (true, "");
+        (making.LeftBehind, making.Held, making.Standby, making.PromotedSnapshot) = (true, "", null, "");
     }
 
     /// <summary>Removes the slot from the users of this copy. The copy is removed, too, if no replica ever started with

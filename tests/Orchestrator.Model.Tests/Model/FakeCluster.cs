@@ -5,6 +5,7 @@ using Orchestrator.Model.Allocating;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Standbys;
 using Xunit;
 
 namespace Orchestrator.Tests.Model;
@@ -393,8 +394,9 @@ internal sealed class FakeCluster
         foreach (var operation in operations)
         {
             var node = operation.AssignReplica?.NodeId ?? operation.CreateReplica?.NodeId ?? "";
-            if (node.Length > 0)
-                Assert.Equal((NodeStatus.NodeReady, Availability.Active), (State.Nodes[node].Status, State.Nodes[node].Availability));
+            if (node.Length > 0 && !StandbyGroups.Leaving(State, node).Any())
+                Assert.Equal((NodeStatus.NodeReady, Availability.Active),
+                    (State.Nodes[node].Status, State.Nodes[node].Availability));
         }
     }
 }

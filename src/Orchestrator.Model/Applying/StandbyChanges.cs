@@ -1,0 +1,84 @@
+using Orchestrator.Model.Rules;
+using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Applying;
+
+/// <summary>Records the standby of a group of volumes, and promotes it.</summary>
+internal static class StandbyChanges
+{
+    public static Refusal? Apply(Draft draft, ChangeStandby change)
+    {
+        if (draft.Level < FormatLevel.Third)
+            return Refuse.Conflict(LevelRules.TooEarly("x-orc-standby"));
+        if (change.Volumes.FirstOrDefault(seen => HasChanged(draft, seen, change)) is { } changed)
+            return Refuse.Conflict($"volume {changed.Name}: it has changed meanwhile; try again");
+        return change.Volumes.Select((seen, index) => Apply(draft, change, draft.Edit(seen.Name), index))
+            .FirstOrDefault(refusal => refusal is not null);
+    }
+
+    private static bool HasChanged(Draft draft, VolumeRevision seen, ChangeStandby change) =>
+        draft.Volume(seen.Name) is not { } volume || volume.Revision != seen.Revision
+        || volume.On(change.OwnerId) is not { } copy || copy.LeftBehind != change.Forget
+        || (copy.Standby is null && change is { Assign: null, Forget: false });
+
+    private static Refusal? Apply(Draft draft, ChangeStandby change, Volume volume, int index)
+    {
+        var copy = volume.On(change.OwnerId)!;
+        switch (change)
+        {
+            case { Promote: { } promotion }:
+                return Promote(draft, volume, copy, promotion, index);
+            case { Hold: { } hold }:
+                copy.Standby.HeldMs = hold.ClusterMs;
+                copy.Standby.Conversions += hold.Converts ? 1 : 0;
+                return VolumeChanges.Hold(
+                    draft, new() { Name = volume.Name, NodeId = copy.NodeId, Reason = hold.Reason, Stop = true });
+            case { Assign: { } assign }:
+                Assign(draft, copy, assign);
+                return null;
+            case { Silence: { } silence }:
+                copy.Standby.Silence = silence;
+                return null;
+            case { HasRelease: true }:
+                copy.Standby.FailedHandovers += change.Release ? 1 : 0;
+                (copy.Held, copy.Standby.Moves) = ("", false);
+                return null;
+            case { Forget: true }:
+                volume.Copies.Remove(copy);
+                return null;
+            default:
+                copy.Standby = null;
+                return null;
+        }
+    }
+
+    private static void Assign(Draft draft, VolumeCopy copy, VolumeStandby assign)
+    {
+        if (copy.Standby is null || copy.Standby.Arrival != copy.Arrival)
+            copy.Standby = new() { Epoch = draft.Revision, Arrival = copy.Arrival };
+        (copy.Standby.Policy, copy.Standby.NodeId, copy.Standby.Moves) = (assign.Policy, assign.NodeId, assign.Moves);
+    }
+
+    // The name of the arrival tells the new owner which copy it must use. So it needs no further message, and can
+    // still do this after a restart.
+    private static Refusal? Promote(Draft draft, Volume volume, VolumeCopy copy, StandbyPromotion promotion, int index)
+    {
+        if (VolumeNames.Users(draft.ReplicasOn(copy.NodeId), volume.Name).FirstOrDefault() is { } user)
+            return Refuse.Conflict($"volume {volume.Name}: {user.ServiceId} may still write to it");
+        if (copy.Held.Length == 0 && draft.Node(copy.NodeId) is { Status: NodeStatus.NodeReady } owner)
+            return Refuse.Conflict($"volume {volume.Name}: its node {owner.Hostname} is back");
+        var policy = copy.Standby.Policy;
+        var arrival = FormattableString.Invariant($"standby-{copy.Standby.Epoch}-{draft.Revision}-{index}");
+        copy.Held = "is being promoted";
+        var move = new ReleaseVolume
+        {
+            Name = volume.Name, NodeId = copy.NodeId, MovedTo = promotion.NodeId, Arrival = arrival,
+        };
+        if (VolumeChanges.Release(draft, move) is { } refusal)
+            return refusal;
+        copy.PromotedSnapshot = promotion.Snapshot;
+        Assign(draft, volume.On(promotion.NodeId)!, new() { Policy = policy });
+        return null;
+    }
+}

@@ -1,0 +1,26 @@
+namespace Orchestrator.Model.Reporting;
+
+/// <summary>Limits what a node may report about its snapshots.</summary>
+public static class StandbyCheck
+{
+    public const int VolumesMost = 1000, UnsentMost = 3;
+
+    private const int BytesMost = 4096;
+
+    public static StandbyReport Check(StandbyReport report) => new()
+    {
+        Volumes =
+        {
+            report.Volumes.Take(VolumesMost).DistinctBy(volume => volume.Name)
+                .Select(volume => new PooledVolume(volume)
+                {
+                    Problem = ShortText.Line(volume.Problem, ShortText.MessageMost),
+                    FreshMs = Math.Max(0, volume.FreshMs),
+                })
+                .Where(volume => volume.CalculateSize() <= BytesMost
+                    && volume.Unsent.Append(volume.Name).Append(volume.Snapshot).All(IsName)),
+        },
+    };
+
+    private static bool IsName(string name) => name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-');
+}

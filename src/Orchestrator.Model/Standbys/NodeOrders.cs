@@ -1,0 +1,78 @@
+using Orchestrator.Model.Copying;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Standbys;
+
+/// <summary>Tells each node what to do for volumes with a standby.</summary>
+public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> groups, StandbyFacts facts)
+{
+    // A cluster that was restored or made anew may not know a volume whose last copy this is.
+    private const long UnknownMs = 7 * StandbySpecs.DayMs;
+
+    public IEnumerable<string> NodeIds => Active.SelectMany(group => new[] { group.OwnerId, group.Record.NodeId })
+        .Union(facts.Reports.Keys);
+
+    private IEnumerable<StandbyGroup> Active => groups.Where(group => group is { Policy: not null, HasEpochs: true });
+
+    public StandbyOrders For(string nodeId)
+    {
+        var orders = new StandbyOrders
+        {
+            Owned = { Active.Where(g => g.OwnerId == nodeId).Select(g => Order(g, g.Record.NodeId)) },
+            Followed = { Active.Where(g => g.Record.NodeId == nodeId).Select(Follow) },
+        };
+        foreach (var pooled in facts.Reports.GetValueOrDefault(nodeId)?.Volumes ?? [])
+            if (Retire(nodeId, pooled) is { } retired)
+                orders.Retired.Add(retired);
+            else if (SpareMs(nodeId, pooled.Name) is { } keepMs)
+                orders.Spare[pooled.Name] = keepMs;
+        orders.Unknown.Add(orders.Spare.Keys.Where(name => CurrentCopy(name) is null));
+        return orders;
+    }
+
+    private VolumeCopy? CurrentCopy(string name) =>
+        state.Volumes.GetValueOrDefault(name)?.Copies.FirstOrDefault(copy => !copy.LeftBehind);
+
+    private static StandbyOrder Order(StandbyGroup group, string peerId) => new()
+    {
+        PeerId = peerId,
+        EveryMs = group.MustLeave ? StandbySpecs.EveryMsMin : group.Policy!.EveryMs,
+        KeepMs = group.Policy!.KeepMs,
+        Volumes =
+        {
+            group.Volumes.Zip(group.Copies, (volume, copy) =>
+                new OrderedVolume { Name = volume.Name, Epoch = copy.Standby.Epoch, Arrival = copy.Arrival }),
+        },
+    };
+
+    private StandbyOrder Follow(StandbyGroup group) => new(Order(group, group.OwnerId))
+    {
+        Handover = group.Handover,
+        Images = { group.Specs.Select(spec => PullOf(spec.Container)).Distinct() },
+    };
+
+    private ImagePull PullOf(ContainerSpec container) => new()
+    {
+        Image = container.Image, ImageDigest = container.ImageDigest, PullPolicy = container.PullPolicy,
+        ImageIsMade = MadeImages.Has(state, container.ImageDigest),
+    };
+
+    // The old files stay until the new owner has its own.
+    private RetiredVolume? Retire(string nodeId, PooledVolume pooled) =>
+        pooled.HasFiles && state.Volumes.GetValueOrDefault(pooled.Name) is { } volume
+        && volume.On(nodeId) is { LeftBehind: true, PromotedSnapshot: { Length: > 0 } snapshot }
+        && volume.Copies.Any(copy => !copy.LeftBehind && facts.On(copy.NodeId, volume.Name)?.Arrival == copy.Arrival)
+            ? new() { Name = pooled.Name, Arrival = pooled.Arrival, Snapshot = snapshot } : null;
+
+    /// <summary>Returns null if the snapshots are needed. A former standby keeps them until the next has a copy.
+    /// </summary>
+    private long? SpareMs(string nodeId, string name)
+    {
+        if (groups.FirstOrDefault(g => g.Policy is not null && g.Has(name)) is { } group)
+            return nodeId != group.OwnerId && nodeId != group.Record.NodeId && group.IsOwnerReady
+                && facts.CopyOn(group.Record.NodeId, group) is not null ? group.Policy!.KeepMs : null;
+        var owner = CurrentCopy(name);
+        return owner is null ? UnknownMs
+            : state.Nodes.GetValueOrDefault(owner.NodeId)?.Status == NodeStatus.NodeReady ? StandbySpecs.DayMs : null;
+    }
+}

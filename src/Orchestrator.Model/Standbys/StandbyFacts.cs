@@ -1,0 +1,44 @@
+using Orchestrator.Model.Fencing;
+
+namespace Orchestrator.Model.Standbys;
+
+/// <summary>The leader's knowledge about copies. It is not in the state, because it changes all the time.</summary>
+/// <param name="Reports">The newest reports of the connected nodes, by node id.</param>
+/// <param name="ClusterMs">The cluster's time, which nobody can set.</param>
+/// <param name="SilenceOf">Returns how long a node has been silent.</param>
+public sealed record StandbyFacts(
+    IReadOnlyDictionary<string, StandbyReport> Reports, long ClusterMs, Func<string, Silence> SilenceOf)
+{
+    public PooledVolume? On(string nodeId, string volume) =>
+        Reports.GetValueOrDefault(nodeId)?.Volumes.FirstOrDefault(pooled => pooled.Name == volume);
+
+    public IEnumerable<PooledVolume> On(string nodeId, StandbyGroup group) =>
+        group.Volumes.Select(volume => On(nodeId, volume.Name)).OfType<PooledVolume>();
+
+    /// <summary>Returns the node's copy if it shows all volumes of the group at one moment of their epochs.</summary>
+    public PooledVolume? CopyOn(string nodeId, StandbyGroup group)
+    {
+        var copies = On(nodeId, group).ToList();
+        return group.HasEpochs && copies.Select(c => c.Epoch).SequenceEqual(group.Copies.Select(c => c.Standby.Epoch))
+            && copies.TrueForAll(copy => copy.Snapshot == copies[0].Snapshot) ? copies.MinBy(c => c.FreshMs) : null;
+    }
+
+    public string? ProblemOn(string nodeId, StandbyGroup group) =>
+        On(nodeId, group).Select(pooled => pooled.Problem).FirstOrDefault(problem => problem.Length > 0);
+
+    public long LagMs(PooledVolume copy) => Math.Max(0, ClusterMs - copy.FreshMs);
+
+    /// <summary>Returns the longest time whose writes the copy can lack. A silent owner may only be cut off, and its
+    /// replicas then write until their leases end.</summary>
+    public long LossMs(StandbyGroup group, PooledVolume copy)
+    {
+        var leaseMs = group.Specs.Any() && group.Specs.All(spec => spec.IsFenced())
+            ? group.Specs.Max(StableIdentity.LeaseMs) : long.MaxValue;
+        return Math.Max(0, LagMs(copy) - Math.Max(0, SilentMs(group) - leaseMs));
+    }
+
+    // A leader counts all silences anew after its election, and after a pause of its own.
+    private long SilentMs(StandbyGroup group) => SilenceOf(group.OwnerId) is var own && !own.WasHeard
+        && group.Record.Silence is { } recorded && recorded.NodeRevision == group.Owner?.Revision
+            ? Math.Max(own.Ms, ClusterMs - recorded.ClusterMs) : own.Ms;
+}

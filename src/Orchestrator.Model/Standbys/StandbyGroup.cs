@@ -1,0 +1,72 @@
+using Orchestrator.Model.Rules;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Standbys;
+
+/// <summary>Volumes with a standby that replicas on one node use together.</summary>
+/// <param name="State">The state in which the group was found.</param>
+/// <param name="OwnerId">The node that has the volumes.</param>
+/// <param name="Volumes">The volumes, sorted by name.</param>
+/// <param name="Members">The slots whose specs mount them.</param>
+/// <param name="Policy">The policy with its defaults, or null if the key was removed.</param>
+public sealed record StandbyGroup(
+    ClusterState State, string OwnerId, IReadOnlyList<Volume> Volumes,
+    IReadOnlyList<(Service Service, int Slot)> Members, StandbyPolicy? Policy)
+{
+    public const string HandingOver = "is being handed over to its standby", Converting = "moves into the pool";
+
+    public IEnumerable<VolumeCopy> Copies => Volumes.Select(volume => volume.On(OwnerId)!);
+
+    public string Names => string.Join(", ", Volumes.Select(volume => volume.Name));
+
+    public Node? Owner => State.Nodes.GetValueOrDefault(OwnerId);
+
+    public string OwnerName => Owner?.Hostname ?? Copies.First().RemovedNode;
+
+    public bool IsOwnerReady => Owner?.Status == NodeStatus.NodeReady;
+
+    public VolumeStandby Record => Copies.Select(copy => copy.Standby).FirstOrDefault(s => s is not null) ?? new();
+
+    public Node? Standby => State.Nodes.GetValueOrDefault(Record.NodeId);
+
+    /// <summary>False while a volume is new or was just restored, so that no copy of it can exist.</summary>
+    public bool HasEpochs => Copies.All(copy => copy.Standby?.Arrival == copy.Arrival);
+
+    public string Held => Copies.Select(copy => copy.Held).FirstOrDefault(held => held.Length > 0, "");
+
+    /// <summary>The replicas on the owner that use the volumes, or have used them.</summary>
+    public IReadOnlyList<Replica> Replicas => field ??=
+    [
+        .. State.ReplicasOn(OwnerId).All.Values.Where(replica =>
+            VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Any(Has)),
+    ];
+
+    public IEnumerable<Replica> Users => Replicas.Where(replica => replica.IsLive());
+
+    public IEnumerable<ServiceSpec> Specs => Members.Select(member => member.Service.Spec)
+        .Concat(Replicas.Where(MayRun).Select(replica => replica.Spec));
+
+    public bool MustLeave => Record.Moves || (Owner is { } owner && (owner.Availability == Availability.Drain
+        || Members.Any(member => !NodeRules.Allows(member.Service, owner, State.Cluster))));
+
+    /// <summary>Identifies the handover once all replicas have stopped for it, and is 0 otherwise.</summary>
+    public ulong Handover =>
+        Copies.All(copy => copy.Held == HandingOver) && !Users.Any() ? Volumes.Max(volume => volume.Revision) : 0;
+
+    public bool Has(string volume) => Volumes.Any(own => own.Name == volume);
+
+    /// <summary>Returns the operation for a change that holds only while the volumes are as in this state.</summary>
+    public Operation Change(ChangeStandby change) => new()
+    {
+        ChangeStandby = new(change)
+        {
+            OwnerId = OwnerId,
+            Volumes = { Volumes.Select(v => new VolumeRevision { Name = v.Name, Revision = v.Revision }) },
+        },
+    };
+
+    // A replica that was given up has surely ended only if its node has started another one since.
+    private bool MayRun(Replica replica) => replica.IsLive() || (replica.State() == ReplicaState.Orphaned
+        && !Replicas.Any(later => later.ServiceId == replica.ServiceId && later.Slot == replica.Slot
+            && later.CreatedRevision > replica.CreatedRevision && later.RunningMs > 0));
+}
