@@ -5,10 +5,11 @@ set -euo pipefail
 
 declare -A packages=(
   [build]="gcc libc6-dev zlib1g-dev libsqlite3-dev"
-  [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps socat"
+  [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps socat
+    btrfs-progs"
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
     curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
-    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool"
+    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client"
   [machines]="systemd-container openssh-client mmdebstrap"

@@ -74,5 +74,15 @@ public static class DurableFile
         Libc.Check(Libc.syncfs(directory.Number()), $"syncfs {path}");
     }
 
+    /// <summary>Creates or extends a file and reserves its blocks, so that a full disk fails no later write.</summary>
+    public static void Allocate(string path, long bytes)
+    {
+        const uint ownerOnly = 0x180;
+        using var file =
+            FileSystem.Open(path, OpenFlags.WriteOnly | OpenFlags.Create | OpenFlags.CloseOnExec, ownerOnly);
+        Libc.Check(Libc.fallocate(file.Number(), 0, 0, bytes), $"reserve room for {path}");
+        RandomAccess.FlushToDisk(file);
+    }
+
     private static string DirectoryOf(string path) => Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
 }

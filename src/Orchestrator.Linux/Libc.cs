@@ -30,6 +30,7 @@ internal static unsafe partial class Libc
     [DllImport(Name)] public static extern int dup3(int from, int to, int flags);
     [DllImport(Name)] public static extern int fcntl(int fd, int command, nint argument);
     [DllImport(Name)] public static extern int ioctl(int fd, nuint request, void* argument);
+    [DllImport(Name)] public static extern int fallocate(int fd, int mode, long offset, long length);
     [DllImport(Name)] public static extern int pipe2(int* fds, int flags);
     [DllImport(Name)] public static extern int flock(int fd, int operation);
     [DllImport(Name)] public static extern int fsync(int fd);

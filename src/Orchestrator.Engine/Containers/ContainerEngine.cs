@@ -27,7 +27,7 @@ public sealed class ContainerEngine : IDisposable
         _runtime = new RuntimeCommand(options);
         _state = new RuntimeState(options);
         _keeper = new KeeperClient(options, _runtime, Reconcile, Note);
-        Volumes = new VolumeStore(options.Volumes);
+        Volumes = new(options.Volumes, options.PoolBytes) { HasEnded = id => Find(id)?.State == ContainerState.Ended };
         IdleGroup = new IdleGroup(_cgroups, "/" + options.IdleCgroupParent);
     }
 
@@ -55,6 +55,7 @@ public sealed class ContainerEngine : IDisposable
         foreach (var directory in Directory.EnumerateDirectories(options.Containers))
             engine.Recover(directory);
         engine.Volumes.UnmountUnused();
+        engine.Volumes.RecoverPool();
         foreach (var record in engine.Volumes.FreezeRecords)
             FrozenContainers.Thaw(engine, record);
         // Delete the remains of old volumes in the background. For a large volume this takes long, and containers need
@@ -211,6 +212,7 @@ public sealed class ContainerEngine : IDisposable
             await RemoveAsync(container, ownVolumes: false);
         }));
         Volumes.UnmountUnused();
+        Volumes.Pool.Close();
     }
 
     /// <exception cref="ContainerException">The container does not run, or it has no such user.</exception>
@@ -218,6 +220,9 @@ public sealed class ContainerEngine : IDisposable
     {
         if (container.State != ContainerState.Running || container.Record.Process is not { } process)
             throw new ContainerException($"container {container.Id} does not run: it is {container.State}");
+        // Snapshots of a group freeze its containers for a moment, which must fail no health check.
+        options =
+            options with { WaitsIfFrozen = !container.IsFrozen && container.Record.Volumes.Any(Volumes.IsPooled) };
         return ExecSession.Start(
             _runtime, container.Id, process, options, CgroupPathOf(container), _options.RunDirectory);
     }

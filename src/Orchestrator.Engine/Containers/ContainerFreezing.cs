@@ -29,6 +29,12 @@ public static class ContainerFreezing
 
     public static void Thaw(this ContainerEngine engine, Container container)
     {
+        engine.ThawCgroup(container);
+        container.IsFrozen = false;
+    }
+
+    internal static void ThawCgroup(this ContainerEngine engine, Container container)
+    {
         try
         {
             engine.CgroupOf(container).Thaw();
@@ -37,7 +43,6 @@ public static class ContainerFreezing
         {
             // The cgroup no longer exists, because the container has ended. There is nothing to thaw.
         }
-        container.IsFrozen = false;
     }
 
     /// <summary>Kills a container if it is frozen, and then thaws it. With cgroup version 1, a killed process ends only

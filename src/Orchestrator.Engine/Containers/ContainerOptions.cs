@@ -244,6 +244,10 @@ public sealed record VolumeMount(string? Name, string Target, bool ReadOnly = fa
     /// not start. Null means that a missing volume is created instead.</summary>
     public FoundVolume? Found { get; init; }
 
+    /// <summary>Tells whether the files belong into the pool, where they can have snapshots. Null leaves them where
+    /// they are.</summary>
+    public bool? InPool { get; init; }
+
     /// <summary>If true, a new volume stays empty. By default it gets the files that the image has at the same
     /// path.</summary>
     public bool IsLeftEmpty { get; init; }

@@ -26,6 +26,9 @@ public sealed record EngineOptions(string DataDirectory, string RunDirectory, st
     /// is.</summary>
     public long? MemoryBytes { get; init; }
 
+    /// <summary>The size of the pool's file. 0 means that it grows with its content.</summary>
+    public long PoolBytes { get; init; }
+
     /// <summary>The OOM score of containers that set none. With null, they inherit that of this process.</summary>
     public int? OomScore { get; init; }
 

@@ -20,6 +20,8 @@ public sealed record ExecOptions(IReadOnlyList<string> Command)
 
     /// <summary>If true, the command continues when the agent ends.</summary>
     public bool IsDetached { get; init; }
+
+    internal bool WaitsIfFrozen { get; init; }
 }
 
 /// <summary>A command that runs in a container. All processes that it started end with it.</summary>
@@ -55,6 +57,8 @@ public sealed class ExecSession : IAsyncDisposable
         // Build the arguments before the pipe is created. This throws if the user is unknown, and the pipe would then
         // remain.
         var arguments = Arguments(id, container, options, fifo).ToList();
+        if (options.WaitsIfFrozen)
+            arguments.Insert(0, "--ignore-paused");
         FileStream? sizes = null;
         if (fifo is not null)
         {

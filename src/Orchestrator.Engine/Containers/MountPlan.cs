@@ -89,6 +89,7 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
             volumes.Mount(name, source, containerId, content, target);
         else
             volumes.Ensure(name, mount, content, target);
+        volumes.Use(name, containerId, mount.InPool);
     }
 
     private static List<string> TmpfsOptions(TemporaryMount mount)

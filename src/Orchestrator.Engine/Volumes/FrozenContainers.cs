@@ -10,6 +10,10 @@ internal sealed class FrozenContainers(ContainerEngine engine, string record) : 
 {
     private readonly List<Container> _frozen = [];
 
+    /// <summary>True if the freeze is too short to fail a health check. Such freezes come often, so checks must count
+    /// in spite of them.</summary>
+    public bool IsBrief { get; init; }
+
     /// <summary>Thaws the containers that are still frozen because the last agent was killed.</summary>
     public static void Thaw(ContainerEngine engine, string record)
     {
@@ -34,7 +38,7 @@ internal sealed class FrozenContainers(ContainerEngine engine, string record) : 
         // next one must then thaw them. Append the ids, because the containers of earlier lines are still frozen.
         await File.AppendAllLinesAsync(record, more.Select(c => c.Id), cancellation);
         _frozen.AddRange(more);
-        await Task.WhenAll(more.Select(engine.FreezeAsync));
+        await Task.WhenAll(more.Select(c => IsBrief ? engine.CgroupOf(c).FreezeAsync() : engine.FreezeAsync(c)));
     }
 
     public bool StandsStill(Container container) => engine.StandsStill(container);
@@ -42,7 +46,10 @@ internal sealed class FrozenContainers(ContainerEngine engine, string record) : 
     public void Dispose()
     {
         foreach (var container in _frozen)
-            engine.Thaw(container);
+            if (!IsBrief)
+                engine.Thaw(container);
+            else if (!container.IsFrozen)
+                engine.ThawCgroup(container);
         File.Delete(record);
     }
 }

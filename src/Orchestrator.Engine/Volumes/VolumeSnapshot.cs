@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Pipelines;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Standbys;
 
 namespace Orchestrator.Engine.Volumes;
 
@@ -27,6 +28,8 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     public async Task<TreeSum> WriteAsync(string arrival, Stream output, CancellationToken cancellation)
     {
         engine.Volumes.Settle(name, arrival);
+        if (engine.Volumes.IsPooled(name))
+            return await WritePooledAsync(output, cancellation);
         var needed = await WholeTree.RunAsync(() => DiskRoom.TakenBy(engine.Volumes.PathOf(name)));
         if (Writers.Count == 0 && (Copied is null || !needed.Times(2).Fits(engine.Volumes.Free)))
             return await WriteUnusedAsync(output, cancellation);
@@ -55,6 +58,22 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
 
     /// <summary>The containers that may write to the volume.</summary>
     private List<Container> Writers => [.. VolumeUsers.Writers(engine, name)];
+
+    private async Task<TreeSum> WritePooledAsync(Stream output, CancellationToken cancellation)
+    {
+        var (snapshots, snapshot) = (engine.Volumes.Snapshots, PoolSnapshot.NewName());
+        try
+        {
+            using var pin = snapshots.Pin(snapshot);
+            snapshots.Take(name, engine.Volumes.PathOf(name), snapshot);
+            await (Copied?.Invoke() ?? Task.CompletedTask);
+            return await engine.Volumes.PackSnapshotAsync(name, snapshot, output, cancellation);
+        }
+        finally
+        {
+            snapshots.Delete(name, snapshot);
+        }
+    }
 
     private async Task<TreeSum> WriteUnusedAsync(Stream output, CancellationToken cancellation)
     {

@@ -1,5 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Standbys;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -94,7 +95,7 @@ public sealed partial class VolumeStore
     public void Decline(string arrival)
     {
         CheckName(arrival);
-        FileTree.Delete(Aside(arrival, Arrived));
+        Discard(Aside(arrival, Arrived));
     }
 
     /// <summary>Deletes the unfinished copies and half-deleted volumes that a killed agent has left. Complete copies
@@ -137,15 +138,17 @@ public sealed partial class VolumeStore
     {
         if (Find(name) is { } known && (arrival.Length == 0 || known.Arrival == arrival))
             return;
-        if (arrival.Length == 0 || FindArrived(name, arrival) is not { } arrived)
+        if (arrival.Length == 0 || (FindArrived(name, arrival) ?? Promote(name, arrival)) is not { } arrived)
             throw new ContainerException(
                 $"the data of volume {name} should be on this machine, but it is missing, perhaps because the disk was "
                 + $"replaced; restore a backup with `orc volume restore {name}`, or give up the data with `orc volume "
-                + $"rm --force {name}`");
+                + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead");
+        KeepAs(EpochIn(arrival) is null ? PoolSnapshot.Replaced : PoolSnapshot.Unsent, name);
         var old = Aside(arrival, Replaced);
         if (Directory.Exists(DirectoryOf(name)))
             FileSystem.Rename(DirectoryOf(name), old);
         DurableFile.Rename(arrived, DirectoryOf(name));
+        Copies.EndPromotion(name);
         Discard(old);
     }
 }

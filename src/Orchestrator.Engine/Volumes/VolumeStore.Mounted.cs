@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Standbys;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -36,6 +37,7 @@ public sealed partial class VolumeStore
     /// unmounted.</summary>
     internal void Leave(string containerId)
     {
+        _mountedBy.TryRemove(containerId, out _);
         foreach (var (name, users) in _users)
             lock (LockOf(name))
                 if (users.Remove(containerId) && users.Count == 0)
@@ -46,6 +48,7 @@ public sealed partial class VolumeStore
     /// mounted until the container ends.</summary>
     internal void Recover(string containerId, IEnumerable<string> names)
     {
+        _mountedBy[containerId] = [.. names];
         foreach (var name in names.Where(n => Find(n)?.Source is not null))
             UsersOf(name).Add(containerId);
     }
@@ -69,7 +72,7 @@ public sealed partial class VolumeStore
                 + $"to mount it from {source}");
         Unmount(DirectoryOf(name));
         Directory.CreateDirectory(PathOf(name));
-        if (known is { Source: null } && Directory.EnumerateFileSystemEntries(PathOf(name)).Any())
+        if (known is { Source: null } && (IsPooled(name) || Directory.EnumerateFileSystemEntries(PathOf(name)).Any()))
             throw new ContainerException(
                 $"volume {name} cannot be mounted from {source}, because it already has files on this machine; give it "
                 + "another name, or remove the old volume first");
@@ -130,6 +133,8 @@ public sealed partial class VolumeStore
     private static void Discard(string directory)
     {
         Unmount(directory);
+        if (SubvolumeIn(directory) is { } subvolume)
+            VolumePool.DeleteSubvolume(subvolume);
         FileTree.Delete(directory);
     }
 

@@ -7,7 +7,7 @@ namespace Orchestrator.Engine.Volumes;
 
 /// <summary>Manages this machine's volumes. The files of a volume are in the directory NAME/_data below
 /// <paramref name="root"/>. They stay when their containers are removed.</summary>
-public sealed partial class VolumeStore(string root)
+public sealed partial class VolumeStore(string root, long poolBytes = 0)
 {
     private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
 
@@ -20,7 +20,8 @@ public sealed partial class VolumeStore(string root)
     /// <summary>The file that lists the ids of the nodes to which these volumes have belonged.</summary>
     public string NodeIdsFile => Path.Combine(root, ".nodes");
 
-    public string PathOf(string name) => PathStore.IsPath(name) ? name : Path.Combine(root, name, "_data");
+    public string PathOf(string name) => PathStore.IsPath(name) ? name
+        : SubvolumeIn(DirectoryOf(name)) ?? Path.Combine(root, name, "_data");
 
     /// <summary>Creates the volume that a mount needs, unless it exists. The files that the image has at
     /// <paramref name="imagePath"/> are copied into a new volume. If <paramref name="image"/> is null, it stays empty.

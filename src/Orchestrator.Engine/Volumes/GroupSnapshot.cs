@@ -1,0 +1,75 @@
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Standbys;
+
+namespace Orchestrator.Engine.Volumes;
+
+/// <summary>Makes snapshots that show several volumes of the pool at one moment.</summary>
+public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> volumes)
+{
+    private static readonly TimeSpan s_longestFreeze = TimeSpan.FromSeconds(3);
+
+    private SnapshotStore Snapshots => engine.Volumes.Snapshots;
+
+    private List<Container> Writers => [.. volumes.SelectMany(v => VolumeUsers.Writers(engine, v)).Distinct()];
+
+    /// <summary>Returns the name of snapshots that have all writes until now. It is <paramref name="last"/> if nothing
+    /// has changed since that one.</summary>
+    public async Task<string> TakeAsync(string last, CancellationToken cancellation)
+    {
+        var changed = volumes.Where(volume => !engine.Volumes.IsUnchanged(volume, last)).ToList();
+        if (changed.Count == 0)
+            return last;
+        // A snapshot keeps the blocks that the service overwrites, so it could take the last room.
+        if (Writers.Count > 0)
+            engine.Volumes.Pool.CheckRoom();
+        return (changed is [var only] ? await TryAsync(name => Task.FromResult(TakeRunning(name, only))) : null)
+            ?? await TryAsync(name => TakeFrozenAsync(name, cancellation))
+            ?? throw new IOException("the containers could not be paused for long enough to make a snapshot");
+    }
+
+    private async Task<string?> TryAsync(Func<string, Task<bool>> take)
+    {
+        var (name, isGood) = (PoolSnapshot.NewName(), false);
+        try
+        {
+            isGood = await take(name);
+            return isGood ? name : null;
+        }
+        finally
+        {
+            foreach (var volume in isGood ? [] : volumes)
+                Snapshots.Delete(volume, name);
+        }
+    }
+
+    // No pause is needed if the other volumes are still unchanged after the snapshot of the busy one.
+    private bool TakeRunning(string name, string busy)
+    {
+        var quiet = volumes.Where(volume => volume != busy).ToList();
+        Take(name, [.. quiet, busy]);
+        return quiet.TrueForAll(volume => engine.Volumes.IsUnchanged(volume, name));
+    }
+
+    private async Task<bool> TakeFrozenAsync(string name, CancellationToken cancellation)
+    {
+        // Most data is written while the containers still run, which shortens their pause.
+        engine.Volumes.Pool.Sync();
+        Task taking;
+        bool stoodStill;
+        using (var frozen = new FrozenContainers(engine, engine.Volumes.NewFreezeRecord()) { IsBrief = true })
+        {
+            await frozen.FreezeAsync(Writers, cancellation);
+            taking = Task.Run(() => Take(name, volumes), CancellationToken.None);
+            stoodStill = await Task.WhenAny(taking, Task.Delay(s_longestFreeze, cancellation)) == taking
+                && Writers.TrueForAll(frozen.StandsStill);
+        }
+        await taking;
+        return stoodStill;
+    }
+
+    private void Take(string name, IEnumerable<string> inOrder)
+    {
+        foreach (var volume in inOrder)
+            Snapshots.Take(volume, engine.Volumes.PathOf(volume), name);
+    }
+}

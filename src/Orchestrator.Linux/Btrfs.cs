@@ -1,0 +1,72 @@
+using System.Text;
+
+namespace Orchestrator.Linux;
+
+/// <summary>The calls of btrfs for subvolumes. Containers may be frozen during them, so no program is
+/// started.</summary>
+public static unsafe class Btrfs
+{
+    private const long Magic = 0x9123683E, ReadOnlyFlag = 2;
+    private const uint CreateCall = 0x5000940E, SnapshotCall = 0x50009417, DestroyCall = 0x5000940F;
+    private const uint ResizeCall = 0x50009403, InfoCall = 0x81F8943C, SyncCall = 0x9408;
+
+    // These are positions in btrfs_ioctl_vol_args, its second version, and btrfs_ioctl_get_subvol_info_args.
+    private const int ArgumentBytes = 4096, NameAt = 8, FlagsAt = 16, SnapshotNameAt = 56;
+    private const int UuidAt = 296, ParentUuidAt = 312, ChangedAt = 344, CreatedAt = 352, UuidBytes = 16;
+
+    public static bool Contains(string directory) =>
+        Directory.Exists(directory) && FileSystem.Space(directory).MagicType == Magic;
+
+    public static void CreateSubvolume(string path) => CallParent(CreateCall, "create", path, NameAt, Arguments());
+
+    /// <summary>Deletes a subvolume at once. The kernel frees its room later.</summary>
+    public static void DeleteSubvolume(string path) => CallParent(DestroyCall, "delete", path, NameAt, Arguments());
+
+    /// <summary>Makes a snapshot, which is on the disk when the method returns.</summary>
+    public static void Snapshot(string source, string target, bool isReadOnly)
+    {
+        using var opened = FileSystem.Open(source, OpenFlags.Directory | OpenFlags.CloseOnExec);
+        var arguments = Arguments();
+        BitConverter.TryWriteBytes(arguments, (long)opened.Number());
+        BitConverter.TryWriteBytes(arguments.AsSpan(FlagsAt), isReadOnly ? ReadOnlyFlag : 0);
+        CallParent(SnapshotCall, "make the snapshot", target, SnapshotNameAt, arguments);
+    }
+
+    /// <summary>Returns whether the snapshot was made of the subvolume, which has not changed since. Writes that are
+    /// still in the page cache count only after <see cref="Sync"/>.</summary>
+    public static bool IsUnchanged(string subvolume, string snapshot)
+    {
+        var (live, kept) = (Call(InfoCall, "examine", subvolume, Arguments()), Arguments());
+        Call(InfoCall, "examine", snapshot, kept);
+        return live.AsSpan(UuidAt, UuidBytes).SequenceEqual(kept.AsSpan(ParentUuidAt, UuidBytes))
+            && BitConverter.ToUInt64(live, ChangedAt) <= BitConverter.ToUInt64(kept, CreatedAt);
+    }
+
+    /// <summary>Flushes the file system, and lets the kernel free the room of deleted subvolumes.</summary>
+    public static void Sync(string directory) => Call(SyncCall, "flush", directory, Arguments());
+
+    /// <summary>Extends the file system to the size of its device.</summary>
+    public static void Grow(string directory)
+    {
+        var arguments = Arguments();
+        "max"u8.CopyTo(arguments.AsSpan(NameAt));
+        Call(ResizeCall, "extend", directory, arguments);
+    }
+
+    private static byte[] Arguments() => new byte[ArgumentBytes];
+
+    private static void CallParent(uint request, string verb, string path, int nameAt, byte[] arguments)
+    {
+        Encoding.UTF8.GetBytes(Path.GetFileName(path), arguments.AsSpan(nameAt..^1));
+        Call(request, $"{verb} {Path.GetFileName(path)} in", Path.GetDirectoryName(path)!, arguments);
+    }
+
+    private static byte[] Call(uint request, string verb, string directory, byte[] arguments)
+    {
+        var what = $"{verb} {directory}";
+        using var opened = FileSystem.Open(directory, OpenFlags.Directory | OpenFlags.CloseOnExec);
+        fixed (byte* pointer = arguments)
+            Libc.Check(Libc.ioctl(opened.Number(), request, pointer), what);
+        return arguments;
+    }
+}
