@@ -13,6 +13,7 @@ using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
 using Orchestrator.Agent.Sharing;
+using Orchestrator.Agent.Standbys;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
@@ -22,6 +23,7 @@ using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Sharing;
 using Orchestrator.Transport;
 using Orchestrator.Upgrading;
 
@@ -38,6 +40,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
     private SurroundingsLook _surroundings = null!;
+    private StandbyNode _standby = null!;
 
     /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
     /// another agent uses the data directory.</exception>
@@ -98,9 +101,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await using var socket = await EngineSocket.StartAsync(
             options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, kept, builder.Cache),
             builder, listed, new(files, kept), new(replicas, engine, logs, http, options), loggers);
-        var pulls = new ImagePulls(
-            (pull, stop) => around.PullAsync(pull, _ => { }, stop), reports, options.Time, logger,
-            cancellationToken);
+        var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
+        _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var ended = await Task.WhenAny(
             _cleaning.RunAsync(Cleaner(local, replicas, kept, builder), cancellationToken),
@@ -110,6 +112,12 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
                 reports, lease, around.Paths, kept, logger, cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
+
+    private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership) =>
+        new(around.Engine, options.Time, around.Logger)
+        {
+            Identity = () => membership.Identity.Current, Now = around.Lease.Pauses.Now, Pull = around.PullAsync,
+        };
 
     private LogArchive OpenLogArchive(ILogger logger) =>
         new(Path.Combine(options.DataDirectory, "log-history"), options.LogHistory, options.LogHistoryBytes, logger);
@@ -135,6 +143,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         new(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent)
         {
             MemoryBytes = Machine.Ceiling(options, Machine.MemoryBytes()),
+            PoolBytes = options.PoolBytes,
             OomScore = OomScore.TryProtect() ? 0 : RaisedOomScore,
         };
 
@@ -174,6 +183,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Registry = registry,
             Engine = engine,
             Paths = paths,
+            Standby = _standby,
             Surroundings = _surroundings,
             Authority = new(
                 membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
@@ -188,6 +198,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
             Mending.RunAsync(dataPlane, logger, cancellationToken),
             disks.RunAsync(cancellationToken),
+            _standby.RunAsync(
+                Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),
             _surroundings.RunAsync(cancellationToken),
             registry.RunAsync(cancellationToken),
             renewal.RunAsync(e => logger.LogInformation("certificate renewal: {Outcome}", e?.Message ?? "done"), cancellationToken));
@@ -292,7 +304,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         IEnumerable<string> Used() =>
         [
             .. local.Around.Engine.Containers.Select(c => c.Record.ImageDigest), .. registry.MadeImages,
-            .. local.All.Select(r => r.Record.ImageDigest),
+            .. local.All.Select(r => r.Record.ImageDigest), .. _standby.Images,
             .. replicas.All.Where(r => r.Assignment.Desired == DesiredState.DesiredRunning)
                 .Select(r => r.Assignment.Spec.Container.ImageDigest),
         ];

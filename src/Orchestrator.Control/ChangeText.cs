@@ -43,6 +43,9 @@ internal static class ChangeText
         Operation.KindOneofCase.RemoveNetwork => $"remove network {operation.RemoveNetwork.Name}",
         Operation.KindOneofCase.HoldVolume => $"hold volume {operation.HoldVolume.Name}",
         Operation.KindOneofCase.ReleaseVolume => $"release volume {operation.ReleaseVolume.Name}",
+        Operation.KindOneofCase.ChangeStandby =>
+            $"{(operation.ChangeStandby.Promote is null ? "change" : "promote")} the standby of volume "
+            + operation.ChangeStandby.Volumes.FirstOrDefault()?.Name,
         Operation.KindOneofCase.PutVolume => $"place volume {operation.PutVolume.Name}",
         Operation.KindOneofCase.ForgetVolume => $"remove volume {operation.ForgetVolume.Name}",
         Operation.KindOneofCase.PutServer => $"add server {operation.PutServer.Server.Hostname}",

@@ -87,6 +87,7 @@ public sealed class ControlServer : IAsyncDisposable
         };
         _registry = new RegistryClient(registries);
         StateMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Count ?? 0);
+        StandbyMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Standbys());
         CertificateMetrics.AddTo(metrics, () => _leader.Current?.Certificates.List(store.State) ?? []);
         _metrics = options.Metrics is { } address ? metrics.ServerOn(address) : null;
         var images = new Images(_registry) { Nodes = () => _leader.Current?.Sessions.Images.Nodes };

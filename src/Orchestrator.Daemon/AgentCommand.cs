@@ -75,6 +75,8 @@ internal sealed class AgentCommand
     };
     private readonly Option<long?> _logBytes = FlagValue.Bytes(
         "--log-history-size", 0, "room for the logs of removed replicas (default: 1G)");
+    private readonly Option<long?> _poolBytes = FlagValue.Bytes(
+        "--pool-size", 256 << 20, "room for volumes with a standby and their snapshots (default: it grows)");
     private readonly Option<string[]> _resources = new("--resource")
     {
         Description = "countable resource that replicas may reserve, such as gpu=2 (repeatable)", HelpName = "NAME=N",
@@ -124,6 +126,7 @@ internal sealed class AgentCommand
             command.Add(option);
         command.Add(agent._logDays);
         command.Add(agent._logBytes);
+        command.Add(agent._poolBytes);
         command.SetAction((parsed, _) => agent.RunAsync(parsed));
         return command;
     }
@@ -175,6 +178,7 @@ internal sealed class AgentCommand
         Metrics = parsed.GetValue(_metrics),
         LogHistory = TimeSpan.FromDays(parsed.GetValue(_logDays)),
         LogHistoryBytes = parsed.GetValue(_logBytes) ?? AgentOptions.UsualLogHistoryBytes,
+        PoolBytes = parsed.GetValue(_poolBytes) ?? 0,
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),
         HttpSettings = parsed.GetRequiredValue(_http),
         NanoCpus = parsed.GetValue(_cpus) ?? 0,

@@ -40,6 +40,7 @@ internal static class ImagesCommand
             Arriving = PathOf(Arriving),
             Chunks = PathOf(Chunks),
             Credentials = PathOf(Credentials),
+            Tunnel = $"{PathOf(Registry)}/{PeerPaths.TunnelSocket}",
             TicketKey = key,
             Time = BootTime.Provider,
             Registry = registry.HandleAsync,

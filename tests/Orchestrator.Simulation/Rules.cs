@@ -6,6 +6,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Standbys;
 
 namespace Orchestrator.Simulation;
 
@@ -29,6 +30,9 @@ internal class Rules
     /// than in the product, because a run has only minutes.</summary>
     public virtual IReadOnlyList<Operation> Copies(ClusterState state, long nowMs) =>
         CopyPlan.Next(state, nowMs, lostAfterMs: 8000);
+
+    /// <summary>Returns the facts by which the leader decides about standbys.</summary>
+    public virtual StandbyFacts Seen(StandbyFacts facts) => facts;
 
     public virtual ClusterView View(ClusterState state, ClusterView? before, Departures departures) => ClusterView.Of(state, before, departures);
 

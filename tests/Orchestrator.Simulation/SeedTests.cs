@@ -1,3 +1,4 @@
+using Orchestrator.Simulation.Faults;
 using Orchestrator.Simulation.Running;
 using Xunit;
 
@@ -5,7 +6,7 @@ namespace Orchestrator.Simulation;
 
 public sealed class SeedTests
 {
-    private const int Seeds = 1000, TailLines = 80;
+    private const int TailLines = 80;
 
     // Each of these seeds has found a bug.
     private static readonly ulong[] s_failedBefore =
@@ -25,13 +26,16 @@ public sealed class SeedTests
         11397281483798, 21158934985252,
     ];
 
-    [Fact, Slow(Part.Search)]
-    public void Everything_holds_whatever_happens()
+    [Theory, Slow(Part.Search)]
+    [InlineData(0, 1000)]
+    [InlineData(StandbyStory.FirstSeed, 200)]
+    public void Everything_holds_whatever_happens(ulong offset, int seeds)
     {
-        var first = FirstSeed.New();
-        TestContext.Current.TestOutputHelper?.WriteLine(Sweep.Repeat(first, Seeds));
-        if (Sweep.Of(first, Seeds, () => new Rules(), stopsAtFailure: true).FirstOrDefault(o => o.Failure is not null) is { } failed)
-            Assert.Fail($"{Sweep.Explain(failed, () => new Rules(), TailLines)}\n{Sweep.Repeat(first, Seeds)}");
+        var first = offset + FirstSeed.New();
+        TestContext.Current.TestOutputHelper?.WriteLine(Sweep.Repeat(first, seeds));
+        if (Sweep.Of(first, seeds, () => new Rules(), stopsAtFailure: true)
+            .FirstOrDefault(o => o.Failure is not null) is { } failed)
+            Assert.Fail($"{Sweep.Explain(failed, () => new Rules(), TailLines)}\n{Sweep.Repeat(first, seeds)}");
     }
 
     [Fact]
@@ -46,6 +50,7 @@ public sealed class SeedTests
     [InlineData(420_000)]
     [InlineData(1_000_000_000)]
     [InlineData(42_949_672_950_000)]
+    [InlineData(StandbyStory.FirstSeed)]
     public void Everything_holds_for_fixed_seeds(ulong first) => Assert.All(
         Sweep.Of(first, 10, () => new Rules(), stopsAtFailure: true),
         outcome => Assert.True(outcome.Failure is null, $"make sim SEED={outcome.Seed}: {outcome.Failure}"));

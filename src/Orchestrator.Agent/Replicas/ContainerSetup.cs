@@ -96,5 +96,7 @@ public static class ContainerSetup
         OfCluster = name is not null,
         Found = name is not null && replica.FoundVolumes.TryGetValue(name, out var arrival) ? new FoundVolume(arrival) : null,
         IsLeftEmpty = mount.NoCopy,
+        // An external volume may have its standby from another stack.
+        InPool = mount.Standby is not null ? true : mount.External ? null : false,
     };
 }

@@ -55,7 +55,7 @@ internal sealed class DoubtfulReplicas(
         }
     }
 
-    private List<Container> Frozen() => [.. Running(s => s.StableIdentity).Where(engine.StandsStill)];
+    private List<Container> Frozen() => [.. Running(s => s.IsFenced()).Where(engine.StandsStill)];
 
     private IEnumerable<Container> Running(Func<ServiceSpec, bool> isMeant) =>
         replicas.All.Where(r => isMeant(r.Assignment.Spec)).Select(r => engine.Find(r.Id)).OfType<Container>()

@@ -97,7 +97,7 @@ internal sealed class ReplicaRunner : IDisposable
     public void Remove(bool wasGivenUp)
     {
         _wasGivenUp |= wasGivenUp;
-        if (wasGivenUp && Assignment.Spec.StableIdentity)
+        if (wasGivenUp && Assignment.Spec.IsFenced())
             Kill();
         SetGoal(ReplicaGoal.Remove);
     }
@@ -327,7 +327,7 @@ internal sealed class ReplicaRunner : IDisposable
 
     private async Task StopAsync(IContainer container, CancellationToken cancellationToken)
     {
-        if (Assignment.GivenUp || (_wasGivenUp && Assignment.Spec.StableIdentity))
+        if (Assignment.GivenUp || (_wasGivenUp && Assignment.Spec.IsFenced()))
         {
             await container.StopAsync(TimeSpan.Zero, cancellationToken);
             return;

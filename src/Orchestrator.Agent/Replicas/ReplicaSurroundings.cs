@@ -157,6 +157,8 @@ internal sealed class ReplicaSurroundings(
         return new Turn(_turns);
     }
 
+    public Task PullAsync(ImagePull spec, CancellationToken stop) => PullAsync(spec, _ => { }, stop);
+
     public async Task<StoredImage> PullAsync(ImagePull spec, Action<string> report, CancellationToken cancellationToken)
     {
         Digest? digest = spec.ImageDigest.Length > 0 ? Digest.Parse(spec.ImageDigest) : null;

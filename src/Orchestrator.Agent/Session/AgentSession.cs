@@ -28,6 +28,7 @@ internal sealed class AgentSession(
     private GuestReport _guests = new();
     private Ping? _ping;
     private MachineReport _machine = new();
+    private StandbyReport _standbys = new();
     private bool _hasToldImages;
 
     /// <summary>True once a server has accepted the node.</summary>
@@ -99,6 +100,8 @@ internal sealed class AgentSession(
                 node.Serve(message.OpenStream);
             else if (message.Servers is { } servers)
                 node.Remember(servers.Addresses);
+            else if (message.Standbys is { } orders)
+                node.Apply(orders);
             else if (message.Ping is { } ping)
                 Answer(ping);
             else if (message.Ignored is { } ignored)
@@ -145,6 +148,8 @@ internal sealed class AgentSession(
                 await TellGuestsAsync(call, cancellationToken);
                 await TellImagesAsync(call, cancellationToken);
             }
+            if (node.Standbys() is var standbys && !standbys.Equals(_standbys))
+                await call.RequestStream.WriteAsync(new() { Standbys = _standbys = standbys }, cancellationToken);
             if (time.NowMs() < nextBeat)
                 continue;
             var beat = new Heartbeat { SentMs = time.NowMs(), Troubles = { node.Troubles } };

@@ -37,6 +37,11 @@ internal interface ISessionNode
 
     MachineReport Machine();
 
+    /// <summary>Passes on the leader's orders for volumes with a standby. This method returns at once.</summary>
+    void Apply(StandbyOrders orders);
+
+    StandbyReport Standbys();
+
     /// <summary>Returns the images of this node that the server does not know yet. Returns null if it knows all of
     /// them.</summary>
     /// <param name="isFirst">True for the first report of a session, because the server then knows no images of this

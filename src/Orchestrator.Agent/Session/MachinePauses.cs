@@ -24,6 +24,15 @@ internal sealed class MachinePauses(Func<long> nowMs)
         }
     }
 
+    /// <summary>Returns this machine's time, and a time that the cluster has surely reached. A slow answer and a pause
+    /// of the machine both make that one earlier.</summary>
+    public AnswerTime Now()
+    {
+        var ownMs = nowMs();
+        lock (_lock)
+            return new(_answered is { } last ? last.ClusterMs + ownMs - last.OwnMs : 0, ownMs);
+    }
+
     /// <summary>Waits until a pause of this machine was detected, so that <see cref="Last"/> is not null.</summary>
     public Task AwaitAsync(CancellationToken cancellationToken)
     {

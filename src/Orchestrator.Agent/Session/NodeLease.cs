@@ -80,7 +80,7 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
     public bool IsOver(ServiceSpec spec)
     {
         lock (_lock)
-            return spec.StableIdentity && nowMs() - _heardMs >= StableIdentity.FenceAfterMs(spec);
+            return spec.IsFenced() && nowMs() - _heardMs >= StableIdentity.FenceAfterMs(spec);
     }
 
     /// <summary>Gets the lease that a replica with a stable identity needs to start. Returns false if the replica must
@@ -91,7 +91,7 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
     public bool TryTake(ServiceSpec spec, out ContainerLease? lease)
     {
         lock (_lock)
-            lease = spec.StableIdentity
+            lease = spec.IsFenced()
                 ? new(StableIdentity.LeaseMs(spec), _admittedMs, StableIdentity.LeaseMs(spec) - StableIdentity.FenceAfterMs(spec))
                 : null;
         return lease is null

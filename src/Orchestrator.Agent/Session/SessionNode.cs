@@ -4,6 +4,7 @@ using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Sharing;
+using Orchestrator.Agent.Standbys;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -29,13 +30,15 @@ internal sealed class SessionNode(
 
     public required BindPaths Paths { get; init; }
 
+    public required StandbyNode Standby { get; init; }
+
     public required SurroundingsLook Surroundings { get; init; }
 
     public required AuthorityFollower Authority { get; init; }
 
     public IEnumerable<string> Troubles =>
     [
-        .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles,
+        .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];
@@ -51,6 +54,9 @@ internal sealed class SessionNode(
         };
         register.Description.WireguardKey = dataPlane.Networks.TunnelKey ?? "";
         register.Description.AuthorityStep = Authority.Step;
+        register.Description.StandbyObstacle =
+            options.ImagePort == 0 ? "its agent has --image-port 0" : Engine.Volumes.Pool.FindObstacle() ?? "";
+        register.Description.KeepsStandbys = register.Description.StandbyObstacle.Length == 0;
         _process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
         _stored = [.. StoredVolumes.Named(Engine.Volumes).Concat(StoredVolumes.Paths(Engine.Volumes)).Take(StoredMost)];
@@ -110,6 +116,10 @@ internal sealed class SessionNode(
         Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds }, Volumes = { _stored },
         FormerIds = { _formerIds ?? [] }, Surroundings = Surroundings.Found,
     };
+
+    public void Apply(StandbyOrders orders) => Standby.Apply(orders);
+
+    public StandbyReport Standbys() => Standby.Report();
 
     public ImageReport? Images(bool isFirst) => images.Next(isFirst);
 

@@ -37,7 +37,15 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         switch (call.Verb)
         {
             case VolumeVerb.VolumeRead:
-                return await ReadAsync(call);
+                return await (call.Snapshot.Length > 0 ? ReadSnapshotAsync(call) : ReadAsync(call));
+            case VolumeVerb.VolumeListSnapshots:
+                return ListSnapshots(call.Name);
+            case VolumeVerb.VolumeClone:
+                engine.Volumes.Clone(call.Name, call.Snapshot, call.Arrival);
+                break;
+            case VolumeVerb.VolumeRemoveSnapshot:
+                RemoveSnapshot(call);
+                break;
             case VolumeVerb.VolumeWrite:
                 return await WriteAsync(call);
             case VolumeVerb.VolumeSettle:
@@ -53,10 +61,39 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                     RefuseUsed(call.Name);
                 await Task.Run(() => engine.Volumes.Remove(call.Name), stopping);
                 break;
+            case VolumeVerb.VolumeMeasure when call.Unused:
+                RefuseUsed(call.Name);
+                break;
             case VolumeVerb.VolumeMeasure:
                 return new VolumeData { SizeBytes = await MeasureAsync(call.Name) };
         }
         return new VolumeData { Sum = new VolumeSum() };
+    }
+
+    private VolumeData ListSnapshots(string name)
+    {
+        var kept = engine.Volumes.Snapshots.List(name)
+            .Select(snapshot => new KeptSnapshot { Name = snapshot.Name, AtMs = snapshot.AtMs, Kind = snapshot.Kind });
+        return new() { History = new() { Snapshots = { kept } } };
+    }
+
+    private void RemoveSnapshot(VolumeCall call)
+    {
+        if (call.Snapshot.Length == 0)
+            engine.Volumes.Snapshots.DeleteAll(call.Name);
+        else if (!engine.Volumes.Snapshots.Delete(call.Name, call.Snapshot))
+            throw new ContainerException($"snapshot {call.Snapshot} is in use, or is the last copy of a standby");
+    }
+
+    private async Task<VolumeData> ReadSnapshotAsync(VolumeCall call)
+    {
+        using var pin = engine.Volumes.Snapshots.Pin(call.Snapshot);
+        await send(await SizeAsync(engine.Volumes.SnapshotPath(call.Name, call.Snapshot)));
+        TreeSum sum;
+        await using (var pieces = Pieces())
+            sum = await engine.Volumes.PackSnapshotAsync(call.Name, call.Snapshot, pieces, stopping);
+        await send(new VolumeData { End = true });
+        return Answer(sum);
     }
 
     private static void CheckPath(VolumeCall call)

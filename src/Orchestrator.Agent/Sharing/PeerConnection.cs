@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -12,7 +13,7 @@ namespace Orchestrator.Agent.Sharing;
 /// <summary>Requests one blob from another node.</summary>
 internal sealed class PeerConnection(BlobPeer peer, Descriptor blob) : IDisposable
 {
-    private const int KeepAliveSeconds = 2, KeepAliveMost = 3;
+    private const int KeepAliveSeconds = 2, KeepAliveMost = 3, UserTimeoutOption = 18, UnansweredMs = 8000;
 
     private static readonly TimeSpan s_connecting = TimeSpan.FromSeconds(5);
 
@@ -45,6 +46,22 @@ internal sealed class PeerConnection(BlobPeer peer, Descriptor blob) : IDisposab
             || length > ChunkList.SizeMax(blob.Size))
             return null;
         return ChunkList.Read(await response.Content.ReadAsByteArrayAsync(stop), blob.Size);
+    }
+
+    /// <summary>Opens a connection to the agent of the node. The ticket must be one for the tunnel.</summary>
+    /// <exception cref="HttpRequestException">The node does not answer, or refuses the ticket.</exception>
+    public static async Task<Stream> OpenTunnelAsync(BlobPeer peer, CancellationToken stop)
+    {
+        using var client = Connect(peer);
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://{peer.Address}{PeerPaths.Tunnel}");
+        request.Headers.Authorization = new AuthenticationHeaderValue(BlobTicket.Scheme, peer.Ticket);
+        request.Headers.Connection.Add("Upgrade");
+        request.Headers.Upgrade.Add(new(PeerPaths.TunnelProtocol));
+        var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+        if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
+            return await response.Content.ReadAsStreamAsync(stop);
+        response.Dispose();
+        throw new HttpRequestException($"{peer.Address} answered with status {(int)response.StatusCode}");
     }
 
     public void Dispose() => _client.Dispose();
@@ -82,6 +99,8 @@ internal sealed class PeerConnection(BlobPeer peer, Descriptor blob) : IDisposab
             foreach (var option in new[] { SocketOptionName.TcpKeepAliveTime, SocketOptionName.TcpKeepAliveInterval })
                 socket.SetSocketOption(SocketOptionLevel.Tcp, option, KeepAliveSeconds);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveMost);
+            // Keep-alive does not apply while a request waits for its acknowledgement.
+            socket.SetRawSocketOption((int)ProtocolType.Tcp, UserTimeoutOption, BitConverter.GetBytes(UnansweredMs));
             await socket.ConnectAsync(context.DnsEndPoint, cancellation);
             return new NetworkStream(socket, ownsSocket: true);
         }

@@ -111,7 +111,10 @@ internal static class NodeCommands
     {
         var volumes = await Containers.ClusterVolumes.ListAsync(session, [], sizes: false, cancellation);
         session.Warn(volumes.Where(v => v.Copy is { LeftBehind: false, RemovedNode.Length: > 0 } && (v.Hostname == node || v.Copy.NodeId == node)).Select(v =>
-            $"volume {v.Name} was on the removed node, and the services that use it wait for it; restore a backup with "
+            v.Standby is { HasLagMs: true }
+            ? $"volume {v.Name} was on the removed node; `orc volume failover {v.Name}` continues with its standby"
+            : $"volume {v.Name} was on the removed node, and the services that use it wait for it; "
+            + "restore a backup with "
             + $"`orc volume restore {v.Name} FILE --node NODE`, or let them begin with an empty volume by `orc volume "
             + $"rm --force {v.Name}`"));
     }

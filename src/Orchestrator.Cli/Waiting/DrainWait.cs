@@ -15,7 +15,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
 
     private readonly ProgressView _view = new(session);
     private readonly HashSet<string> _seen = [];
-    private readonly List<string> _images = [];
+    private readonly List<string> _images = [], _volumes = [];
 
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -44,7 +44,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
         for (var empty = 0; empty < 2;)
         {
             var left = (await ListAsync(all: false, cancellation)).Where(r => r.IsLive()).ToList();
-            empty = left.Count + _images.Count == 0 ? empty + 1 : 0;
+            empty = left.Count + _images.Count + _volumes.Count == 0 ? empty + 1 : 0;
             _seen.UnionWith(left.Select(r => r.Id));
             _view.Show(
             [
@@ -52,6 +52,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
                     .Select(g => new ProgressLine(g.Key, Outcome.Waiting, Describe([.. g]))),
                 .. _images.Distinct().Select(Text.OneLine)
                     .Select(image => new ProgressLine($"image {image}", Outcome.Waiting, "is copied to another node")),
+                .. _volumes.Select(name => new ProgressLine($"volume {name}", Outcome.Waiting, "moves to its standby")),
             ]);
             await Task.Delay(s_pause, cancellation);
         }
@@ -61,12 +62,14 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
     {
         var replicas = new List<Replica>();
         _images.Clear();
+        _volumes.Clear();
         foreach (var node in nodes)
         {
             var listed = await session.Api.ListReplicasAsync(
                 new ListReplicasRequest { Node = node, All = all }, cancellationToken: cancellation);
             replicas.AddRange(listed.Replicas);
             _images.AddRange(listed.LeavingImages);
+            _volumes.AddRange(listed.LeavingVolumes);
         }
         return replicas;
     }

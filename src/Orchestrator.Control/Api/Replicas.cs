@@ -4,6 +4,7 @@ using Orchestrator.Model.Examining;
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Standbys;
 
 namespace Orchestrator.Control.Api;
 
@@ -25,6 +26,7 @@ internal static class Replicas
         {
             Replicas = { shown.Select(r => Explained(state, r, nowMs, troubles)).Concat(unclaimed) },
             LeavingImages = { node is null ? [] : ImageChecks.Leaving(state, node) },
+            LeavingVolumes = { node is null ? [] : StandbyGroups.Leaving(state, node.Id) },
         };
     }
 

@@ -30,6 +30,7 @@ internal sealed class StackResolver(
         KeptVolumes.Resolve(state, spec);
         var contents = StackSecrets.Seal(spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster));
         warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
+        warnings.AddRange(StandbyRules.Warnings(spec, state));
         var confinement = Confine(caller, state);
         var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
         confinement.Check(spec);

@@ -17,8 +17,22 @@ internal static class VolumeMethods
         api.Stream<SnapshotVolumeRequest, VolumeData>("Api/SnapshotVolume", transfers.SnapshotAsync);
         api.Duplex<RestoreVolumeRequest, VolumeProgress>("Api/RestoreVolume", transfers.RestoreAsync);
         api.Stream<MoveVolumeRequest, VolumeProgress>("Api/MoveVolume", transfers.MoveAsync);
+        BindStandbys(api, parts);
         BindSchedules(api, parts);
         BindStored(api, new StoredVolumeBackups(parts.Store, transfers, parts.Key, parts.Time));
+    }
+
+    private static void BindStandbys(MethodBinder api, ServerParts parts)
+    {
+        var catalog = new SnapshotCatalog(parts.Store, parts.Leader);
+        api.Unary<FailoverVolumeRequest, FailoverVolumeResponse>(
+            "Api/FailoverVolume", new VolumeFailover(parts.Store, parts.Proposals, parts.Leader).RunAsync);
+        api.Unary<VolumeHistoryRequest, VolumeHistory>(
+            "Api/ListVolumeSnapshots", (request, _, stop) => catalog.ListAsync(request, stop));
+        api.Unary<VolumeHistoryRequest, VolumeHistory>(
+            "Api/RemoveVolumeSnapshot", (request, _, stop) => catalog.RemoveAsync(request, stop));
+        api.Stream<RewindVolumeRequest, VolumeProgress>(
+            "Api/RewindVolume", new VolumeRewind(parts.Store, parts.Proposals, parts.Leader, catalog).RunAsync);
     }
 
     private static void BindSchedules(MethodBinder api, ServerParts parts)

@@ -65,6 +65,8 @@ internal sealed class AgentMessages(
         if (message.Machine is not null || message.Heartbeat is not null)
             foreach (var news in Machines.NewsOf(session.NodeId, store.State))
                 Reports.TryAdd(news);
+        if (message.Standbys is { } standbys)
+            session.Standbys = StandbyCheck.Check(standbys);
         if (message.Images is { } images)
             Images.Put(session.NodeId, images);
         if (message.Guests is { } guests)

@@ -26,6 +26,8 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     private readonly HashSet<string> _remarked = new(StringComparer.Ordinal);
     private ulong _lastAsked;
     private Cluster? _told;
+    private StandbyOrders? _orders;
+    private volatile bool _isAssigned;
     private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public string NodeId => nodeId;
@@ -52,6 +54,17 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     /// versions.
     /// </summary>
     public string Process { get; init; } = "";
+
+    /// <summary>The node's newest report on its snapshots, or null if it never had any.</summary>
+    public StandbyReport? Standbys { get; set; }
+
+    /// <summary>Sends the orders unless the agent has them. If too many messages wait, a later call sends them.
+    /// </summary>
+    public void Order(StandbyOrders orders)
+    {
+        if (_isAssigned && !orders.Equals(_orders) && _outbox.Writer.TryWrite(new() { Standbys = orders }))
+            _orders = orders;
+    }
 
     public void Supersede() => _superseded.Cancel();
 
@@ -127,6 +140,7 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
         _confirmations.Tell(whole.Revision, whole);
         await SendAsync(new ServerMessage { Assignments = whole }, cancellation);
         Beat.Tell(first.State.Revision);
+        _isAssigned = true;
         await foreach (var view in _views.Reader.ReadAllAsync(cancellation))
         {
             EndIfRemoved(view);

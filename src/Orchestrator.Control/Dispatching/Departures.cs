@@ -99,7 +99,7 @@ public sealed class Departures(TimeProvider time)
     private static bool MayRun(ClusterState state, Replica? replica, Departure departure) =>
         replica is not null
             ? MayRun(replica)
-            : !departure.Replica.Spec.StableIdentity
+            : !departure.Replica.Spec.IsFenced()
                 && state.Services.GetValueOrDefault(departure.Replica.ServiceId) is { Removing: false };
 
     // A replica gets the state Orphaned when its node is lost. It may still run there, and the node may come back at

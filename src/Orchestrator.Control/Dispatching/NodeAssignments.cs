@@ -87,7 +87,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         if (ReferenceEquals(replicas, _seen) && ReferenceEquals(held, _held) && ReferenceEquals(view.Removed, _removed))
             return;
         (_seen, _held, _removed) = (replicas, held, view.Removed);
-        var goingOn = held.Values.Where(r => !replicas.All.ContainsKey(r.Id) && !r.Spec.StableIdentity
+        var goingOn = held.Values.Where(r => !replicas.All.ContainsKey(r.Id) && !r.Spec.IsFenced()
             && RunsHere(r.Id)).ToList();
         foreach (var replica in replicas.All.Values.Concat(goingOn))
         {
@@ -237,13 +237,13 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     // may keep running until other nodes send it no more requests. A replica with a stable identity must stop at once,
     // because it must never run twice.
     private bool MayGoOn(Replica replica) =>
-        replica.State() == ReplicaState.Orphaned && !replica.Spec.StableIdentity && RunsHere(replica.Id);
+        replica.State() == ReplicaState.Orphaned && !replica.Spec.IsFenced() && RunsHere(replica.Id);
 
     private bool RunsHere(string id) =>
         _replicas.TryGetValue(id, out var told) ? told.Desired == DesiredState.DesiredRunning : _running.Contains(id);
 
     private static bool IsGivenUp(Replica replica) =>
-        replica.State() == ReplicaState.Orphaned && replica.Spec.StableIdentity;
+        replica.State() == ReplicaState.Orphaned && replica.Spec.IsFenced();
 
     private static bool IsRemoved(ClusterState state, Replica replica) =>
         state.Services.GetValueOrDefault(replica.ServiceId) is not { Removing: false };

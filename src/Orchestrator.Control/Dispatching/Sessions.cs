@@ -5,6 +5,7 @@ using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Standbys;
 
 namespace Orchestrator.Control.Dispatching;
 
@@ -68,6 +69,15 @@ internal sealed class Sessions(
             lock (_lock)
                 return [.. _sessions.Values.SelectMany(s => s.Troubles.Select(t => new NodeTrouble { NodeId = s.NodeId, Message = t }))];
         }
+    }
+
+    /// <summary>Returns what the connected nodes have reported about their snapshots.</summary>
+    public StandbyFacts Standbys()
+    {
+        lock (_lock)
+            return new(
+                _sessions.Values.Where(s => s.Standbys is not null).ToDictionary(s => s.NodeId, s => s.Standbys!),
+                clock.ClusterMs, heartbeats.SilenceOf);
     }
 
     /// <summary>Returns the containers that users started by hand on the connected nodes.</summary>

@@ -8,6 +8,7 @@ using Orchestrator.Model.Examining;
 using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Rules;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Examining;
@@ -30,6 +31,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. UnclaimedReplicas.Findings(state),
         .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state), .. WorkloadChecks.Of(state, NowMs),
         .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
+        .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
         .. work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
     ];
 

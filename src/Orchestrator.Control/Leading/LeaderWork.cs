@@ -16,6 +16,7 @@ internal sealed class LeaderWork
     private readonly AutoscalingLoop _autoscaling;
     private readonly RegistryLoop _registry;
     private readonly BackupLoop _backups;
+    private readonly StandbyLoop _standbys;
     private readonly ClockSteps _clock;
     private readonly LeaderProposals _proposals;
     private readonly ReturnWait _returns;
@@ -47,6 +48,7 @@ internal sealed class LeaderWork
         };
         _autoscaling = new AutoscalingLoop(store, proposals, Uses, clock, logger);
         _registry = new RegistryLoop(store, proposals, Sessions.Images, clock);
+        _standbys = new StandbyLoop(store, proposals, Sessions, clock, logger);
         _backups = new BackupLoop(store, proposals, key, clock, loggers.CreateLogger("backups"));
         VolumeBackups = new VolumeBackupLoop(
             store, proposals, Streams, new(store, new(proposer, this, Actors.Leader), Streams), key, clock,
@@ -73,7 +75,8 @@ internal sealed class LeaderWork
             await _proposals.ProposeAsync(_held, cancellation);
         await Together.RunAsync(
             cancellation, _clock.RunAsync, ReconcileAsync, _liveness.RunAsync, _autoscaling.RunAsync,
-            _registry.RunAsync, _backups.RunAsync, VolumeBackups.RunAsync, Certificates.RunAsync, Sessions.RunAsync);
+            _registry.RunAsync, _backups.RunAsync, VolumeBackups.RunAsync, Certificates.RunAsync, Sessions.RunAsync,
+            _standbys.RunAsync);
     }
 
     private async Task ReconcileAsync(CancellationToken cancellation)

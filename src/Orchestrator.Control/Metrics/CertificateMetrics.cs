@@ -22,12 +22,6 @@ internal static class CertificateMetrics
         });
     }
 
-    private static void Set(Gauge gauge, IEnumerable<RouteCertificate> all, Func<RouteCertificate, long> read)
-    {
-        var values = all.DistinctBy(c => c.Host).ToDictionary(c => c.Host, read);
-        foreach (var gone in gauge.GetAllLabelValues().Where(labels => !values.ContainsKey(labels[0])).ToList())
-            gauge.RemoveLabelled(gone);
-        foreach (var (host, value) in values)
-            gauge.WithLabels(host).Set(value);
-    }
+    private static void Set(Gauge gauge, IEnumerable<RouteCertificate> all, Func<RouteCertificate, double> read) =>
+        Gauges.SetAll(gauge, all.DistinctBy(c => c.Host).ToDictionary(c => c.Host, read));
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Sharing;
@@ -54,6 +55,12 @@ internal sealed class SharedImages(Func<ClusterState> state, TimeProvider time)
         return new FindBlobResponse { Peers = { peers } };
     }
 
+    /// <summary>Returns the way of a standby to the owner. The ticket stays the same for half of its life, so that
+    /// the standby gets no new orders in between.</summary>
+    public BlobPeer? TunnelTo(string ownerId, string standbyId) => PeerOf(
+        ownerId, standbyId, PeerPaths.TunnelDigest, ImmutableHashSet<string>.Empty,
+        (long)s_ticketLife.TotalMilliseconds / 2);
+
     /// <summary>Notes the end of a copy or download.</summary>
     public void End(string nodeId, ReportBlobRequest report) => _transfers.End(report.Digest, nodeId, report.Has);
 
@@ -78,7 +85,7 @@ internal sealed class SharedImages(Func<ClusterState> state, TimeProvider time)
 
     private bool IsOpen(string nodeId) => _nodes.GetValueOrDefault(nodeId)?.Port is not null;
 
-    private BlobPeer? PeerOf(string peerId, string readerId, Digest blob, IReadOnlySet<string> copies)
+    private BlobPeer? PeerOf(string peerId, string readerId, Digest blob, IReadOnlySet<string> copies, long stepMs = 1)
     {
         if (_nodes.GetValueOrDefault(peerId) is not { Port: { } port } peer || AddressOf(peerId) is not { } address)
             return null;
@@ -90,7 +97,7 @@ internal sealed class SharedImages(Func<ClusterState> state, TimeProvider time)
             NodeId = peerId,
             Address = address,
             PublicKeyHash = port.PublicKeyHash,
-            Ticket = BlobTicket.Make(port.TicketKey.Span, readerId, blob, expiresMs),
+            Ticket = BlobTicket.Make(port.TicketKey.Span, readerId, blob, expiresMs / stepMs * stepMs),
             Arriving = !peer.HasBlob(blob.ToString()) && !copies.Contains(peerId),
         };
     }

@@ -10,6 +10,9 @@ internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, Tran
     /// <summary>Has the meaning of <see cref="VolumeCall.Replaces"/>.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>The name of the volume on the receiving node, if it differs.</summary>
+    public string? Name { get; init; }
+
     /// <param name="read">The request to the sending node. If <c>Passes</c> is set, containers may still write to the
     /// volume at first. After they have stopped, the node sends what has changed.</param>
     /// <param name="arrival">The name of the copy on the receiving node.</param>
@@ -25,7 +28,8 @@ internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, Tran
         await progress.ReportAsync(size, cancellation);
         var write = new VolumeCall
         {
-            Name = read.Name, Verb = VolumeVerb.VolumeWrite, Arrival = arrival, Passes = read.Passes, NeededBytes = size.NeededBytes, NeededFiles = size.NeededFiles,
+            Name = Name ?? read.Name, Verb = VolumeVerb.VolumeWrite, Arrival = arrival, Passes = read.Passes,
+            NeededBytes = size.NeededBytes, NeededFiles = size.NeededFiles,
             Replaces = Replaces,
         };
         using var target = await streams.OpenAsync(to, write, cancellation);

@@ -136,14 +136,14 @@ internal sealed class VolumeHold : IAsyncDisposable
 internal sealed class VolumeProposals(Proposals proposals, LeaderWork work, Actor actor)
 {
     /// <exception cref="Grpc.Core.RpcException">The change was refused.</exception>
-    public async Task ProposeAsync(Operation operation)
+    public async Task ProposeAsync(params IReadOnlyList<Operation> operations)
     {
         var requestId = Guid.NewGuid().ToString("N");
         while (true)
         {
             try
             {
-                var change = new Change { RequestId = requestId, Term = work.Term, Operations = { operation } };
+                var change = new Change { RequestId = requestId, Term = work.Term, Operations = { operations } };
                 var result = await proposals.ProposeAsync(change, actor, work.Lost);
                 if (result.Refusal is { } refusal)
                     throw Refusals.Of(refusal);

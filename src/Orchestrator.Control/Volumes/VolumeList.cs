@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
@@ -19,6 +20,10 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var state = await store.ReadAsync(caller, cancellation);
         var volumes = request.Names.Count == 0 ? state.Volumes.Values : request.Names.Select(n => VolumeLookup.Find(state, n)).OfType<Volume>();
         var shown = volumes.SelectMany(v => v.Copies.Select(c => Show(state, v, c))).ToList();
+        var facts = work.Sessions.Standbys();
+        foreach (var group in StandbyGroups.Of(state).Where(group => group.Policy is not null))
+            foreach (var volume in shown.Where(v => v.Copy.NodeId == group.OwnerId && group.Has(v.Name)))
+                volume.Standby = StandbyHealth.StatusOf(group, facts);
         if (request.Sizes)
             await Task.WhenAll(shown.Select(v => MeasureAsync(new VolumeStreams(work.Streams), state, v, cancellation)));
         return new ListClusterVolumesResponse { Volumes = { shown } };
@@ -38,6 +43,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         if (!isUp && !request.Force)
             throw Refusals.Precondition(WhyForce(volume, copy, node));
         RefuseUsed(Show(store.State, volume, copy), isUp, request.Force);
+        // If the node has lost the files, the standby's snapshots are all that is left, so they stay for some days.
+        var isLost = work.Sessions.Standbys().On(node.Id, volume.Name) is { HasFiles: false } && !copy.LeftBehind;
         // An agent of an earlier release knows no paths, and has no record of one to remove.
         if (isUp && !(DataPaths.IsPath(volume.Name) && VolumeStreams.IsOfEarlierRelease(node)))
             await RemoveFilesAsync(work, volume, node, cancellation);
@@ -47,6 +54,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
         var forget = new ForgetVolume { Name = volume.Name, NodeId = node.Id, Force = request.Force, LeavesFiles = leavesFiles };
         await new VolumeProposals(proposals, work, caller.Actor).ProposeAsync(new Operation { ForgetVolume = forget });
+        if (isUp && !isLost && (copy.Standby is not null || !store.State.Volumes.ContainsKey(volume.Name)))
+            await SnapshotCatalog.RemoveAllAsync(store.State, work, volume.Name);
         return new RemoveClusterVolumeResponse
         {
             Left = isPath ? $"the files stay in {volume.Name} on {node.Hostname}, because the directory is yours"
@@ -72,6 +81,9 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
 
     private static string WhyForce(Volume volume, VolumeCopy copy, Node node) => copy switch
     {
+        { Standby.NodeId.Length: > 0 } =>
+            $"volume {volume.Name} is on {node.Hostname}, which is down; `orc volume failover {volume.Name}` continues "
+            + "with its standby, and --force gives up the data",
         { RemovedNode.Length: 0 } =>
             $"volume {volume.Name} is on {node.Hostname}, which is down; remove it when the node is back, or use "
             + "--force to give up the data now",

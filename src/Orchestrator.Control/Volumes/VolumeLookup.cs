@@ -1,5 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
@@ -37,6 +39,17 @@ internal static class VolumeLookup
         var wanted = Lookup.Node(state, node);
         throw Refusals.NotFound(
             $"volume {volume.Name} is not on node {wanted.Hostname}; it is on {Nodes(state, volume.Copies)}");
+    }
+
+    public static StandbyGroup Group(ClusterState state, string name) =>
+        StandbyGroups.Find(state, Volume(state, name).Name)
+        ?? throw Refusals.Precondition($"volume {NameOf(name)} has no x-orc-standby; see docs/guides/standby.md");
+
+    /// <summary>An external volume can connect a group with volumes of other stacks.</summary>
+    public static void CheckRight(Caller caller, Right right, StandbyGroup group)
+    {
+        foreach (var volume in group.Volumes)
+            caller.Need(right, volume.Stack);
     }
 
     /// <summary>Returns the node with the copy. If the node was removed from the cluster, its status is down.</summary>

@@ -25,7 +25,7 @@ internal sealed class VolumeReturn(ClusterState state, VolumeProposals changes, 
             await streams.AskAsync(
                 to, new() { Name = volume.Name, Verb = VolumeVerb.VolumeSettle, Arrival = lost.Arrival }, cancellation);
         await changes.ProposeAsync(
-            new() { InheritVolume = new() { Name = volume.Name, FromNodeId = lost.NodeId, NodeId = to.Id } });
+            [new() { InheritVolume = new() { Name = volume.Name, FromNodeId = lost.NodeId, NodeId = to.Id } }]);
         await progress.EndAsync($"is on {to.Hostname}, which had its files", new() { Bytes = bytes }, "", cancellation);
         return true;
     }

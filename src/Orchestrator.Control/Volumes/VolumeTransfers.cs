@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
@@ -41,6 +42,9 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             return;
         var (volume, copy, from) = VolumeLookup.Copy(store.State, request.Name, request.From);
         var to = Target(volume, request.To);
+        var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
+        if (copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
+            return;
         PathTransfers.Check(store.State, volume.Name, from, to);
         if (from.Status != NodeStatus.NodeReady)
             throw Refusals.Precondition(
@@ -208,7 +212,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     }
 
     /// <returns>The error, or null if the call succeeded.</returns>
-    private static async Task<string?> TryAskAsync(VolumeStreams streams, Node node, VolumeCall call)
+    public static async Task<string?> TryAskAsync(VolumeStreams streams, Node node, VolumeCall call)
     {
         using var limit = new CancellationTokenSource(s_patience);
         try

@@ -28,7 +28,7 @@ public sealed class NodeImages : IAsyncDisposable
         var certificate = new ServerCertificate(
             Path.Combine(options.Credentials, "certificate.pem"), Path.Combine(options.Credentials, "key.pem"), logger);
         _app = Build(certificate, loggers);
-        _app.Run(new NodeRequests(new NodeBlobEndpoint(options), options.Registry).HandleAsync);
+        _app.Run(new NodeRequests(new NodeBlobEndpoint(options), new(options.Tunnel), options.Registry).HandleAsync);
         _usedAt = options.Time.GetTimestamp();
     }
 
@@ -65,6 +65,7 @@ public sealed class NodeImages : IAsyncDisposable
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxConcurrentConnections = ConnectionsMax;
+            kestrel.Limits.MaxConcurrentUpgradedConnections = ConnectionsMax;
             kestrel.Limits.MinResponseDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: s_slowClient);
             kestrel.ListenHandle(_options.Socket, listen =>
             {

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Oci.Sharing;
 
 namespace Orchestrator.Registry.Sharing;
 
@@ -28,6 +29,9 @@ public sealed record NodeImagesOptions
 
     /// <summary>Answers the clients of the cluster's registry.</summary>
     public required RequestDelegate Registry { get; init; }
+
+    /// <summary>The socket at which the agent answers the standbys of its volumes.</summary>
+    public string Tunnel { get; init; } = PeerPaths.TunnelSocket;
 
     /// <summary>The time without connections after which the process ends.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(3);

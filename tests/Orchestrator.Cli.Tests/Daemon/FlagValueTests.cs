@@ -27,6 +27,7 @@ public sealed class FlagValueTests
             "1 or more bytes, or a number with K, M, G or T"),
         ["agent --reserve-memory"] = (["0", "1G"], ["x", "-1"], "0 or more bytes, or a number with K, M, G or T"),
         ["agent --log-history-size"] = (["0", "1G"], ["x", "-1"], "0 or more bytes"),
+        ["agent --pool-size"] = (["256M", "1T"], ["x", "0", "255M"], "268435456 or more bytes"),
         ["agent --log-history-days"] = (["1", "30"], ["x", "0", "7d"], "a number from 1 to 65535"),
         ["agent --resource"] = (["gpu=2"], ["gpu", "gpu=x", "gpu=-1"], "NAME=N"),
         ["registry --cache-size"] = (["100M", "2T"], ["x", "99M"],

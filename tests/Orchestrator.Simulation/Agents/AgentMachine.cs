@@ -37,6 +37,7 @@ internal sealed class AgentMachine(SimulatedAgent agent) : IReplicaMachine
         Assignment replica, Action<string> report, CancellationToken cancellationToken)
     {
         await PullAsync(new() { Image = replica.Spec.Container.Image }, cancellationToken);
+        Machine.Pool.Provide(replica);
         return Machine.IsDiskFull ? throw new ContainerException("no space left on device")
             : Machine.Create(replica).Attachment;
     }

@@ -57,6 +57,8 @@ internal sealed class SimulatedAgent
 
     public KeptImages Kept { get; }
 
+    public KeptCopies Copies => field ??= new(this);
+
     public AssignedNetworks Plane { get; } = new();
 
     /// <summary>The virtual time at which the current session began. Null: the agent has no session.</summary>

@@ -57,6 +57,10 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public MachineReport Machine() => s_nothing;
 
+    public void Apply(StandbyOrders orders) => agent.Copies.Apply(orders);
+
+    public StandbyReport Standbys() => agent.Copies.Report();
+
     public ImageReport? Images(bool isFirst) => null;
 
     public UsageReport Measure() => new();

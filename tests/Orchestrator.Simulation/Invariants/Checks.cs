@@ -34,6 +34,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new Volumes(cluster),
         new StableSlots(cluster),
         new SoleUses(cluster),
+        new StandbyVolumes(cluster),
         new SecretContents(cluster),
         new ImagesFirst(cluster),
         new RegistryImages(cluster),

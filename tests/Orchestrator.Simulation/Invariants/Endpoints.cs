@@ -48,7 +48,7 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
     {
         // Replicas of a removed service need not wait for other nodes, and those with a stable identity must not wait.
         if (IsRemoved(Cluster.Log.Newest, replica.ServiceId) || _stoppedByRemoval.Contains(replica.ReplicaId)
-            || replica.Spec.StableIdentity)
+            || replica.Spec.IsFenced())
             return;
         foreach (var other in Cluster.Agents.Where(a => a != agent && IsWellConnected(a)))
             if (Told(other).Contains(replica.ReplicaId))

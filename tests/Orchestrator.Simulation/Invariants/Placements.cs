@@ -45,7 +45,9 @@ internal sealed class Placements(SimulatedCluster cluster) : Invariant(cluster)
         var (node, service) = (state.Nodes[nodeId], state.Services.GetValueOrDefault(serviceId) ?? state.Services[serviceId.Split('@')[0]]);
         var isRolledBack = result.Operations.Any(o => o.SetRollout is { RollsBack: true } back && back.ServiceId == serviceId);
         var spec = isRolledBack ? service.History.Last(v => v.Good).Spec : service.Spec;
-        if (node.Status != NodeStatus.NodeReady || node.Availability != Availability.Active)
+        var awaitsStandby = spec.HasStandby()
+            && state.Volumes.Values.SelectMany(v => v.Copies).Any(c => c.NodeId == nodeId && c.Standby is not null);
+        if (node.Status != NodeStatus.NodeReady || (node.Availability != Availability.Active && !awaitsStandby))
             throw Violation($"{serviceId} is placed on {nodeId}, which is {node.Status} and {node.Availability}");
         if (!Oracle.Allows(spec, node))
             throw Violation($"{serviceId} is placed on {nodeId} against {string.Join(' ', spec.Constraints)}");

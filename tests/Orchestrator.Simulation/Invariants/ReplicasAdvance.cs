@@ -18,7 +18,7 @@ internal sealed class ReplicasAdvance(SimulatedCluster cluster) : Invariant(clus
     }
 
     private static bool HasReturned(Replica before, Replica after) =>
-        before.LostAs is not null && after.IsLive() && !before.Spec.StableIdentity;
+        before.LostAs is not null && after.IsLive() && !before.Spec.IsFenced();
 
     private void Check(Replica before, Replica after)
     {

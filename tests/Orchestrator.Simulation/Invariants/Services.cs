@@ -15,11 +15,11 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
     public override IEnumerable<string> Unsettled()
     {
         var state = Cluster.Log.Newest;
-        // JobRuns checks the runs of jobs.
+        // JobRuns checks the runs of jobs, and StandbyVolumes checks the services that have a standby.
         foreach (var service in state.Services.Values.Where(s => s.Run is null))
             if (service.Removing)
                 yield return $"{service.Id} is still being removed";
-            else
+            else if (!service.Spec.HasStandby())
                 foreach (var wrong in Wrong(state, service))
                     yield return wrong;
     }

@@ -86,6 +86,8 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
     /// <summary>Whether the machine has lost the content of its disk.</summary>
     public bool WasWiped { get; private set; }
 
+    public SimulatedPool Pool { get; private set; } = new();
+
     public long PullMs(string image) => Images.Contains(image) ? 5 : cluster.Dice.Between(50, 800);
 
     /// <summary>Returns the reason why the image cannot be pulled, or null if it can.</summary>
@@ -153,6 +155,7 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
             Images.Clear();
             RegistryImages.Clear();
             Data.Clear();
+            Pool = new();
             Plane = null;
         }
         StartAgent();
@@ -236,7 +239,8 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
     {
         foreach (var container in Running.Where(c => c.Lease is { } lease && lease.FromMs + lease.LengthMs <= BootMs).ToList())
         {
-            if (!container.IsToStop && WasAgentWell(container.Lease!))
+            // The agent looks once a second, so only the keeper sends the stop signal of a shorter grace period.
+            if (!container.IsToStop && container.Lease!.GraceMs > 1000 && WasAgentWell(container.Lease!))
                 throw Violation($"did not stop {container.Id} before its lease ended");
             End(container, 137);
         }

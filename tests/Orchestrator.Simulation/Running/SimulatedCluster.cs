@@ -23,6 +23,7 @@ internal sealed class SimulatedCluster
     public SimulatedCluster(ulong seed, Rules rules, bool traces)
     {
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
+        HasStandbys = seed >= StandbyStory.FirstSeed;
         Network = new(Time, Dice);
         Log = new(this);
         User = new(this);
@@ -50,6 +51,8 @@ internal sealed class SimulatedCluster
     /// <summary>Whether agents' reports may arrive twice in this run.</summary>
     public bool Repeats { get; }
 
+    public bool HasStandbys { get; }
+
     public SimulatedMachine? Machine(string nodeId) => _machines.Find(m => m.Name == nodeId);
 
     public IEnumerable<SimulatedAgent> Agents => _machines.Select(m => m.Agent).OfType<SimulatedAgent>();
@@ -59,7 +62,7 @@ internal sealed class SimulatedCluster
         var description = new NodeDescription
         {
             NanoCpus = Dice.Between(1, 4) * 1_000_000_000L, MemoryBytes = Dice.Between(1, 6) * (1L << 30), Os = "linux", Architecture = "amd64",
-            Address = $"192.168.0.{_machines.Count + 1}", PullsAhead = !Dice.Chance(5),
+            Address = $"192.168.0.{_machines.Count + 1}", PullsAhead = !Dice.Chance(5), KeepsStandbys = HasStandbys,
         };
         var machine = new SimulatedMachine(this, $"n{_machines.Count + 1}", description) { Labels = { ["zone"] = Dice.Of(SpecChoice.Zones) } };
         _machines.Add(machine);

@@ -1,3 +1,4 @@
+using Orchestrator.Simulation.Faults;
 using Orchestrator.Simulation.Invariants;
 
 namespace Orchestrator.Simulation.Running;
@@ -42,6 +43,8 @@ internal static class SimulationRun
     private static long Play(SimulatedCluster cluster)
     {
         var trouble = cluster.Dice.Between(TroubleMsMin, TroubleMsMax);
+        if (cluster.HasStandbys)
+            StandbyStory.Begin(cluster, trouble *= 2);
         cluster.Start();
         cluster.Time.After(1500, () => cluster.Use(trouble, cluster.Dice.Of(1500, 4000)));
         cluster.Time.After(2000, () => cluster.Pushes.Push(trouble, cluster.Dice.Of(2000, 8000)));

@@ -13,6 +13,7 @@ internal sealed class LeaderSession(SimulatedCluster cluster, LeaderWork work, R
 
     private readonly NodeAssignments _assignments = new(register.NodeId, Registration.Running(register));
     private ClusterView? _next;
+    private StandbyOrders? _orders;
     private bool _begun;
     private bool _pausing;
 
@@ -25,6 +26,14 @@ internal sealed class LeaderSession(SimulatedCluster cluster, LeaderWork work, R
     public ConfirmedBeat Beat { get; } = new();
 
     public void Send(ServerMessage message) => stream.SendDown(() => send(message));
+
+    public StandbyReport Standbys { get; set; } = new();
+
+    public void Order(StandbyOrders orders)
+    {
+        if (_begun && !orders.Equals(_orders))
+            Send(new ServerMessage { Standbys = _orders = orders });
+    }
 
     public void Begin(ClusterView view)
     {

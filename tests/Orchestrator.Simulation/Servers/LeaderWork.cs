@@ -2,6 +2,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Simulation.Links;
 using Orchestrator.Simulation.Running;
 
@@ -50,6 +51,8 @@ internal sealed class LeaderWork
     {
         _reconciling.Look();
         _registry.Look();
+        if (_cluster.HasStandbys)
+            new SimulatedStandbyLoop(_cluster, _server, this).Look();
         LookForLife();
         ReleaseLater();
     }
@@ -119,7 +122,14 @@ internal sealed class LeaderWork
             return;
         _heartbeats.Hear(session.NodeId);
         if (message.Heartbeat is not null)
-            session.Send(new ServerMessage { HeartbeatAck = new HeartbeatAck { ConfirmedSentMs = session.Beat.Hear(message.Heartbeat.SentMs) } });
+            session.Send(new()
+            {
+                HeartbeatAck = new()
+                {
+                    ConfirmedSentMs = session.Beat.Hear(message.Heartbeat.SentMs), ClusterMs = _server.ClusterMs,
+                },
+            });
+        session.Standbys = message.Standbys ?? session.Standbys;
         if (message.Observed is { EndpointsRevision: > 0 } confirmed)
         {
             session.Confirmations.Confirm(confirmed.EndpointsRevision);
@@ -135,6 +145,9 @@ internal sealed class LeaderWork
         CommitReports();
     }
 
+    public StandbyFacts Standbys() =>
+        new(_sessions.ToDictionary(s => s.Key, s => s.Value.Standbys), _server.ClusterMs, _heartbeats.SilenceOf);
+
     public LeaderSession? Session(string nodeId) => _sessions.GetValueOrDefault(nodeId);
 
     private void Registered(LeaderSession session, ChangeResult result)
@@ -147,7 +160,8 @@ internal sealed class LeaderWork
             Leave(session);
             return;
         }
-        session.Send(new ServerMessage { Registered = new Registered { HeartbeatPeriodMs = (long)HeartbeatRule.Default.Period.TotalMilliseconds } });
+        var periodMs = (long)HeartbeatRule.Default.Period.TotalMilliseconds;
+        session.Send(new() { Registered = new() { HeartbeatPeriodMs = periodMs, ClusterMs = _server.ClusterMs } });
         if (_server.State.Revision > _view.State.Revision)
             Show(_server.State);
         session.Begin(_view);

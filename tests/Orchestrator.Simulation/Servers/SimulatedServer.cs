@@ -33,6 +33,9 @@ internal sealed class SimulatedServer(SimulatedCluster cluster, string name)
     /// state has been adjusted.</summary>
     public long WallMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>Only runs with standbys need the cluster's time.</summary>
+    public long ClusterMs => cluster.HasStandbys ? Clock.ClusterMs : 0;
+
     public void Stamp(Change change) => Clock.Stamp(change);
 
     public ClusterState State => cluster.Log.StateAt(_applied);

@@ -57,9 +57,12 @@ internal static class ClusterVolumes
 
     public static Table Table(IEnumerable<ClusterVolume> volumes, bool withSizes)
     {
-        var table = withSizes ? new Table("VOLUME", "NODE", "SINCE", "SIZE", "USED BY") : new Table("VOLUME", "NODE", "SINCE", "USED BY");
-        foreach (var volume in volumes)
-            table.Add([volume.Name, volume.Hostname, Text.Age(volume.Copy.CreatedMs), .. withSizes ? (string[])[Size(volume)] : [], Users(volume)]);
+        var withStandbys = volumes.Any(volume => volume.Standby is not null);
+        string[] Row(string[] first, string size, string users, string standby) =>
+            [.. first, .. withSizes ? (string[])[size] : [], users, .. withStandbys ? (string[])[standby] : []];
+        var table = new Table(Row(["VOLUME", "NODE", "SINCE"], "SIZE", "USED BY", "STANDBY"));
+        foreach (var v in volumes)
+            table.Add(Row([v.Name, v.Hostname, Text.Age(v.Copy.CreatedMs)], Size(v), Users(v), Standby(v.Standby)));
         return table;
     }
 
@@ -97,6 +100,11 @@ internal static class ClusterVolumes
         })]);
         return here;
     }
+
+    private static string Standby(StandbyStatus? status) => status is null ? ""
+        : (status.Hostname.Length > 0 ? status.Hostname : "none")
+            + (status.HasLagMs ? $", {Amount.Time(status.LagMs)} behind" : "")
+            + (status.Problem.Length > 0 ? $" ({status.Problem})" : "");
 
     private static string Size(ClusterVolume volume) => volume.Problem.Length > 0 ? "?" : Amount.Bytes(volume.SizeBytes);
 

@@ -57,15 +57,23 @@ internal sealed class LogOptionSet
         return -1;
     }
 
-    private static long ParseTime(string name, ArgumentResult result)
+    /// <summary>Reads a time, an age or Unix seconds, and returns Unix milliseconds.</summary>
+    public static long? ParseTime(string text)
     {
-        var text = result.Tokens[^1].Value;
         if (Compose.Values.Duration.TryParse(text, out var ago))
             return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - ago;
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
-            return (long)(seconds * 1000);
+            return seconds < long.MaxValue / 1000 ? (long)(seconds * 1000) : null;
         if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
             return time.ToUnixTimeMilliseconds();
+        return null;
+    }
+
+    private static long ParseTime(string name, ArgumentResult result)
+    {
+        var text = result.Tokens[^1].Value;
+        if (ParseTime(text) is { } timeMs)
+            return timeMs;
         result.AddError($"{name}: got \"{text}\"; expected a time such as 2026-01-31T12:00:00Z, or {Compose.Values.Duration.Accepted}");
         return 0;
     }

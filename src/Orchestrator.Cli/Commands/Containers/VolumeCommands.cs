@@ -12,7 +12,8 @@ internal static class VolumeCommands
     {
         List(shell), Inspect(shell), Remove(shell), Prune(shell), VolumeTransferCommands.Move(shell),
         VolumeTransferCommands.Snapshot(shell), VolumeTransferCommands.Restore(shell),
-        VolumeBackupCommands.Create(shell), Make(shell),
+        StandbyCommands.History(shell), StandbyCommands.Failover(shell), VolumeBackupCommands.Create(shell),
+        Make(shell),
     };
 
     private static Command Make(Shell shell)

@@ -57,36 +57,53 @@ internal static class VolumeTransferCommands
     public static Command Restore(Shell shell)
     {
         var (volume, node, stop) = (Volume(), Node(), Stop());
-        var file = new Argument<string>("FILE")
+        var file = new Argument<string?>("FILE")
         {
             Description = "archive from `orc volume snapshot`, or a scheduled backup; - is standard input",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         var password = BackupCommand.PasswordFile();
-        return shell.On(
-            new Command("restore", "Replace the data of a volume with an archive")
-            { volume, file, node, stop, password },
-            async (session, parse, cancellation) =>
+        var at = Flag.Text("--at", "TIME|AGE|SNAPSHOT", "instead of FILE: a snapshot of a volume with a standby");
+        var to = Flag.Text("--to", "VOLUME", "with --at: put the files into another volume");
+        var command = new Command("restore", "Replace the data of a volume with an archive or a snapshot")
         {
-            var (name, path) = (parse.GetRequiredValue(volume), parse.GetRequiredValue(file));
-            await using var tar = path == "-" ? null : File.OpenRead(path);
-            var input = tar ?? session.Streams.In;
-            using var backup = parse.GetValue(password) is not null
-                || (tar is { CanSeek: true } && VolumeBackupFile.IsOne(tar))
-                ? VolumeBackupFile.Open(
-                    input, await BackupCommand.ReadPasswordAsync(session, parse.GetValue(password), cancellation))
-                : null;
-            using var call = session.Api.RestoreVolume(cancellationToken: cancellation);
-            var start = new SnapshotVolumeRequest { Name = name, Node = parse.GetValue(node) ?? "", Stop = parse.GetValue(stop) };
-            await call.RequestStream.WriteAsync(new RestoreVolumeRequest { Start = start }, cancellation);
-            var shown = new TransferView(session, name).ShowAsync(call.ResponseStream, cancellation);
-            var size = backup is null && tar is { CanSeek: true } ? tar.Length : 0;
-            await SendAsync(call.RequestStream, backup?.Tar ?? input, size, shown, cancellation);
-            await shown;
-            return ExitCode.Done;
+            volume, file, at, to, node, stop, password,
+        };
+        return shell.On(command, (session, parse, cancellation) =>
+        {
+            var start = new SnapshotVolumeRequest
+            {
+                Name = parse.GetRequiredValue(volume), Node = parse.GetValue(node) ?? "", Stop = parse.GetValue(stop),
+            };
+            return (parse.GetValue(file), parse.GetValue(at), parse.GetValue(to)) switch
+            {
+                ({ } path, null, null) => RestoreAsync(session, start, path, parse.GetValue(password), cancellation),
+                (null, { } time, var other) =>
+                    StandbyCommands.RewindAsync(session, start, time, other ?? "", cancellation),
+                _ => throw new RefusedException("give either a FILE or --at; --to needs --at", ExitCode.Usage),
+            };
         });
     }
 
-    private static async Task<VolumeSum> ReceiveAsync(IAsyncStreamReader<VolumeData> data, string path, CancellationToken cancellation)
+    private static async Task<int> RestoreAsync(
+        Session session, SnapshotVolumeRequest start, string path, string? password, CancellationToken cancellation)
+    {
+        await using var tar = path == "-" ? null : File.OpenRead(path);
+        var input = tar ?? session.Streams.In;
+        using var backup = password is not null || (tar is { CanSeek: true } && VolumeBackupFile.IsOne(tar))
+            ? VolumeBackupFile.Open(input, await BackupCommand.ReadPasswordAsync(session, password, cancellation))
+            : null;
+        using var call = session.Api.RestoreVolume(cancellationToken: cancellation);
+        await call.RequestStream.WriteAsync(new RestoreVolumeRequest { Start = start }, cancellation);
+        var shown = new TransferView(session, start.Name).ShowAsync(call.ResponseStream, cancellation);
+        var size = backup is null && tar is { CanSeek: true } ? tar.Length : 0;
+        await SendAsync(call.RequestStream, backup?.Tar ?? input, size, shown, cancellation);
+        await shown;
+        return ExitCode.Done;
+    }
+
+    private static async Task<VolumeSum> ReceiveAsync(
+        IAsyncStreamReader<VolumeData> data, string path, CancellationToken cancellation)
     {
         var unfinished = path + ".part";
         try
@@ -137,7 +154,7 @@ internal static class VolumeTransferCommands
         }
     }
 
-    private static Argument<string> Volume() => new("VOLUME")
+    public static Argument<string> Volume() => new("VOLUME")
     {
         Description = "volume of the cluster: STACK_NAME or STACK/NAME",
     };

@@ -21,6 +21,7 @@ const volumeColumns: Column<Volume>[] = [
     (volume) => linkTo(`machine/${volume.hostname}`),
   ),
   textColumn("Used by", (volume) => (volume.usedBy.length ? volume.usedBy : volume.services).join(", ")),
+  { title: "Standby", cell: ({ standby }) => standby && <Standby status={standby} /> },
   {
     title: "Size",
     kind: "number",
@@ -33,14 +34,15 @@ export function VolumesPage() {
   const { volume, node } = routeStore.use().query;
   // The nodes walk through all files to find the sizes.
   const volumes = useCall("Api/ListVolumes", { sizes: true }, 120_000);
+  const current = useCall("Api/ListVolumes", {}, 3000);
   const backups = useCall("Api/ListVolumeBackups", {});
   return (
-    <Page title="Volumes" about="Each volume has its files on one machine.">
+    <Page title="Volumes" about="Each volume has its files on one machine. A standby keeps a recent copy.">
       <Card title="All volumes">
-        <Loaded result={volumes}>
+        <Loaded result={current}>
           {(list) => (
             <Table
-              rows={list.volumes}
+              rows={list.volumes.map((row) => withSize(row, volumes.data?.volumes ?? []))}
               columns={volumeColumns}
               keyOf={(row) => `${row.name} ${row.hostname}`}
               empty="No service has a volume yet."
@@ -67,6 +69,20 @@ export function VolumesPage() {
       </Card>
       {volume && <StoredBackups volume={volume} node={node} />}
     </Page>
+  );
+}
+
+function withSize(volume: Volume, measured: Volume[]): Volume {
+  const same = measured.find(({ name, hostname }) => name === volume.name && hostname === volume.hostname);
+  return same ? { ...volume, sizeBytes: same.sizeBytes, problem: same.problem } : { ...volume, problem: "…" };
+}
+
+function Standby({ status: { hostname, lagMs, problem } }: { status: Message<"StandbyStatus"> }) {
+  const lag = lagMs === undefined ? "No copy" : `${(Number(lagMs) / 1000).toFixed(1)} s behind`;
+  return (
+    <>
+      {hostname} <Badge tone={problem ? "bad" : "good"}>{lag}</Badge> <Prose text={problem} />
+    </>
   );
 }
 

@@ -20,6 +20,7 @@ internal static class MethodCases
         viewer shop
           Api/WatchStack 'stack':'shop'; Api/AwaitStack 'stack':'shop'; Api/ListApplies 'stack':'shop'
           Api/WhyReplica 'replica':'shop/web.1'; Api/WatchRun 'run':'shop/web@1'
+          Api/ListVolumeSnapshots 'name':'shop_data'
           Histories/ReadMetrics 'subject':'service:shop/web'; Histories/ListEvents 'stacks':['shop']
         viewer cluster
           Api/Examine; Api/ListRegistry; Histories/ReadMetrics 'subject':'node:a'
@@ -45,7 +46,8 @@ internal static class MethodCases
           Accounts/CreateToken 'name':'t','grants':[{'stack':'shop','role':1}]; Accounts/ListAudit 'stack':'shop'
           Api/RemoveVolume 'name':'shop_data'; Api/SnapshotVolume 'name':'shop_data','node':'none'
           Api/RestoreVolume 'start':{'name':'shop_data','node':'none'}
-          Api/RestoreVolumeBackup 'schedule':{'volume':'shop_data'}
+          Api/RestoreVolumeBackup 'schedule':{'volume':'shop_data'}; Api/FailoverVolume 'name':'shop_data'
+          Api/RemoveVolumeSnapshot 'name':'shop_data'; Api/RewindVolume 'name':'shop_data'
         owner cluster
           Api/UpdatePolicy 'stack':'shop'; Api/ScheduleVolumeBackups; Api/CreateNetwork; Api/RemoveNetwork
           Api/ListRegistryUsers; Api/RemoveFromRegistry; Api/AddRegistryUser; Api/DeleteRegistryUser; Api/RemoveNode

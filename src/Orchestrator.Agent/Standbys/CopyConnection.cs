@@ -1,0 +1,115 @@
+using System.Buffers.Binary;
+using System.Net.Security;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography.X509Certificates;
+using Google.Protobuf;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>The connection between a standby and an owner. It carries frames that begin with their length. Both sides
+/// show their node's certificate.</summary>
+internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposable
+{
+    private const int PieceBytes = 256 << 10, FrameMost = 4 << 20, HeadBytes = sizeof(int);
+
+    // btrfs sends nothing while it compares large trees.
+    private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(2), s_handshake = TimeSpan.FromSeconds(10);
+
+    private byte[] _buffer = new byte[HeadBytes];
+
+    public string PeerId => peerId;
+
+    /// <exception cref="System.Security.Authentication.AuthenticationException">Another node has answered.</exception>
+    public static Task<CopyConnection> ConnectAsync(
+        Stream tunnel, Credentials mine, string ownerId, CancellationToken stop)
+    {
+        var options = Tls.ClientOptions(mine, peer => NodeOf(mine, peer) == ownerId);
+        options.ApplicationProtocols = null;
+        return OpenAsync(tunnel, mine, (tls, limit) => tls.AuthenticateAsClientAsync(options, limit), stop);
+    }
+
+    public static Task<CopyConnection> AcceptAsync(Stream tunnel, Credentials mine, CancellationToken stop)
+    {
+        var options = Tls.ServerOptions(
+            SslStreamCertificateContext.Create(mine.Certificate, null, offline: true),
+            peer => NodeOf(mine, peer) is not null);
+        return OpenAsync(tunnel, mine, (tls, limit) => tls.AuthenticateAsServerAsync(options, limit), stop);
+    }
+
+    public Task WriteAsync(IMessage message, CancellationToken stop) =>
+        WriteFrameAsync((byte[])[.. new byte[HeadBytes], .. message.ToByteArray()], stop);
+
+    public async Task<T> ReadAsync<T>(MessageParser<T> parser, CancellationToken stop)
+        where T : IMessage<T> => parser.ParseFrom((await ReadFrameAsync(stop)).Span);
+
+    public async Task WriteStreamAsync(Stream source, CancellationToken stop)
+    {
+        var frame = Buffer(HeadBytes + PieceBytes);
+        while (await source.ReadAtLeastAsync(frame[HeadBytes..], PieceBytes, false, stop) is > 0 and var count)
+            await WriteFrameAsync(frame[..(HeadBytes + count)], stop);
+    }
+
+    /// <summary>Tells that the stream is complete. The receiver keeps nothing without this mark.</summary>
+    public Task EndStreamAsync(CancellationToken stop) => WriteFrameAsync(new byte[HeadBytes], stop);
+
+    /// <summary>Each piece is valid until the next one is read.</summary>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadStreamAsync(
+        Action<int> count, [EnumeratorCancellation] CancellationToken stop)
+    {
+        while (await ReadFrameAsync(stop) is { Length: > 0 } piece)
+        {
+            count(piece.Length);
+            yield return piece;
+        }
+    }
+
+    public void Dispose() => stream.Dispose();
+
+    private static string? NodeOf(Credentials mine, X509Certificate2? peer) =>
+        mine.Verify(peer) is { Role: Transport.Role.Agent } node ? node.Id : null;
+
+    private static async Task<CopyConnection> OpenAsync(
+        Stream tunnel, Credentials mine, Func<SslStream, CancellationToken, Task> shake, CancellationToken stop)
+    {
+        var tls = new SslStream(tunnel);
+        using var limit = Limit(s_handshake, stop);
+        try
+        {
+            await shake(tls, limit.Token);
+            return new(tls, NodeOf(mine, tls.RemoteCertificate as X509Certificate2)!);
+        }
+        catch
+        {
+            await tls.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task WriteFrameAsync(Memory<byte> frame, CancellationToken stop)
+    {
+        using var limit = Limit(s_silence, stop);
+        BinaryPrimitives.WriteInt32LittleEndian(frame.Span, frame.Length - HeadBytes);
+        await stream.WriteAsync(frame, limit.Token);
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ReadFrameAsync(CancellationToken stop)
+    {
+        using var limit = Limit(s_silence, stop);
+        await stream.ReadExactlyAsync(Buffer(HeadBytes), limit.Token);
+        if (BinaryPrimitives.ReadInt32LittleEndian(_buffer) is not (>= 0 and <= FrameMost and var length))
+            throw new IOException("the other node has sent a frame that is too large");
+        await stream.ReadExactlyAsync(Buffer(length), limit.Token);
+        return Buffer(length);
+    }
+
+    private Memory<byte> Buffer(int length) =>
+        (_buffer.Length < length ? _buffer = new byte[length] : _buffer).AsMemory(0, length);
+
+    private static CancellationTokenSource Limit(TimeSpan time, CancellationToken stop)
+    {
+        var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(time);
+        return limit;
+    }
+}

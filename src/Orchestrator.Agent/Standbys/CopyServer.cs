@@ -1,0 +1,55 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Engine.Standbys;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.Reporting;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>Answers the standbys of this node's volumes. They come through the process that serves images, which has
+/// checked their tickets.</summary>
+internal sealed class CopyServer(StandbyParts parts, Func<IEnumerable<OwnedGroup>> owned)
+{
+    private const uint OwnerOnly = 0x180;
+
+    public async Task RunAsync(string path, uint user, CancellationToken stop)
+    {
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        File.Delete(path);
+        listener.Bind(new UnixDomainSocketEndPoint(path));
+        FileSystem.ChangeMode(path, OwnerOnly);
+        FileSystem.ChangeOwner(path, user, user);
+        listener.Listen();
+        var serving = new List<Task>();
+        while (true)
+        {
+            var tunnel = new NetworkStream(await listener.AcceptAsync(stop), ownsSocket: true);
+            serving.RemoveAll(task => task.IsCompleted);
+            if (serving.Count < StandbyCheck.VolumesMost)
+                serving.Add(StandbyParts.TryAsync(() => ServeAsync(tunnel, stop)));
+            else
+                await tunnel.DisposeAsync();
+        }
+    }
+
+    private async Task ServeAsync(Stream tunnel, CancellationToken stop)
+    {
+        using var standby = await CopyConnection.AcceptAsync(tunnel, parts.Identity(), stop);
+        try
+        {
+            while (await standby.ReadAsync(CopyRequest.Parser, stop) is var request
+                && owned().FirstOrDefault(g => IsFor(g.Order, standby.PeerId, request)) is { } group)
+                await group.AnswerAsync(standby, request);
+        }
+        catch (PoolToolException e)
+        {
+            parts.Logger.LogWarning("a snapshot was not sent to its standby: {Reason}", e.Message);
+            return;
+        }
+        await standby.WriteAsync(new CopyAnswer { Error = "it does not know this node as the standby" }, stop);
+    }
+
+    private static bool IsFor(StandbyOrder order, string peerId, CopyRequest request) => order.PeerId == peerId
+        && order.Volumes.Select(v => (v.Name, v.Epoch)).SequenceEqual(request.Volumes.Select(v => (v.Name, v.Epoch)));
+}

@@ -1,0 +1,140 @@
+using Orchestrator.Agent.Sharing;
+using Orchestrator.Engine.Standbys;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Standbys;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>Keeps this node ready to take over a group of volumes. It asks the owner for each copy, so no other node
+/// can send it one.</summary>
+internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Action changed) : GroupWorker(parts, order)
+{
+    private const long RetryMs = 200, RetryMsMax = 5000, WastedMsMax = 600_000, PullMs = 30_000, SaveMs = 60_000;
+    private const long StuckMs = 300_000;
+    private const int FailuresMost = 3;
+
+    private CopyConnection? _owner;
+    private volatile Received? _received;
+    private IReadOnlyList<ImagePull> _pulled = [];
+    private string? _pullProblem;
+    private int _failures, _rejected;
+    private long _bytes, _goodMs = parts.Time.NowMs();
+    private bool _isStuck;
+
+    /// <summary>Adds what only this process knows to the report on a volume.</summary>
+    public void Describe(PooledVolume volume)
+    {
+        (volume.Problem, volume.IsStuck) = (Problem ?? _pullProblem ?? "", _isStuck && Order.Owner is not null);
+        (volume.HasImages, volume.ReceivedBytes) = (Order.Images.All(_pulled.Contains), Interlocked.Read(ref _bytes));
+        if (_received is { } last && last.Snapshot == volume.Snapshot)
+            (volume.FreshMs, volume.Handover) = (CopyTime.FreshMs(last.Asked, Parts.Now()), last.Handover);
+    }
+
+    protected override async Task RunAsync()
+    {
+        await Task.WhenAll(RepeatAsync(PullAsync), RepeatAsync(TryCopyAsync));
+        _owner?.Dispose();
+    }
+
+    private async Task<long> PullAsync()
+    {
+        var images = Order.Images;
+        _pullProblem = await StandbyParts.TryAsync(async () =>
+        {
+            foreach (var image in images)
+                await Parts.Pull(image, Ended);
+            _pulled = images;
+        });
+        changed();
+        return PullMs;
+    }
+
+    private async Task<long> TryCopyAsync()
+    {
+        var (bytes, beganMs) = (_bytes, Parts.Time.NowMs());
+        var problem = await StandbyParts.TryAsync(() => CopyAsync(Order));
+        _failures = problem is null ? 0 : _failures + 1;
+        _goodMs = _failures < FailuresMost || Order.Owner is null ? Parts.Time.NowMs() : _goodMs;
+        _isStuck = Parts.Time.NowMs() - _goodMs > StuckMs;
+        // The owner gets its order at about the same time, and closes connections that are idle for long.
+        Note(_failures < FailuresMost && bytes == _bytes ? null : problem);
+        changed();
+        if (problem is null)
+            return Order.EveryMs;
+        Interlocked.Exchange(ref _owner, null)?.Dispose();
+        // A large copy that fails again and again must not keep the owner's disk busy.
+        var wastedMs = bytes == _bytes ? 0 : (Parts.Time.NowMs() - beganMs) * Math.Min(_failures, 10);
+        return Math.Min(RetryMsMax, RetryMs << Math.Min(_failures - 1, 10)) + Math.Min(wastedMs, WastedMsMax);
+    }
+
+    private async Task CopyAsync(StandbyOrder order)
+    {
+        Parts.Volumes.Pool.Open();
+        var request = new CopyRequest { Unused = order.Handover > 0, Volumes = { order.Volumes.Select(Known) } };
+        var owner = _owner ??= await ConnectAsync(order);
+        var asked = Parts.Now();
+        await owner.WriteAsync(request, Ended);
+        var answer = await owner.ReadAsync(CopyAnswer.Parser, Ended);
+        if (answer.Error.Length > 0)
+            throw new IOException($"the owner sends no copy: {ShortText.Line(answer.Error, ShortText.MessageMost)}");
+        using var pin = Parts.Snapshots.Pin(answer.Snapshot);
+        foreach (var volume in request.Volumes.Where(volume => !volume.Snapshots.Contains(answer.Snapshot)))
+            await ReceiveAsync(owner, volume.Name, answer.Snapshot);
+        Commit(order, answer.Snapshot, asked.ClusterMs);
+        (_received, _rejected) = (new(answer.Snapshot, asked, order.Handover), 0);
+    }
+
+    private async Task<CopyConnection> ConnectAsync(StandbyOrder order)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ended);
+        limit.CancelAfter(TimeSpan.FromMilliseconds(PullMs));
+        var peer = order.Owner ?? throw new IOException("the owner is not connected, or its image port is closed");
+        return await CopyConnection.ConnectAsync(
+            await PeerConnection.OpenTunnelAsync(peer, limit.Token), Parts.Identity(), order.PeerId, limit.Token);
+    }
+
+    // If btrfs rejects the changes repeatedly, only a whole copy helps. It arrives beside the last good one.
+    private KnownSnapshots Known(OrderedVolume volume) => new()
+    {
+        Name = volume.Name, Epoch = volume.Epoch,
+        Snapshots =
+        {
+            _rejected % (FailuresMost + 1) == FailuresMost ? []
+            : _owner is not null && _received is { } last ? [last.Snapshot]
+            : Parts.Snapshots.List(volume.Name).Select(snapshot => snapshot.Name),
+        },
+    };
+
+    private async Task ReceiveAsync(CopyConnection owner, string volume, string snapshot)
+    {
+        var stream = owner.ReadStreamAsync(count => Interlocked.Add(ref _bytes, count), Ended);
+        try
+        {
+            if (Parts.Snapshots.Has(volume, snapshot))
+                await stream.CountAsync(Ended);
+            else
+                await Parts.Snapshots.ReceiveAsync(volume, snapshot, stream, Ended);
+        }
+        catch (PoolToolException)
+        {
+            _rejected++;
+            throw;
+        }
+    }
+
+    // The time of an unchanged copy is saved only now and then, so that an idle volume causes nearly no writes.
+    private void Commit(StandbyOrder order, string snapshot, long freshMs)
+    {
+        if (!Names.All(name => Parts.Snapshots.Has(name, snapshot)))
+            throw new IOException($"snapshot {snapshot} was deleted meanwhile");
+        var copies = order.Volumes.ToDictionary(v => v.Name, v => new GoodCopy(v.Epoch, snapshot, freshMs));
+        if (copies.Any(next => Parts.Volumes.Copies.Find(next.Key) is not { } saved
+            || saved with { FreshMs = freshMs } != next.Value || Math.Abs(freshMs - saved.FreshMs) > SaveMs))
+            Parts.Volumes.Copies.Commit(copies);
+    }
+
+    private sealed record Received(string Snapshot, AnswerTime Asked, ulong Handover);
+}

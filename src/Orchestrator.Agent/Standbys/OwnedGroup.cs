@@ -1,0 +1,92 @@
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>Makes the snapshots of volumes that this node owns, and sends them to their standby.</summary>
+internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : GroupWorker(parts, order)
+{
+    private const long AloneMs = 10_000, RetryMs = 1000;
+
+    private readonly Lock _lock = new();
+    private Task<string> _taking = Task.FromResult("");
+    private string? _last;
+    private long _takenMs = long.MinValue;
+    private Action? _abort;
+
+    /// <summary>The snapshots from which the next transfer can send only the changes.</summary>
+    public IReadOnlyList<string> Bases { get; private set; } = [];
+
+    /// <summary>Ends the transfer, so that its snapshots can be deleted.</summary>
+    public void Abort() => _abort?.Invoke();
+
+    public async Task AnswerAsync(CopyConnection standby, CopyRequest request)
+    {
+        var snapshot = "";
+        if ((FindUser(request) ?? await StandbyParts.TryAsync(async () => snapshot = await TakeAsync())) is { } error)
+        {
+            await standby.WriteAsync(new CopyAnswer { Error = error }, Ended);
+            return;
+        }
+        using var pin = Parts.Snapshots.Pin(snapshot);
+        Bases = [snapshot, .. request.Volumes.Select(ParentOf).OfType<string>()];
+        _abort = standby.Dispose;
+        await standby.WriteAsync(new CopyAnswer { Snapshot = snapshot }, Ended);
+        foreach (var volume in request.Volumes.Where(volume => !volume.Snapshots.Contains(snapshot)))
+        {
+            var parent = ParentOf(volume);
+            using var parentPin = Parts.Snapshots.Pin(parent ?? "");
+            await Parts.Snapshots.SendAsync(
+                volume.Name, snapshot, parent, stream => standby.WriteStreamAsync(stream, Ended), Ended);
+            await standby.EndStreamAsync(Ended);
+        }
+        _abort = null;
+    }
+
+    // The history goes on while no standby asks for snapshots.
+    protected override Task RunAsync() => RepeatAsync(async () =>
+    {
+        var isDue = Parts.Time.NowMs() >= _takenMs + Math.Max(AloneMs, Order.EveryMs + RetryMs);
+        Note(await StandbyParts.TryAsync(async () =>
+        {
+            await (isDue ? TakeAsync() : Task.CompletedTask);
+            Parts.Volumes.Pool.CheckRoom();
+        }));
+        return RetryMs;
+    });
+
+    private string? FindUser(CopyRequest request) => !request.Unused ? null
+        : Names.SelectMany(name => VolumeUsers.Of(Parts.Engine, name))
+            .Select(user => $"container {user.Id} still uses the volume").FirstOrDefault();
+
+    private string? ParentOf(KnownSnapshots volume) =>
+        volume.Snapshots.LastOrDefault(snapshot => Parts.Snapshots.Has(volume.Name, snapshot));
+
+    private Task<string> TakeAsync()
+    {
+        lock (_lock)
+            return _taking = TakeAfterAsync(_taking);
+    }
+
+    private async Task<string> TakeAfterAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        foreach (var volume in Order.Volumes)
+            Settle(volume);
+        _last ??= Parts.Snapshots.List(Names[0]).LastOrDefault(snapshot => snapshot.Kind.Length == 0)?.Name ?? "";
+        _last = await new GroupSnapshot(Parts.Engine, Names).TakeAsync(_last, Ended);
+        _takenMs = Parts.Time.NowMs();
+        return _last;
+    }
+
+    private void Settle(OrderedVolume volume)
+    {
+        Parts.Volumes.Settle(volume.Name, volume.Arrival);
+        if (!Parts.Volumes.IsPooled(volume.Name))
+            throw new IOException($"volume {volume.Name} moves into the pool at the next start of its services"
+                + (Parts.Volumes.ObstacleOf(volume.Name) is { } obstacle ? $"; the last attempt failed: {obstacle}"
+                    : ""));
+        Parts.Volumes.Pool.Open();
+    }
+}

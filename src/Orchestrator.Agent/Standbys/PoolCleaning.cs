@@ -1,0 +1,106 @@
+using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>Deletes snapshots by their age, and earlier if the pool needs room. A snapshot with unsent data and the
+/// last good copy of a standby always stay.</summary>
+internal sealed class PoolCleaning(StandbyParts parts)
+{
+    private const long FreeOfChargeBytes = 4L << 30, MeasureMs = 60_000;
+    private const int DataFactor = 3;
+
+    private Dictionary<string, long> _spareSince = [];
+    private (long Bytes, long AtMs) _data;
+
+    private SnapshotStore Snapshots => parts.Snapshots;
+
+    public void Thin(StandbyOrders orders, IReadOnlyList<OwnedGroup> owned)
+    {
+        var nowMs = parts.Time.NowMs();
+        _spareSince = orders.Spare.Keys.ToDictionary(name => name, name => _spareSince.GetValueOrDefault(name, nowMs));
+        foreach (var order in orders.Owned.Concat(orders.Followed))
+            foreach (var volume in order.Volumes)
+                Thin(volume.Name, order.KeepMs, [.. owned.SelectMany(group => group.Bases)]);
+        foreach (var (volume, keepMs) in orders.Spare)
+            if (nowMs - _spareSince[volume] > keepMs)
+                DeleteSpare(volume);
+            else
+                Thin(volume, keepMs, []);
+        foreach (var volume in Snapshots.Volumes)
+            Snapshots.DeleteUnfinished(volume);
+    }
+
+    /// <summary>Deletes a few snapshots if room is short. The kernel frees it later, so the next call goes
+    /// on.</summary>
+    public void MakeRoom(StandbyOrders orders, IReadOnlyList<OwnedGroup> owned)
+    {
+        var isTight = parts.Volumes.Pool.IsTight;
+        if (!isTight && !IsOverBudget())
+            return;
+        HashSet<string> bases = [.. owned.SelectMany(group => group.Bases)];
+        if (DeleteOldest(bases) == 0 && isTight && orders.Spare.Keys.Except(orders.Unknown).Sum(DeleteSpare) == 0
+            && parts.Volumes.Pool.IsNearlyFull)
+            foreach (var group in owned)
+                GiveUpBases(group);
+        parts.Volumes.Pool.Sync();
+    }
+
+    private void Thin(string volume, long keepMs, HashSet<string> bases)
+    {
+        var (all, nowMs) = (Snapshots.List(volume), parts.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var regular = all.Where(snapshot => snapshot.Kind.Length == 0).ToList();
+        var thinned = from pair in regular.Zip(regular.Skip(1))
+                      where !SnapshotThinning.Stays(pair.First.AtMs, pair.Second.AtMs, nowMs, keepMs)
+                      select pair.First;
+        var expired = all.Where(snapshot => snapshot.Kind == PoolSnapshot.Replaced && nowMs - snapshot.AtMs > keepMs);
+        Delete(volume, thinned.Concat(expired).Where(snapshot => !bases.Contains(snapshot.Name)));
+    }
+
+    // The volume with the most snapshots changes most often, so it has probably taken the room.
+    private int DeleteOldest(HashSet<string> bases) =>
+        (from volume in Snapshots.Volumes
+         let old = Deletable(volume).SkipLast(1).Where(snapshot => !bases.Contains(snapshot.Name)).ToList()
+         orderby old.Count descending
+         select old.Where(snapshot => Snapshots.Delete(volume, snapshot.Name)).Take(1 + old.Count / 8).Count())
+        .FirstOrDefault(deleted => deleted > 0);
+
+    // The standby then needs a whole copy, but the service keeps its room.
+    private void GiveUpBases(OwnedGroup group)
+    {
+        group.Abort();
+        foreach (var volume in group.Names.Where(name => Directory.Exists(parts.Volumes.PathOf(name))))
+            Delete(volume, Deletable(volume).Where(snapshot => !parts.Volumes.IsUnchanged(volume, snapshot.Name)));
+    }
+
+    private int DeleteSpare(string volume)
+    {
+        parts.Volumes.Copies.Forget(volume);
+        var deleted = Delete(volume, Deletable(volume));
+        if (Snapshots.List(volume).Count == 0)
+            Snapshots.DeleteAll(volume);
+        return deleted;
+    }
+
+    private IEnumerable<PoolSnapshot> Deletable(string volume) =>
+        Snapshots.List(volume).Where(snapshot => snapshot.Kind != PoolSnapshot.Unsent);
+
+    private int Delete(string volume, IEnumerable<PoolSnapshot> snapshots) =>
+        snapshots.Count(snapshot => Snapshots.Delete(volume, snapshot.Name));
+
+    // A file that grows would otherwise fill the disk with the history of a small, busy volume.
+    private bool IsOverBudget()
+    {
+        bool IsOver() => parts.Volumes.Pool.TakenBytes > FreeOfChargeBytes + DataFactor * _data.Bytes;
+        if (!IsOver() || parts.Time.NowMs() - _data.AtMs < MeasureMs)
+            return false;
+        _data.AtMs = parts.Time.NowMs();
+        var copies = Snapshots.Volumes.Where(volume => !parts.Volumes.IsPooled(volume))
+            .Select(volume => Directory.GetDirectories(Snapshots.DirectoryOf(volume)).Max(StringComparer.Ordinal));
+        _data.Bytes = copies.OfType<string>().Append(parts.Volumes.Pool.LiveDirectory).Sum(FileTree.SizeBytes);
+        return IsOver();
+    }
+}

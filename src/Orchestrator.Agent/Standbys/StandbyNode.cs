@@ -1,0 +1,140 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.Reporting;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>Carries out the leader's orders for volumes with a standby, and reports on them. The disk is read only in
+/// its own loops, so that a slow pool delays no heartbeat.</summary>
+internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
+{
+    private const int GrowMs = 250, RoomMs = 1000, ThinMs = 5000, TendMs = 60_000, ReportMs = 1000;
+
+    private readonly Channel<bool> _ordered = NewSignal(), _changed = NewSignal();
+    private readonly ConcurrentDictionary<string, string> _troubles = new(StringComparer.Ordinal);
+    private volatile StandbyOrders _orders = new();
+    private volatile IReadOnlyList<OwnedGroup> _owned = [];
+    private volatile IReadOnlyList<FollowedGroup> _followed = [];
+    private volatile IReadOnlyList<PooledVolume> _stored = [];
+
+    public IEnumerable<string> Troubles => _troubles.Values.Distinct().Select(text => $"the pool fails: {text}");
+
+    /// <summary>The digests of the images that this node needs after a failover.</summary>
+    public IEnumerable<string> Images => _orders.Followed.SelectMany(o => o.Images).Select(image => image.ImageDigest);
+
+    public void Apply(StandbyOrders orders)
+    {
+        _orders = orders;
+        _ordered.Writer.TryWrite(true);
+    }
+
+    public StandbyReport Report() => new() { Volumes = { _stored.Select(Describe) } };
+
+    /// <summary>Runs until it is cancelled. Only <paramref name="user"/> may connect to the socket.</summary>
+    public async Task RunAsync(string socketPath, uint user, CancellationToken stop)
+    {
+        var (pool, cleaning) = (parts.Volumes.Pool, new PoolCleaning(parts));
+        var server = new CopyServer(parts, () => _owned);
+        // Most nodes never have such a volume, and need none of the loops.
+        if (!pool.Exists)
+            await _ordered.Reader.WaitToReadAsync(stop);
+        await Task.WhenAll(
+            RepeatAsync("serve", ThinMs, () => server.RunAsync(socketPath, user, stop), null, stop),
+            RepeatAsync("orders", ReportMs, FollowOrdersAsync, _ordered, stop),
+            RepeatAsync("report", ReportMs, () => Task.Run(ReadStored, stop), _changed, stop),
+            TendAsync("grow", GrowMs, () => pool.Grow(), stop), TendAsync("file", TendMs, pool.TendFile, stop),
+            TendAsync("room", RoomMs, () => cleaning.MakeRoom(_orders, _owned), stop),
+            TendAsync("thin", ThinMs, () => cleaning.Thin(_orders, _owned), stop));
+        await Task.WhenAll(_owned.Concat<GroupWorker>(_followed).Select(worker => worker.DisposeAsync().AsTask()));
+        stop.ThrowIfCancellationRequested();
+    }
+
+    private Task TendAsync(string name, int periodMs, Action step, CancellationToken stop) => RepeatAsync(
+        name, periodMs, () => parts.Volumes.Pool.IsOpen ? Task.Run(step, stop) : Task.CompletedTask, null, stop);
+
+    private async Task RepeatAsync(
+        string name, int periodMs, Func<Task> step, Channel<bool>? signal, CancellationToken stop)
+    {
+        for (var hadFailed = false; !stop.IsCancellationRequested;)
+        {
+            var problem = await StandbyParts.TryAsync(step);
+            // A single failure can come from a snapshot that another loop has just deleted.
+            if (problem is not null && hadFailed)
+                _troubles[name] = problem;
+            else
+                _troubles.TryRemove(name, out _);
+            hadFailed = problem is not null;
+            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            pause.CancelAfter(periodMs);
+            await (signal?.Reader.ReadAsync(pause.Token).AsTask()
+                ?? Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, pause.Token))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task FollowOrdersAsync()
+    {
+        var orders = _orders;
+        _followed = await UpdateAsync(_followed, orders.Followed, order => new(parts, order, NoteChange));
+        _owned = await UpdateAsync(_owned, orders.Owned, order => new(parts, order));
+        foreach (var retired in orders.Retired)
+            parts.Volumes.Retire(retired.Name, retired.Arrival, retired.Snapshot);
+        NoteChange();
+    }
+
+    // Old workers end first, so that none of them can record a copy after its successor.
+    private static async Task<IReadOnlyList<T>> UpdateAsync<T>(
+        IReadOnlyList<T> workers, IEnumerable<StandbyOrder> orders, Func<StandbyOrder, T> create)
+        where T : GroupWorker
+    {
+        await Task.WhenAll(workers.Where(w => !orders.Any(w.Continues)).Select(w => w.DisposeAsync().AsTask()));
+        var next = new List<T>();
+        foreach (var order in orders)
+        {
+            var known = workers.FirstOrDefault(worker => worker.Continues(order));
+            next.Add(known ?? create(order));
+            if (known is null)
+                next[^1].Start();
+            else
+                known.Update(order);
+        }
+        return next;
+    }
+
+    private void NoteChange() => _changed.Writer.TryWrite(true);
+
+    private void ReadStored()
+    {
+        var names = _owned.Concat<GroupWorker>(_followed).SelectMany(w => w.Names).Union(parts.Snapshots.Volumes);
+        _stored = [.. names.Take(StandbyCheck.VolumesMost).Select(Read)];
+        reportChanged();
+    }
+
+    private PooledVolume Read(string name)
+    {
+        var info = parts.Volumes.Find(name);
+        var unsent = parts.Snapshots.List(name).Where(snapshot => snapshot.Kind == PoolSnapshot.Unsent);
+        var volume = new PooledVolume
+        {
+            Name = name, HasFiles = info is not null, Arrival = info?.Arrival ?? "",
+            NeedsStop = parts.Volumes.ObstacleOf(name) == VolumeStore.InUse && !parts.Volumes.IsPooled(name),
+            Unsent = { unsent.TakeLast(StandbyCheck.UnsentMost).Select(snapshot => snapshot.Name) },
+        };
+        if (parts.Volumes.Copies.Find(name) is { } copy && parts.Snapshots.Has(name, copy.Snapshot))
+            (volume.Epoch, volume.Snapshot, volume.FreshMs) = (copy.Epoch, copy.Snapshot, copy.FreshMs);
+        return volume;
+    }
+
+    private PooledVolume Describe(PooledVolume stored)
+    {
+        var volume = stored.Clone();
+        volume.Problem = _owned.FirstOrDefault(group => group.Names.Contains(volume.Name))?.Problem ?? "";
+        _followed.FirstOrDefault(group => group.Names.Contains(volume.Name))?.Describe(volume);
+        return volume;
+    }
+
+    private static Channel<bool> NewSignal() => Channel.CreateBounded<bool>(1);
+}

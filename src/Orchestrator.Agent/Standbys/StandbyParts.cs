@@ -1,0 +1,39 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>The parts of an agent that volumes with a standby need.</summary>
+internal sealed record StandbyParts(ContainerEngine Engine, TimeProvider Time, ILogger Logger)
+{
+    public VolumeStore Volumes => Engine.Volumes;
+
+    public SnapshotStore Snapshots => Engine.Volumes.Snapshots;
+
+    public required Func<Credentials> Identity { get; init; }
+
+    /// <summary>Returns the time of this machine, and a time that the cluster has surely reached.</summary>
+    public required Func<AnswerTime> Now { get; init; }
+
+    public required Func<ImagePull, CancellationToken, Task> Pull { get; init; }
+
+    /// <summary>Returns the message of a failure, or null. No trouble with a standby may end the agent.</summary>
+    public static async Task<string?> TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await Task.Run(work);
+            return null;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return e is OperationCanceledException or EndOfStreamException ? "the other node does not answer"
+                : e.Message;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>Keeps replicas away from several volumes that must change in a single step.</summary>
+internal sealed class VolumeHolds(VolumeProposals changes, ReplicatedStore store) : IAsyncDisposable
+{
+    private readonly List<VolumeHold> _holds = [];
+
+    public async Task TakeAsync(
+        IEnumerable<string> volumes, Node node, string reason, bool stop, CancellationToken cancellation)
+    {
+        foreach (var volume in volumes)
+            _holds.Add(await VolumeHold.TakeAsync(changes, store, volume, node, reason, stop, cancellation));
+    }
+
+    /// <summary>Proposes operations that end all holds.</summary>
+    public async Task EndAsync(IReadOnlyList<Operation> operations)
+    {
+        await changes.ProposeAsync(operations);
+        _holds.Clear();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var hold in _holds)
+            await hold.DisposeAsync();
+    }
+}

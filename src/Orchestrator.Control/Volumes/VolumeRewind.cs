@@ -1,0 +1,141 @@
+using System.Globalization;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Users;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>Restores volumes from their snapshots. The volumes of a group go back to the same moment together.
+/// </summary>
+internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, Leader leader, SnapshotCatalog catalog)
+{
+    public async Task RunAsync(
+        RewindVolumeRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
+        CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        await store.ReadBarrierAsync(stop.Token);
+        var (parts, progress) = (await PlanAsync(request, caller, stop.Token), new TransferProgress(responses));
+        var streams = new VolumeStreams(work.Streams);
+        try
+        {
+            foreach (var part in parts)
+                await CopyAsync(streams, part, progress, stop.Token);
+            await SwitchAsync(new(proposals, work, caller.Actor), streams, parts, request.Stop, stop.Token);
+        }
+        catch when (!work.Lost.IsCancellationRequested)
+        {
+            await TellAsync(streams, parts, VolumeVerb.VolumeDecline);
+            throw;
+        }
+        await TellAsync(streams, parts, VolumeVerb.VolumeSettle);
+        var others = string.Concat(parts.Skip(1).Select(part => $", and so has {part.Place.Volume}"));
+        await progress.EndAsync(
+            $"on {parts[0].Place.Node.Hostname} has the files of {Time(parts[0].Snapshot.AtMs)}{others}", new(), "",
+            stop.Token);
+    }
+
+    private async Task<List<Part>> PlanAsync(RewindVolumeRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var names = NamesOf(request, caller);
+        var found = await Task.WhenAll(names.Select(name => catalog.FindAsync(name, cancellation)));
+        // A volume that was added to the group later has nothing to go back to, and stays as it is.
+        var atMs = found[0].Find(f => f.Snapshot.Name == request.Snapshot).Snapshot?.AtMs ?? request.AtMs;
+        var old = names.Zip(found).Where((v, i) => i == 0 || CreatedMs(v.First) <= atMs).ToList();
+        (names, found) = (old.ConvertAll(v => v.First), [.. old.Select(v => v.Second)]);
+        var chosen = SnapshotChoice.Choose(request, [.. found.Select(list => list.ConvertAll(f => f.Snapshot))])
+            ?? throw Refusals.NotFound(Missing(request, names, found[0].FirstOrDefault().Snapshot));
+        return
+        [
+            .. names.Select((name, i) => PartOf(
+                request, name, chosen[i], [.. found[i].Where(f => f.Snapshot.Equals(chosen[i])).Select(f => f.Node)])),
+        ];
+    }
+
+    private long CreatedMs(string name) => VolumeLookup.Volume(store.State, name).Copies.Min(copy => copy.CreatedMs);
+
+    private List<string> NamesOf(RewindVolumeRequest request, Caller caller)
+    {
+        var name = VolumeLookup.Volume(store.State, request.Name).Name;
+        if (request.To.Length > 0 && VolumeLookup.NameOf(request.To) is var to
+            && (to == name || !char.IsAsciiLetterOrDigit(to[0]) || Names.ResourceError(to) is not null))
+            throw Refusals.Invalid(
+                $"--to: got \"{request.To}\"; expected the name of another volume, such as test_data");
+        if (request.To.Length > 0 || StandbyGroups.Find(store.State, name) is not { } group)
+            return [name];
+        VolumeLookup.CheckRight(caller, Right.Own, group);
+        return [.. group.Volumes.Select(volume => volume.Name).OrderBy(other => other != name)];
+    }
+
+    private static string Missing(RewindVolumeRequest request, List<string> names, KeptSnapshot? oldest) =>
+        $"volume {string.Join(" with ", names)} has " + (oldest is null ? "no snapshots; x-orc-standby makes them"
+            : request.Snapshot.Length > 0 ? $"no snapshot '{request.Snapshot}'; `orc volume history` lists them"
+            : $"no snapshot from {Time(request.AtMs)} or before; the oldest is from {Time(oldest.AtMs)}");
+
+    private static string Time(long atMs) => DateTimeOffset
+        .FromUnixTimeMilliseconds(Math.Clamp(atMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()))
+        .ToString("u", CultureInfo.InvariantCulture);
+
+    // A new volume is made beside its snapshot, where it needs no room. The standby has less to do than the owner.
+    private Part PartOf(RewindVolumeRequest request, string name, KeptSnapshot snapshot, List<Node> holders)
+    {
+        var (state, target) = (store.State, request.To.Length > 0 ? request.To : name);
+        var nearby = holders.MinBy(n => (n.Availability, state.Volumes[name].Copies.Any(c => c.NodeId == n.Id)))!;
+        var node = request.Node.Length == 0 && VolumeLookup.Find(state, target) is null ? nearby.Id : request.Node;
+        var place = RestorePlace.Of(state, new() { Name = target, Node = node });
+        return new(name, snapshot, holders.Find(n => n.Id == place.Node.Id) ?? nearby, place);
+    }
+
+    private static async Task CopyAsync(
+        VolumeStreams streams, Part part, TransferProgress progress, CancellationToken cancellation)
+    {
+        var call = new VolumeCall { Name = part.Volume, Snapshot = part.Snapshot.Name, Arrival = part.Arrival };
+        await progress.BeginAsync($"reads snapshot {call.Snapshot} on {part.Source.Hostname}", cancellation);
+        if (part.Source.Id == part.Place.Node.Id)
+            await streams.AskAsync(part.Source, new(call) { Verb = VolumeVerb.VolumeClone }, cancellation);
+        else
+            // The copy gets the name of its arrival, so that the volume can stay in use until the switch.
+            await new NodeToNode(streams, part.Source, part.Place.Node, progress) { Name = part.Arrival }
+                .RunAsync(call, part.Arrival, () => Task.CompletedTask, cancellation);
+    }
+
+    private async Task SwitchAsync(
+        VolumeProposals changes, VolumeStreams streams, List<Part> parts, bool stop, CancellationToken cancellation)
+    {
+        await using var holds = new VolumeHolds(changes, store);
+        foreach (var (volume, node, replaced) in parts.Select(part => part.Place))
+        {
+            if (replaced is not null)
+                await holds.TakeAsync([volume], replaced, "is being restored", stop, cancellation);
+            await streams.AskAsync(
+                node, new() { Name = volume, Verb = VolumeVerb.VolumeMeasure, Unused = true }, cancellation);
+        }
+        await holds.EndAsync([.. parts.Select(part => Switch(part.Place, part.Arrival))]);
+    }
+
+    private static Operation Switch(RestorePlace place, string arrival) =>
+        place.Replaces is { } old && old.Id != place.Node.Id
+            ? new()
+            {
+                ReleaseVolume = new()
+                {
+                    Name = place.Volume, NodeId = old.Id, MovedTo = place.Node.Id, Arrival = arrival,
+                },
+            }
+            : new() { PutVolume = new() { Name = place.Volume, NodeId = place.Node.Id, Arrival = arrival } };
+
+    private static Task<string?[]> TellAsync(VolumeStreams streams, List<Part> parts, VolumeVerb verb) => Task.WhenAll(
+        parts.Select(part => VolumeTransfers.TryAskAsync(
+            streams, part.Place.Node, new() { Name = part.Place.Volume, Verb = verb, Arrival = part.Arrival })));
+
+    private sealed record Part(string Volume, KeptSnapshot Snapshot, Node Source, RestorePlace Place)
+    {
+        public string Arrival { get; } = Guid.NewGuid().ToString("N");
+    }
+}

@@ -1,0 +1,59 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Agent.Standbys;
+using Orchestrator.Control.Certificates;
+using Orchestrator.Model;
+using Orchestrator.Tests.Engine.Containers;
+using Orchestrator.Transport;
+using Xunit;
+
+namespace Orchestrator.Tests.Agent.Standbys;
+
+/// <summary>Only the owner can send a copy, and only the standby can get one.</summary>
+public sealed class CopyServerTests
+{
+    private readonly CertificateAuthority _authority = CertificateAuthority.Create("c");
+
+    [Theory]
+    [InlineData("standby", 7, "the data of volume data should be on this machine")]
+    [InlineData("standby", 6, "does not know this node")]
+    [InlineData("other", 7, "does not know this node")]
+    public async Task The_owner_looks_for_the_volume_only_for_the_standby_of_its_epoch(
+        string caller, ulong epoch, string answer) => Assert.Contains(answer, await AskAsync("owner", caller, epoch));
+
+    [Fact]
+    public Task A_standby_refuses_a_node_that_is_not_the_owner() =>
+        Assert.ThrowsAsync<System.Security.Authentication.AuthenticationException>(
+            () => AskAsync("other", "standby", 7));
+
+    private Credentials Node(string id) => _authority.Issue(Role.Agent, id, DateTimeOffset.UtcNow);
+
+    private async Task<string> AskAsync(string answering, string caller, ulong epoch)
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        using var stop = new CancellationTokenSource(Wait.Limit);
+        var parts = new StandbyParts(lab.Engine, TimeProvider.System, NullLogger.Instance)
+        {
+            Identity = () => Node(answering), Now = () => default, Pull = (_, _) => Task.CompletedTask,
+        };
+        var order =
+            new StandbyOrder { PeerId = "standby", Volumes = { new OrderedVolume { Name = "data", Epoch = 7 } } };
+        await using var owned = new OwnedGroup(parts, order);
+        var path = Path.Combine(lab.Options.RunDirectory, "copies.sock");
+        _ = new CopyServer(parts, () => [owned]).RunAsync(path, 0, stop.Token);
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), stop.Token);
+            using var owner = await CopyConnection.ConnectAsync(
+                new NetworkStream(socket), Node(caller), "owner", stop.Token);
+            await owner.WriteAsync(
+                new CopyRequest { Volumes = { new KnownSnapshots { Name = "data", Epoch = epoch } } }, stop.Token);
+            return (await owner.ReadAsync(CopyAnswer.Parser, stop.Token)).Error;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+    }
+}

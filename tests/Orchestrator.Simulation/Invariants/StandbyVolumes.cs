@@ -1,0 +1,75 @@
+using Orchestrator.Engine.Containers;
+using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Simulation.Machines;
+using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Servers;
+
+namespace Orchestrator.Simulation.Invariants;
+
+/// <summary>A volume with a standby has its writers on one machine. A failover loses no more than the file allows, and
+/// a handover loses nothing. The checks use the true time and the containers on the machines.</summary>
+internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(cluster)
+{
+    private readonly Dictionary<(string Machine, string Volume), long> _writtenMs = [];
+
+    private IEnumerable<(string Machine, string Volume)> Writers =>
+        from machine in Cluster.Machines
+        from container in machine.Running
+        where container.State == ContainerState.Running
+        from volume in SimulatedPool.VolumesOf(container.Assignment)
+        select (machine.Name, volume);
+
+    public override void Started(SimulatedMachine machine, Assignment assignment) => Check();
+
+    public override void Check()
+    {
+        if (!Cluster.HasStandbys)
+            return;
+        foreach (var writers in Writers.Distinct().GroupBy(writer => writer.Volume))
+            _writtenMs[writers.Count() == 1 ? writers.First() : throw Violation(
+                $"{writers.Key} has writers on {string.Join(" and ", writers.Select(w => w.Machine))}")] =
+                Cluster.Time.NowMs;
+    }
+
+    public override void Applied(ClusterState before, LogEntry entry)
+    {
+        foreach (var change in entry.Change.Operations.Select(o => o.ChangeStandby).Where(c => c?.Promote is not null))
+            foreach (var volume in entry.Result.Refusal is null ? change.Volumes : [])
+                CheckLoss(before.Volumes[volume.Name], change);
+    }
+
+    public override IEnumerable<string> Unsettled() =>
+        from each in StandbyGroups.Of(Cluster.Log.Newest)
+        let wrong = Cluster.Log.Leader?.Work is { } work ? Wrong(each, work.Standbys()) : "no server leads"
+        where wrong is not null
+        select $"{each.Names} on {each.OwnerId}: {wrong}";
+
+    private void CheckLoss(Volume volume, ChangeStandby change)
+    {
+        var copy = volume.Copies.Single(c => c.NodeId == change.OwnerId);
+        var lostMs = _writtenMs.GetValueOrDefault((change.OwnerId, volume.Name)) - long.Parse(change.Promote.Snapshot);
+        var allowedMs = copy.Held.Length > 0 ? 0 : copy.Standby.Policy.MaxLossMs;
+        Cluster.Trace.Write(
+            change.Promote.NodeId, $"takes over {volume.Name}, and {lostMs} of {allowedMs} ms are lost");
+        if (lostMs > allowedMs || (copy.Held.Length == 0 && allowedMs == 0))
+            throw Violation($"{volume.Name} loses {lostMs} ms, and may lose {allowedMs} ms");
+    }
+
+    private string? Wrong(StandbyGroup group, StandbyFacts facts)
+    {
+        if (!group.IsOwnerReady)
+            return StandbyPlan.FailoverObstacle(group, facts) is null ? "its failover is due" : null;
+        if (Cluster.Machine(group.OwnerId)!.WasWiped)
+            return null;
+        var hasPlace = group.State.Ranking.Any(rank => rank.NodeId != group.OwnerId);
+        return group.Held.Length > 0 ? group.Held
+            : hasPlace && facts.CopyOn(group.Record.NodeId, group) is null ? "it has no copy"
+            : group.MustLeave ? hasPlace ? "it does not leave" : null
+            : group.Members.Any(m => m.Slot <= m.Service.Spec.Replicas && IsGood(m.Service))
+                && !group.Users.Any(user => user.IsServing()) ? "nothing serves" : null;
+    }
+
+    private static bool IsGood(Service service) =>
+        SimulatedProgram.KindOf(service.Spec.Container.Image) == SimulatedProgram.Good;
+}
