@@ -96,6 +96,11 @@ bench-history: ## The dashboard's first page, the size of the history, a search 
 	@scripts/setup.sh test
 	@scripts/bench-history.sh
 
+.PHONY: bench-volume
+bench: bench-volume
+bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
+	@scripts/bench-volume.sh
+
 bench-scale: ## Placements, one change, memory and a million containers on 5,000 nodes, of the model alone
 	@scripts/bench-scale.sh
 

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Three servers and three agents, each a host of its own; a stack of two services; one machine lost; healed. KEEP=1 leaves it running.
+# Runs a stack of two services on three servers and three agents, and takes the power from two machines in turn.
+# KEEP=1 leaves it running.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 began=$SECONDS
 [ "$(id -u)" -eq 0 ] || { echo "demo: containers and network namespaces need root: sudo make demo" >&2; exit 1; }
 say() { printf '\n\033[1m[%3d s] %s\033[0m\n' $((SECONDS - began)) "$*"; }
 . scripts/sdk.sh
+. integration/checks.sh
 
 say "Making two images from Debian's packages, and compiling the programs (minutes at first, then cached)"
 scripts/setup.sh build
@@ -66,6 +68,23 @@ after=$(from_outside "http://10.99.0.$((10 + ${keeps_redis#agent})):8080/hits")
 say "Noticed after $(((noticed - lost) / 1000000)) ms, all replicas run again after $(((healed - lost) / 1000000)) ms; $before hits before, $after after: none forgotten"
 [ "$after" -ge "$before" ] || { echo "hits were forgotten" >&2; exit 1; }
 
+say "The machine $victim returns, and a standby has a copy of the volume"
+$lab heal "$dir" "$victim"
+$lab start "$dir" "$victim"
+await "return of $victim" eval "orc node ls | grep ' $victim .* ready '"
+await "copy" eval "orc volume ls | grep ' [0-2][.0-9]\{0,2\} s behind *\$'"
+orc volume ls
+
+say "Now $keeps_redis loses power, with redis and its volume"
+page=http://$(<"$dir/$victim/address"):8080 victim=$keeps_redis lost=$SECONDS
+$lab power-off "$dir" "$victim"
+await "answer" from_outside --fail --max-time 1 "$page/hits"
+orc volume ls
+from_outside "$page/"
+continued=$(from_outside "$page/hits")
+say "The standby has taken over after $((SECONDS - lost)) s, and the counter continues from $after to $continued"
+[ "$continued" -gt "$after" ] || fail "hits were forgotten"
+
 if [ -n "${KEEP:-}" ]; then
   say "Open the dashboard in a browser on this machine, and accept the cluster's own certificate"
   orc api enable --host 127.0.0.1 >/dev/null
@@ -78,7 +97,7 @@ if [ -n "${KEEP:-}" ]; then
   $lab orc $dir ps
   $lab orc $dir service scale hits/web 6
   $lab orc $dir logs -f web
-  $lab run $dir client curl -s http://10.99.0.11:8080/
+  $lab run $dir client curl -s $page/
   $lab start $dir $victim && $lab heal $dir $victim
   $lab down $dir            # when done
 EOF

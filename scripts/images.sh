@@ -78,7 +78,7 @@ fi
 
 make_nginx() { debian "$1" nginx-light; }
 # Not images: the disks of the emulated machines in scripts/test-v2.sh.
-machine=systemd,iproute2,nftables,libnftables1,procps,kmod,ca-certificates
+machine=systemd,iproute2,nftables,libnftables1,procps,kmod,ca-certificates,btrfs-progs
 make_guest() {
   debian "$1" "$machine,curl,docker-registry" \
     --customize-hook='rm "$1"/etc/systemd/system/*.wants/docker-registry.service'

@@ -7,6 +7,7 @@
 #     cluster               a cluster on three hosts (tests/cgroup-v2/cluster)
 #     paused                an agent whose machine is paused and resumed (tests/cgroup-v2/paused.sh)
 #     power                 a server whose machine loses its power (tests/cgroup-v2/power)
+#     standby               a standby and an owner of a volume that lose their power (tests/cgroup-v2/standby.sh)
 #     storage               NFS, SMB, AppArmor and the memory of all containers (tests/cgroup-v2/storage)
 # KERNEL=PACKAGE chooses another kernel of Debian's; VERBOSE=1 shows the guest's console.
 set -euo pipefail
@@ -198,8 +199,18 @@ paused() {
   count paused
 }
 
+standby() {
+  scripts/setup.sh test peers
+  prepare_guest standby
+  scripts/images.sh postgres
+  pack
+  ORC_BIN=$(realpath "$bin") tests/cgroup-v2/standby.sh \
+    "$kernel"/boot/vmlinuz-* "$work/initrd" "$work/disk.img" "$speed" >"$work/lines" 2>&1 || true
+  count standby
+}
+
 # The parts run in turn, because each emulated machine keeps two processors busy.
-[ $# -gt 0 ] || set -- bookworm runtime cluster paused power storage
+[ $# -gt 0 ] || set -- bookworm runtime cluster paused power standby storage
 for part in "$@"; do
   began=$SECONDS
   $part

@@ -27,7 +27,7 @@ export function shopWith(queue: string): object {
         volumes: ["data:/data"],
       }),
     },
-    volumes: { data: {} },
+    volumes: { data: { "x-orc-standby": true } },
   };
 }
 

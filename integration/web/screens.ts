@@ -42,6 +42,7 @@ async function visitAll(page: Page): Promise<void> {
   const screens = [
     ["logs", "logs?text=queue", "unknown host"],
     ["volumes", "volumes?volume=shop_data", "MiB"],
+    ["standby", "volumes", "s behind"],
     ["timeline", "timeline", "QUEUE"],
     ["machines", "machines", /\d KiB/],
     ["machine", "machine/agent1", "Disk space"],

@@ -45,3 +45,4 @@ services:
 
 volumes:
   data:
+    x-orc-standby: { max_loss: 20s }
