@@ -70,7 +70,7 @@ for host in $standby $owner; do
   fill_pool "$host"
   await "report of the full pool" eval "fill_pool $host; has_problem pair_a 'too full'"
   [ -n "$lag_ms" ] || fail "the last good copy is gone"
-  says "volume pair_a" orc doctor || fail "orc doctor does not name the volume"
+  await "finding" eval "fill_pool $host; says 'volume pair_a' orc doctor"
   db 'touch /a/idle' || true
   free_pool "$host"
   await_copy pair_a
