@@ -6,7 +6,6 @@ using Orchestrator.Agent.History;
 using Orchestrator.Agent.Http;
 using Orchestrator.Agent.Local;
 using Orchestrator.Agent.Local.Serving;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Registry;
@@ -21,6 +20,9 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
+using Orchestrator.Local;
+using Orchestrator.Local.Builds;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Sharing;
@@ -98,9 +100,11 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await RecoverAsync(around, replicas, local, dataPlane, logger);
         var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
+        var machine = new MachineUseCases(
+            local, listed.WithContainers, registries, options.Time, kept.Images, builder.Cache);
         await using var socket = await EngineSocket.StartAsync(
-            options.RunDirectory, new MachineUseCases(local, replicas, registries, options.Time, kept, builder.Cache),
-            builder, listed, new(files, kept), new(replicas, engine, logs, http, options), loggers);
+            options.RunDirectory, machine, builder, listed, new(files, kept),
+            new(replicas, engine, logs, http, options), loggers);
         var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
@@ -142,7 +146,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private EngineOptions OptionsForEngine() =>
         new(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent)
         {
-            MemoryBytes = Machine.Ceiling(options, Machine.MemoryBytes()),
+            MemoryBytes = Machine.Ceiling(options, MachineMemory.ReadBytes()),
             PoolBytes = options.PoolBytes,
             OomScore = OomScore.TryProtect() ? 0 : RaisedOomScore,
         };

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Runtime.InteropServices;
+using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent;
@@ -16,7 +17,7 @@ internal static class Machine
     public static NodeDescription Describe(AgentOptions options, IEnumerable<string>? servers = null)
     {
         var nanoCpus = options.NanoCpus > 0 ? options.NanoCpus : Environment.ProcessorCount * 1_000_000_000L;
-        var memory = options.MemoryBytes > 0 ? options.MemoryBytes : MemoryBytes();
+        var memory = options.MemoryBytes > 0 ? options.MemoryBytes : MachineMemory.ReadBytes();
         var address = options.Address ?? IPAddress.Loopback;
         var reservedNanoCpus = Math.Min(nanoCpus, options.ReservedNanoCpus ?? 0);
         var reservedMemory = Math.Min(memory, options.ReservedMemoryBytes ?? (options.MemoryBytes > 0 ? 0 : Reserve(memory)));
@@ -56,12 +57,6 @@ internal static class Machine
             LeastCeiling,
             Math.Min(machineBytes, options.MemoryBytes > 0 ? options.MemoryBytes : machineBytes) - reserved),
     };
-
-    public static long MemoryBytes()
-    {
-        var total = File.ReadLines("/proc/meminfo").First(l => l.StartsWith("MemTotal:", StringComparison.Ordinal));
-        return long.Parse(total.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
-    }
 
     // Returns the name that OCI images use for the architecture.
     private static string Architecture(Architecture architecture) => architecture switch

@@ -26,7 +26,8 @@ public sealed record JoinToken
     public static bool TryParse(string text, [NotNullWhen(true)] out JoinToken? token, [NotNullWhen(false)] out string? error)
     {
         var parts = text.Trim().Split('-');
-        token = parts is ["ORC", "1", "server" or "agent", var digest, var secret]
+        // `docker swarm join-token` prints the token with Swarm's prefix, because scripts search for that.
+        token = parts is ["ORC" or "SWMTKN", "1", "server" or "agent", var digest, var secret]
             && Base32.IsEncodingOf(digest, SHA256.HashSizeInBytes) && Base32.IsEncodingOf(secret, SecretBytes)
             ? new JoinToken(RoleNames.Parse(parts[2])!.Value, digest, secret)
             : null;

@@ -1,4 +1,6 @@
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local;
@@ -11,6 +13,9 @@ internal sealed class ReplicaList(ReplicaTable table, string nodeId, string host
 
     /// <param name="all">If true, replicas that have ended are listed, too.</param>
     public IEnumerable<Replica> Get(bool all) => table.All.Select(Describe).Where(r => all || r.IsLive());
+
+    public IEnumerable<NodeReplica> WithContainers() => table.All.Select(
+        runner => new NodeReplica(runner.Assignment, runner.Observed, runner.Container as Container, nodeId));
 
     private Replica Describe(ReplicaRunner runner)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Http;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Validation;
 
@@ -12,7 +13,7 @@ namespace Orchestrator.Agent.Networking;
 /// Applies the networks and endpoints that the leader assigned to this node, in an order that does not interrupt
 /// traffic. The assignments are saved in a file, so that a restarted agent needs no server.
 /// </summary>
-internal sealed class DataPlane : IDisposable
+internal sealed class DataPlane : IDataPlane, IDisposable
 {
     private volatile IReadOnlyList<string> _refused = [];
     private readonly IPAddress _underlay;
@@ -22,6 +23,7 @@ internal sealed class DataPlane : IDisposable
     private readonly NodeContainers _containers = new();
     private readonly GuestList _guests = new();
     private readonly KeptNetworks _kept;
+    private readonly SemaphoreSlim _planning = new(1, 1);
 
     /// <summary>Creates the data plane. It saves the assignments in the file <paramref name="path"/>. Other nodes send
     /// the traffic of containers to the address <paramref name="underlay"/> of this node.</summary>
@@ -32,9 +34,12 @@ internal sealed class DataPlane : IDisposable
         (_underlay, _table, _dns, _kept, Networks) = (underlay, table, dns, new(path), networks);
         Publisher = new(_assigned, _containers, _guests, networks, table, dns, http, ipv6);
         Drainer = new(networks, table);
+        Bridges = new(Path.Combine(Path.GetDirectoryName(path)!, "bridge-networks"));
     }
 
     public NodeNetworks Networks { get; }
+
+    public BridgeNetworks Bridges { get; }
 
     public EndpointPublisher Publisher { get; }
 
@@ -94,6 +99,7 @@ internal sealed class DataPlane : IDisposable
         string[] services = [.. all.SelectMany(AssignedNetworks.NamedIn).Distinct(StringComparer.Ordinal)];
         if (!plan && services.Length == 0)
             return false;
+        await _planning.WaitAsync(CancellationToken.None);
         try
         {
             await ApplyAsync(all, plan, services, cancellationToken);
@@ -102,6 +108,10 @@ internal sealed class DataPlane : IDisposable
         {
             _kept.NoteMissed();
             throw;
+        }
+        finally
+        {
+            _planning.Release();
         }
         _kept.Save(NodeNumber, all, _assigned);
         return true;
@@ -128,12 +138,35 @@ internal sealed class DataPlane : IDisposable
         await Publisher.PublishAsync(whole: false, [], []);
     }
 
-    /// <summary>Publishes the ports and names of a container that a user started on this node with `orc run`. The first
-    /// of the <paramref name="names"/> is the container's own, and the others are aliases.</summary>
-    public Task PublishLocalAsync(Attachment attachment, IReadOnlyList<HostPort> ports, IReadOnlyList<string> names)
+    public async Task ChangeBridgesAsync(Action change)
     {
+        await _planning.WaitAsync();
+        try
+        {
+            change();
+            await Networks.EnsureAsync(Plan());
+            await Publisher.PublishAsync(whole: false, [], []);
+        }
+        finally
+        {
+            _planning.Release();
+        }
+    }
+
+    public bool IsPublished(Protocol protocol, string hostIp, int port, string except) =>
+        Publisher.IsPublished(protocol, hostIp, port, except);
+
+    public Task<Attachment> AwaitAddressesAsync(Func<Task<Attachment>> attach, CancellationToken cancellation) =>
+        Addresses.RunAsync(attach, _ => { }, cancellation);
+
+    /// <summary>Publishes the ports and names of a container that a user started on this node.</summary>
+    public Task PublishLocalAsync(Attachment attachment, LocalRecord container)
+    {
+        var ports = container.Ports.Select(p => new HostPort(
+            p.Protocol, p.Published, p.HostIp is "" or "0.0.0.0" ? null : IPAddress.Parse(p.HostIp),
+            attachment.Outward!, p.Target)).ToList();
         _containers.Put(attachment.ContainerId, new PublishedContainer(ports, new Dictionary<string, IPAddress>()));
-        _guests.Put(attachment, names);
+        _guests.Put(attachment, container);
         _dns.Serve(attachment);
         GuestsChanged();
         return Publisher.PublishAsync(whole: false, [], [attachment.ContainerId]);
@@ -196,7 +229,11 @@ internal sealed class DataPlane : IDisposable
     /// were forgotten earlier, this node would send it requests again.</summary>
     public void Forget(string replicaId) => _containers.ForgetEnded(replicaId);
 
-    public void Dispose() => Publisher.Dispose();
+    public void Dispose()
+    {
+        Publisher.Dispose();
+        _planning.Dispose();
+    }
 
     private void Put(Assignment replica, Attachment attachment)
     {
@@ -222,8 +259,22 @@ internal sealed class DataPlane : IDisposable
             Mtu = Mtu,
         };
         var shared = WithoutHarmful(NetworkPlanner.NetworksOf(_assigned, node));
-        var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), shared, Servers());
-        return NetworkPlanner.Plan(_assigned, node, own is null ? shared : [.. shared, own]);
+        ClusterNetwork[] all = [.. shared, .. BridgesBeside(shared)];
+        var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), all, Servers());
+        return NetworkPlanner.Plan(_assigned, node, own is null ? all : [.. all, own]);
+    }
+
+    // The cluster's networks win, because other nodes send traffic to them.
+    private IEnumerable<ClusterNetwork> BridgesBeside(IReadOnlyList<ClusterNetwork> shared)
+    {
+        var overlaps = Bridges.All.Select(BridgeNetworks.PlanOf)
+            .ToLookup(bridge => shared.Any(network => MachineNetwork.Overlap(network.Subnet, bridge.Subnet)));
+        _refused =
+        [
+            .. _refused, .. overlaps[true].Select(n => $"bridge network {BridgeNetworks.NameOf(n.Id)} is not set up, "
+                + $"because the cluster uses its subnet {n.Subnet}; remove it with `docker network rm`"),
+        ];
+        return overlaps[false];
     }
 
     // The routes of a network that contains a server would cut this node off, and nobody could remove them.

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Networking;
@@ -18,18 +19,17 @@ internal sealed class GuestList
     /// for all other containers.</summary>
     public ServiceEndpoint? Find(string id) => _guests.GetValueOrDefault(id);
 
-    /// <summary>Adds a container. The first of the <paramref name="names"/> is its own, and the others are
-    /// aliases.</summary>
-    public void Put(Attachment attachment, IReadOnlyList<string> names)
+    public void Put(Attachment attachment, LocalRecord container)
     {
         var endpoint = new ServiceEndpoint
         {
-            ServiceId = attachment.ContainerId, Name = names[0], Stack = MachineNetwork.Id,
+            ServiceId = attachment.ContainerId, Name = container.Name, Stack = MachineNetwork.Id,
         };
         foreach (var (network, address) in attachment.Addresses)
             endpoint.Networks.Add(new EndpointNetwork
             {
-                NetworkId = network, VirtualIp = address.ToString(), Aliases = { names.Skip(1) },
+                NetworkId = network, VirtualIp = address.ToString(),
+                Aliases = { LocalNetworks.AliasesOf(container, network) },
             });
         _guests[attachment.ContainerId] = endpoint;
     }
@@ -43,6 +43,6 @@ internal sealed class GuestList
     public IEnumerable<Guest> OnClusterNetworks() =>
         from guest in _guests.Values.OrderBy(e => e.Name, StringComparer.Ordinal)
         from network in guest.Networks
-        where network.NetworkId != MachineNetwork.Id
+        where network.NetworkId != MachineNetwork.Id && !BridgeNetworks.IsKey(network.NetworkId)
         select new Guest { NetworkId = network.NetworkId, Container = guest.Name };
 }

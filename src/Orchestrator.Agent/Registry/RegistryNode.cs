@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Linux;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Sharing;
@@ -77,6 +78,8 @@ internal sealed class RegistryNode : IAsyncDisposable
 
     /// <summary>The digests of the built, loaded and imported images that this node keeps for services.</summary>
     public IEnumerable<string> MadeImages => _manifests.MadeImages.Select(d => d.ToString());
+
+    public KeptImages Images => new(() => Blobs, () => MadeImages);
 
     /// <summary>The digests of the manifests whose content is on the disk.</summary>
     public IEnumerable<string> Complete => _manifests.Complete.Select(d => d.ToString());

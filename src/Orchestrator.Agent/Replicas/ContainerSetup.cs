@@ -3,6 +3,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Volumes;

@@ -1,5 +1,5 @@
-using Orchestrator.Agent.Health;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Health;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Model.Volumes;
 

@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Model.Sidecars;
 using Orchestrator.Oci;

@@ -27,6 +27,7 @@ internal static class StackMethods
             "Api/ListStacks", (state, _) => new() { Stacks = { state.Stacks.Values } });
         api.Unary<PlanStackRequest, PlanStackResponse>("Api/PlanStack", stacks.PlanAsync);
         api.Unary<ApplyStackRequest, ApplyStackResponse>("Api/ApplyStack", stacks.ApplyAsync);
+        api.Unary<ApplyStackRequest, ApplyStackResponse>("Api/ApplyServices", stacks.ApplyServicesAsync);
         api.Unary<RevertStackRequest, ApplyStackResponse>("Api/RevertStack", stacks.RevertAsync);
         api.Unary<RemoveStackRequest, RemoveStackResponse>("Api/RemoveStack", stacks.RemoveAsync);
         api.Unary<ListAppliesRequest, StackHistory>("Api/ListApplies", stacks.ListAppliesAsync);

@@ -36,6 +36,17 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
         return new() { Files = stack.Files };
     }
 
+    /// <summary>Resolves only the sent services, so that the others keep their images, secrets and files.</summary>
+    public async Task<ApplyStackResponse> ApplyServicesAsync(
+        ApplyStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var part = await resolver.ResolveAsync(request.Spec, null, new([], [], []), caller, cancellation);
+        var whole = StackMerge.Add(part.State, part.Spec);
+        resolver.Confine(caller, part.State).Check(whole);
+        StackResolver.Validate(whole, part.State);
+        return await CommitAsync(part with { Spec = whole }, request.RequestId, caller, cancellation);
+    }
+
     public async Task<ApplyStackResponse> RevertAsync(
         RevertStackRequest request, Caller caller, CancellationToken cancellation)
     {

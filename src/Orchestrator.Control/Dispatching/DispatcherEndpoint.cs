@@ -29,6 +29,12 @@ internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, 
             ?? await secrets.GetAsync(Caller.Of(context).Id, request.ReplicaId, context.CancellationToken);
     }
 
+    public override Task<DockerPermits> GetDockerPermits(GetDockerPermitsRequest request, ServerCallContext context)
+    {
+        Check(request.ReplicaId, "replica_id");
+        return secrets.GetDockerPermitsAsync(Caller.Of(context).Id, request.ReplicaId, context.CancellationToken);
+    }
+
     public override async Task<GetLoginResponse> GetLogin(GetLoginRequest request, ServerCallContext context)
     {
         Check(request.Registry, "registry");

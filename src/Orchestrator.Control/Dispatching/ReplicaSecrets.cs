@@ -29,6 +29,16 @@ internal sealed class ReplicaSecrets(ReplicatedStore store, Func<DataKey> key)
         return new GetSecretsResponse { Secrets = { versions.Select(v => Open(state.Secrets[v], dataKey)), files } };
     }
 
+    public async Task<DockerPermits> GetDockerPermitsAsync(
+        string nodeId, string replicaId, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var state = store.State;
+        return Find(state, nodeId, replicaId) is { } replica && state.Accounts.PolicyOf(replica.Stack) is var policy
+            ? new() { Read = policy.Permits.Contains("docker:read"), Root = policy.Permits.Contains("docker:root") }
+            : new();
+    }
+
     /// <summary>
     /// Returns those of the requested certificates that a route uses. The agent asks for the others again when a route
     /// begins to use them.

@@ -34,6 +34,8 @@ internal static class MethodTable
         OnStack<ComposeProject>("Api/PlanCompose", Deploy, (r, _) => r.Stack),
         OnStack<ApplyStackRequest>("Api/ApplyStack", Deploy, (r, _) => r.Spec?.Name, r =>
             $"apply stack {r.Spec?.Name}"),
+        OnStack<ApplyStackRequest>("Api/ApplyServices", Deploy, (r, _) => r.Spec?.Name, r =>
+            $"apply services of stack {r.Spec?.Name}"),
         OnStack<ComposeProject>("Api/ApplyCompose", Deploy, (r, _) => r.Stack, r => $"apply stack {r.Stack}"),
         OnStack<UploadFilesRequest>("ProjectUploads/Upload", Deploy, (r, _) => r.Stack, r => $"upload {r.Path}"),
         OnStack<RevertStackRequest>("Api/RevertStack", Deploy, (r, _) => r.Stack, r => $"roll back stack {r.Stack}"),
@@ -204,7 +206,7 @@ internal static class MethodTable
             "DescribeCluster", "DescribeWeb").Select(Local),
         new("Releases/Read", Admitted.Servers | Admitted.Agents), Local(new("Releases/CallServer", Admitted.Servers)),
         .. For(Admitted.Agents, "Dispatcher", "Session", "Attach", "GetSecrets", "GetLogin", "GetCertificates",
-            "GetChallenge", "AnnounceRestart"),
+            "GetChallenge", "AnnounceRestart", "GetDockerPermits"),
         .. For(Admitted.Agents, "ImageSharing", "FindBlob", "ReportBlob"),
         .. For(Admitted.Agents, "ClusterRegistry", "CheckRegistryUser", "ListRepositories", "GetRepository",
             "PutManifest", "RemoveTag", "RemoveManifest", "SignRegistryCertificate"),

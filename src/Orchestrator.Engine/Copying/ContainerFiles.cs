@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
@@ -57,6 +58,23 @@ public sealed class ContainerFiles : IDisposable
             var name = existing is null ? ByteName.FromText(Last(rest)) : null;
             new TreeUnpacker(target, new() { Name = name, KeepsOwners = keepOwners }, cancellation).Unpack(tar);
         });
+
+    public PathStatus? FindStatus(string path)
+    {
+        var (located, rest) = Locate(path);
+        using var directory = located;
+        using var itself = TryOpenDirectory(directory, rest);
+        if (rest.Length == 0)
+            return new(FileSystem.Status(directory), "", itself is not null);
+        using var opened = TryOpenDirectory(directory, Parent(rest));
+        using var parent = opened is null ? null : ByteDirectory.Open(opened);
+        var name = Encoding.UTF8.GetBytes(Last(rest));
+        if (parent?.Status(name) is not { } status)
+            return null;
+        var target = status.Kind != FileKind.SymbolicLink ? ""
+            : Path.GetFullPath(Encoding.UTF8.GetString(parent.ReadLink(name)), "/" + Parent(Clean(path)));
+        return new(status, target, itself is not null);
+    }
 
     public void Dispose() => _root.Dispose();
 

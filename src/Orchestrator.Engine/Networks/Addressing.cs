@@ -29,7 +29,7 @@ public static class Addressing
     /// because no address range is assigned to it.</summary>
     public static NodePart? PartOf(ClusterNetwork network, int number)
     {
-        var isWhole = network.Subnet.PrefixLength == WholePrefix;
+        var isWhole = network.Subnet.PrefixLength == WholePrefix || network.IsLocal;
         if (network.Ranges is null)
             return number > NodeNumber.LastOfOneByte ? null
                 : new NodePart(number, [NodeNumber.Range(network.Subnet, number)], isWhole);

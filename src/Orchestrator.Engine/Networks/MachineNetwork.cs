@@ -14,7 +14,7 @@ public static class MachineNetwork
     /// The VXLAN identifier of this network. Two networks of one machine cannot have the same one. So it is just below
     /// the identifiers of a cluster's networks, and far above those of Docker Swarm, which begin at 4096.
     /// </summary>
-    private const uint Vni = 10_000_000;
+    public const uint Vni = 10_000_000;
 
     private static readonly IPNetwork[] s_subnets =
         [.. new[] { "172.30.0.0/16", "172.29.0.0/16", "172.28.0.0/16", "172.27.0.0/16", "192.168.0.0/16", "10.130.0.0/16", "10.131.0.0/16" }.Select(s => IPNetwork.Parse(s))];
@@ -27,16 +27,34 @@ public static class MachineNetwork
         IEnumerable<ClusterNetwork> before, IReadOnlyCollection<ClusterNetwork> others,
         IEnumerable<IPAddress>? needed = null)
     {
-        if (before.FirstOrDefault(n => n.IsLocal) is { } known && others.All(o => !Overlap(o.Subnet, known.Subnet)))
+        if (before.FirstOrDefault(n => n.Id == Id) is { } known && others.All(o => !Overlap(o.Subnet, known.Subnet)))
             return known with { Vni = Vni };
-        var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses)
-            .Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork).Select(a => a.Address)
-            .Concat(MachineSurroundings.NameServers()).Concat(needed ?? []).ToList();
+        var own = NeededAddresses(needed ?? []);
         var routes = MachineSurroundings.Routes().ToList();
         return s_subnets.Where(s => !own.Any(s.Contains) && others.All(o => !Overlap(o.Subnet, s)))
             .OrderBy(s => routes.Exists(route => Overlap(route, s)))
             .Select(s => new ClusterNetwork(Id, Vni, s, Internal: false, IsLocal: true)).FirstOrDefault();
     }
 
-    private static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+    /// <summary>Returns the plan of a further network that exists only on this machine.</summary>
+    public static ClusterNetwork Plan(string id, uint vni, IPNetwork subnet, bool isInternal) =>
+        new(id, vni, subnet, isInternal, IsLocal: true)
+        {
+            Ranges = [new(NodeNumber.First, subnet)], VirtualIps = new(subnet.BaseAddress, 32),
+        };
+
+    /// <summary>Lists the ranges that a new network must avoid, because the machine has to reach them.</summary>
+    public static IEnumerable<IPNetwork> NeededRanges(IEnumerable<IPAddress> servers) =>
+        NeededAddresses(servers).Where(address => address.AddressFamily == AddressFamily.InterNetwork)
+            .Select(address => new IPNetwork(address, 32));
+
+    public static bool Overlap(IPNetwork one, IPNetwork other) =>
+        one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
+
+    private static List<IPAddress> NeededAddresses(IEnumerable<IPAddress> servers) =>
+    [
+        .. NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses)
+            .Where(a => a.Address.AddressFamily == AddressFamily.InterNetwork).Select(a => a.Address),
+        .. MachineSurroundings.NameServers(), .. servers,
+    ];
 }

@@ -111,7 +111,11 @@ public sealed record NodeRange([property: JsonPropertyName("Block")] int Number,
 /// of several equal ones. Internal networks are ignored.</param>
 /// <param name="InterfaceName">The name of the interface in the container. If it is empty, the interface gets the first
 /// free name of eth0, eth1 and so on.</param>
-public sealed record NetworkJoin(string NetworkId, int GatewayPriority = 0, string InterfaceName = "");
+public sealed record NetworkJoin(string NetworkId, int GatewayPriority = 0, string InterfaceName = "")
+{
+    /// <summary>The address that the user has chosen, on a network of this machine alone.</summary>
+    public IPAddress? Address { get; init; }
+}
 
 /// <summary>Another node of the cluster.</summary>
 /// <param name="Address">The address to which this machine sends VXLAN packets for the node.</param>

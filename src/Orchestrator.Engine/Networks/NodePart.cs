@@ -32,7 +32,8 @@ public sealed record NodePart(int Number, IReadOnlyList<IPNetwork> Ranges, bool 
     /// them as addresses of nodes.
     /// </summary>
     public List<IPAddress> Addresses() => Ranges.Count == 0 ? [] : IsBlock
-        ? [.. Enumerable.Range(2, 253).Select(i => At(Ranges[0], (uint)i))]
+        ? [.. Enumerable.Range(2, (1 << Math.Min(8, 32 - Ranges[0].PrefixLength)) - 3)
+            .Select(i => At(Ranges[0], (uint)i))]
         : [.. Ranges.SelectMany(r => Enumerable.Range(0, 1 << (32 - r.PrefixLength)).Select(i => At(r, (uint)i))).Skip(1).Where(a => a.GetAddressBytes()[3] != 1)];
 
     private static IPAddress At(IPNetwork range, uint offset)

@@ -12,13 +12,13 @@ public static class Permits
         ["privileged"] = "", ["unconfined"] = "", ["priority"] = "", ["cap"] = "NAME", ["namespace"] = "KIND",
         ["path"] = "PATH", ["read-path"] = "PATH", ["device"] = "PATH", ["mount"] = "TYPE:DEVICE", ["volume"] = "NAME",
         ["network"] = "NAME", ["subnet"] = "CIDR", ["secret"] = "NAME", ["config"] = "NAME", ["image"] = "NAME",
-        ["build"] = "NAME", ["host"] = "NAME", ["port"] = "NUMBER", ["url"] = "HOST",
+        ["build"] = "NAME", ["host"] = "NAME", ["port"] = "NUMBER", ["url"] = "HOST", ["docker"] = "read|root",
     };
 
     public static string? FindError(string permit) =>
         permit.Split(':', 2) is [var kind, .. var value] && Kinds.TryGetValue(kind, out var word)
         && (word.Length == 0 ? value is [] : value is [{ Length: > 0 and <= LengthMost }])
-        && !permit.Any(char.IsControl) ? null
+        && !permit.Any(char.IsControl) && (kind != "docker" || value is ["read" or "root"]) ? null
             : $"permit is '{permit}'; expected one of: "
                 + string.Join(", ", Kinds.Select(known => new Need("", known.Key, known.Value).Permit));
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Agent;
+using Orchestrator.Local;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent;
@@ -13,7 +14,7 @@ public sealed class MachineTests
     [Fact]
     public void A_machine_keeps_some_of_its_memory_for_itself()
     {
-        var (all, announced) = (Machine.MemoryBytes(), Machine.Describe(Options));
+        var (all, announced) = (MachineMemory.ReadBytes(), Machine.Describe(Options));
         Assert.Equal((all - Machine.Reserve(all), Machine.Reserve(all)), (announced.MemoryBytes, announced.ReservedMemoryBytes));
         Assert.Equal((Environment.ProcessorCount * 1_000_000_000L, 0L), (announced.NanoCpus, announced.ReservedNanoCpus));
         Assert.Equal([128 * MiB, 200 * MiB, 1024 * MiB], new[] { 512, 4000, 65536 }.Select(m => Machine.Reserve(m * MiB)));
@@ -25,7 +26,7 @@ public sealed class MachineTests
         Assert.Equal((100 * MiB, 0L), Memory(Options with { MemoryBytes = 100 * MiB }));
         Assert.Equal((60 * MiB, 40 * MiB), Memory(Options with { MemoryBytes = 100 * MiB, ReservedMemoryBytes = 40 * MiB }));
         Assert.Equal((0L, 100 * MiB), Memory(Options with { MemoryBytes = 100 * MiB, ReservedMemoryBytes = 400 * MiB }));
-        Assert.Equal((Machine.MemoryBytes(), 0L), Memory(Options with { ReservedMemoryBytes = 0 }));
+        Assert.Equal((MachineMemory.ReadBytes(), 0L), Memory(Options with { ReservedMemoryBytes = 0 }));
         var described = Machine.Describe(Options with { NanoCpus = 2_000_000_000, ReservedNanoCpus = 500_000_000, Resources = new Dictionary<string, long> { ["gpu"] = 2 } });
         Assert.Equal((1_500_000_000, 500_000_000, 2), (described.NanoCpus, described.ReservedNanoCpus, described.GenericResources["gpu"]));
     }

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Machines;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
 namespace Orchestrator.Simulation.Agents;

@@ -1,4 +1,4 @@
-using Orchestrator.Agent.Health;
+using Orchestrator.Local.Health;
 using Orchestrator.Simulation.Machines;
 
 namespace Orchestrator.Simulation.Agents;

@@ -1,3 +1,4 @@
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Simulation.Machines;

@@ -1,3 +1,4 @@
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Faults;

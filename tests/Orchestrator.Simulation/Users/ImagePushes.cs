@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;

@@ -1,8 +1,9 @@
 using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.Serving;

@@ -4,6 +4,8 @@ using Grpc.Core;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;
+using Orchestrator.Local;
+using Orchestrator.Local.Builds;
 using Orchestrator.Model;
 using Digest = Orchestrator.Oci.Digest;
 using StepReport = Orchestrator.Engine.Building.StepReport;

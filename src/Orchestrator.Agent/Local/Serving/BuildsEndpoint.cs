@@ -1,7 +1,9 @@
 using Grpc.Core;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
+using Orchestrator.Local;
+using Orchestrator.Local.Builds;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.Serving;

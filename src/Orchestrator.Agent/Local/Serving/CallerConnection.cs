@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.Serving;

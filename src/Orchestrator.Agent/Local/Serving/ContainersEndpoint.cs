@@ -1,6 +1,7 @@
 using Grpc.Core;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Logs;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

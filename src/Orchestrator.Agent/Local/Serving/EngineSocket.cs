@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.History;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Building;
 using Orchestrator.Linux;
+using Orchestrator.Local.UseCases;
 
 namespace Orchestrator.Agent.Local.Serving;
 

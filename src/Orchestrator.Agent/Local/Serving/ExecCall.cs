@@ -1,7 +1,8 @@
 using Grpc.Core;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.Serving;

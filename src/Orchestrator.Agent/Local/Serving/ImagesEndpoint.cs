@@ -1,6 +1,6 @@
 using Grpc.Core;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Images;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci.Archives;
 using Digest = Orchestrator.Oci.Digest;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Agent.Local.Serving;

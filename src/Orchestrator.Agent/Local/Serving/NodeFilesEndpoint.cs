@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Registry;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
 using Digest = Orchestrator.Oci.Digest;

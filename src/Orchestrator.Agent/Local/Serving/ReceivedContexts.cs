@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Sources;
+using Orchestrator.Local;
+using Orchestrator.Local.Builds;
 using Orchestrator.Model;
 using Digest = Orchestrator.Oci.Digest;
 

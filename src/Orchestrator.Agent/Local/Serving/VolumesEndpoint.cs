@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Orchestrator.Agent.Local.UseCases;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Local.Serving;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Agent.Health;
+using Orchestrator.Local.Health;
 using Orchestrator.Tests.Engine.Containers;
 using Xunit;
 

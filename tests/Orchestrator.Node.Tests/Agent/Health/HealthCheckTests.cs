@@ -1,5 +1,5 @@
 using CsCheck;
-using Orchestrator.Agent.Health;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Agent.Health;
+using Orchestrator.Local.Health;
 using Orchestrator.Tests.Engine.Containers;
 using Xunit;
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Orchestrator.Agent.Health;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Agent.Health;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Xunit;

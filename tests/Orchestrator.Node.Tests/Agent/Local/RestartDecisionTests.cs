@@ -1,4 +1,4 @@
-using Orchestrator.Agent.Local;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Xunit;
 

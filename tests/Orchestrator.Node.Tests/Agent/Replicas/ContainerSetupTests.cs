@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.Json;
 using Google.Protobuf.Reflection;
-using Orchestrator.Agent.Local;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Engine.Containers;

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Agent.Health;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local.Health;
 using Orchestrator.Model;
 
 namespace Orchestrator.Tests.Agent.Replicas;

@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Agent.Local;
 using Orchestrator.Agent.Local.Serving;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Xunit;
 

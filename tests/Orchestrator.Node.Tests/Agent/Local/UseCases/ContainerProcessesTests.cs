@@ -1,5 +1,5 @@
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Stats;
+using Orchestrator.Local.UseCases;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent.Local.UseCases;

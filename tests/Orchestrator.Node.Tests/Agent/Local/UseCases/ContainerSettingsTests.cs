@@ -1,4 +1,4 @@
-using Orchestrator.Agent.Local.UseCases;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Xunit;

@@ -1,5 +1,5 @@
-using Orchestrator.Agent.Local;
-using Orchestrator.Agent.Local.UseCases;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Xunit;
 

@@ -1,6 +1,6 @@
-using Orchestrator.Agent.Local;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Images;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;

@@ -1,6 +1,6 @@
-using Orchestrator.Agent.Local;
-using Orchestrator.Agent.Local.UseCases;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent.Local.UseCases;

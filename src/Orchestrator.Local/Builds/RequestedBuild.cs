@@ -1,0 +1,104 @@
+using Google.Protobuf.Collections;
+using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Building.Running;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+using Orchestrator.Model.Policies;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Local.Builds;
+
+/// <summary>Translates the options of a build for the engine.</summary>
+/// <param name="options">The options.</param>
+/// <param name="registries">The settings with which this machine pulls.</param>
+internal sealed class RequestedBuild(BuildOptions options, RegistryOptions registries)
+{
+    private const int DockerfileCharsMax = 4 << 20;
+
+    /// <summary>The reason why a step was not allowed, or null.</summary>
+    public string? Refusal { get; private set; }
+
+    /// <exception cref="LocalRefusal">A value is invalid.</exception>
+    public BuildRequest ToRequest()
+    {
+        if (options.Dockerfile.Length > DockerfileCharsMax)
+            throw LocalRefusal.Invalid($"{options.DockerfileName} has more than {DockerfileCharsMax} characters");
+        return new BuildRequest
+        {
+            Dockerfile = options.Dockerfile,
+            Name = options.DockerfileName.Length > 0 ? options.DockerfileName : "Dockerfile",
+            Names = [.. options.Tags.Select(Name)],
+            Target = options.Target,
+            Arguments = new Dictionary<string, string>(options.BuildArgs),
+            Labels = new Dictionary<string, string>(options.Labels),
+            Platform = PlatformOf(options.Platforms),
+            IgnoresCache = options.NoCache,
+            RenewedStages = options.NoCacheStages,
+            Pulls = options.Pull,
+            Secrets = options.Secrets.ToDictionary(s => s.Key, s => s.Value.Memory),
+            SshIds = options.SshIds,
+            Network = options.Network,
+            Hosts = options.ExtraHosts,
+            Limits = Limits(),
+            SourceDateEpoch = options.HasSourceDateEpoch ? Epoch(options.SourceDateEpoch) : null,
+            ContextImages = new Dictionary<string, string>(options.Contexts),
+            FileContexts = options.FileContexts,
+            LocalContexts = options.LocalContexts,
+            CacheImages = [.. options.CacheFrom.Select(Source)],
+            WritesCache = options.InlineCache,
+            FindRegistry = FindRegistry,
+            Scope = options.Scope is null ? null : new(options.Scope.Stack, FindRefusal),
+        };
+    }
+
+    private string? FindRefusal(string step, string kind, string value) =>
+        (kind == "image" ? options.Scope.NeedToUse(step, value) : new Need(step, kind, value)) is { } need
+        && !Permits.Allow(options.Scope.Permits, need) ? Refusal = need.Explain(options.Scope.Stack) : null;
+
+    private BuildLimits Limits() => new()
+    {
+        MemoryBytes = Math.Max(0, options.MemoryBytes),
+        NanoCpus = (long)(Math.Max(0, options.Cpus) * 1e9),
+        ShmBytes = Math.Max(0, options.ShmBytes),
+        Time = options.HasStepTimeoutMs ? TimeOf(options.StepTimeoutMs) : new BuildLimits().Time,
+    };
+
+    private RegistryClient? FindRegistry(ImageReference image) =>
+        options.Logins.TryGetValue(image.Registry, out var login)
+            ? new RegistryClient(registries.With(image, login)) : null;
+
+    private static TimeSpan TimeOf(long milliseconds) => milliseconds is >= 0 and < uint.MaxValue
+        ? TimeSpan.FromMilliseconds(milliseconds)
+        : throw LocalRefusal.Invalid($"the time limit of a step is {milliseconds} ms; expected 0 to {uint.MaxValue}");
+
+    private static ImageReference Source(string text) => ImageReference.TryParse(text, out var reference, out var error)
+        ? reference : throw LocalRefusal.Invalid(error);
+
+    private static ImageReference Name(string text)
+    {
+        if (!ImageReference.TryParse(text, out var reference, out var error))
+            throw LocalRefusal.Invalid(error);
+        return reference.Digest is null ? reference
+            : throw LocalRefusal.Invalid($"tag \"{text}\": a new image cannot be named by a digest; use a tag");
+    }
+
+    private static Platform PlatformOf(RepeatedField<string> platforms)
+    {
+        if (platforms.Count > 1)
+            throw LocalRefusal.Invalid(
+                $"platforms {string.Join(", ", platforms)}: one build makes an image for one platform; "
+                    + "build once for each");
+        try
+        {
+            return platforms.Count == 0 ? Platform.Current : Platform.Parse(platforms[0]);
+        }
+        catch (FormatException e)
+        {
+            throw LocalRefusal.Invalid(e.Message);
+        }
+    }
+
+    private static DateTimeOffset Epoch(long seconds) => seconds is >= 0 and < 253402300800
+        ? DateTimeOffset.FromUnixTimeSeconds(seconds)
+        : throw LocalRefusal.Invalid($"SOURCE_DATE_EPOCH is {seconds}; expected seconds since 1970");
+}

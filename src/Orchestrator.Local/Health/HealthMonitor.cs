@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Local.Health;
+
+/// <summary>Probes one running container until it ends.</summary>
+internal sealed class HealthMonitor(IContainer container, HealthCheck check, IHealthProbe probe)
+{
+    /// <summary>Creates a monitor that probes the container by a command.</summary>
+    public HealthMonitor(ContainerEngine engine, Container container, HealthCheck check, ILogger logger)
+        : this(container, check, new CommandProbe(engine, container, check.Command, logger))
+    {
+    }
+
+    /// <summary>The time on the boot clock from which the start period and the first probes are counted.</summary>
+    public long SinceMs { get; init; } = RunningTime.StartedMs(container, BootTime.Provider);
+
+    public TimeProvider Time { get; init; } = BootTime.Provider;
+
+    /// <param name="known">The last health that was found before the agent restarted, or None.</param>
+    /// <param name="report">Called at every change of health, with the output of the last probe.</param>
+    /// <param name="cancellationToken">Ends the monitoring.</param>
+    /// <param name="isPaused">Returns whether the container is paused. A paused container is not probed, and results of
+    /// running probes are ignored.</param>
+    /// <param name="once">If true, the method returns when the container is healthy for the first time.</param>
+    public async Task RunAsync(
+        Model.Health known, Action<Model.Health, string> report, CancellationToken cancellationToken, Func<bool>? isPaused = null, bool once = false)
+    {
+        var progress = HealthProgress.Starting with { Health = known == Model.Health.None ? Model.Health.Starting : known };
+        while (!container.Ended.IsCompleted && !(once && progress.Health == Model.Health.Healthy))
+        {
+            await Task.WhenAny(container.Ended, Task.Delay(progress.Wait(check, Age), Time, cancellationToken));
+            cancellationToken.ThrowIfCancellationRequested();
+            if (container.Ended.IsCompleted)
+                return;
+            var freezes = container.Freezes;
+            if (container.IsFrozen || isPaused?.Invoke() == true)
+                continue;
+            var (passed, output) = await ProbeAsync(cancellationToken);
+            if (container.Freezes != freezes || isPaused?.Invoke() == true)
+                continue;
+            var next = progress.After(passed, check, Age);
+            if (next.Health != progress.Health && !container.Ended.IsCompleted)
+                report(next.Health, output);
+            progress = next;
+        }
+    }
+
+    private TimeSpan Age => Time.Since(SinceMs);
+
+    private async Task<(bool Passed, string Output)> ProbeAsync(CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(check.Timeout, Time);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        try
+        {
+            var (passed, output) = await probe.AskAsync(timeout.Token);
+            return (passed, passed ? "" : output);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return (false, $"{probe.Subject} took longer than {check.Timeout.TotalSeconds} s");
+        }
+    }
+}

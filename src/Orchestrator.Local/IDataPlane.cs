@@ -1,0 +1,35 @@
+using System.Net;
+using Orchestrator.Engine.Networks;
+using Orchestrator.Model;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Local;
+
+/// <summary>The networks, ports and DNS names of the node, which local containers share with replicas.</summary>
+internal interface IDataPlane
+{
+    NodeNetworks Networks { get; }
+
+    BridgeNetworks Bridges { get; }
+
+    IReadOnlyList<Network> ClusterNetworks { get; }
+
+    ClusterPorts ClusterPorts { get; }
+
+    /// <summary>Returns the addresses that no network may contain, because the node needs them.</summary>
+    Func<IReadOnlyList<IPAddress>> Servers { get; }
+
+    /// <summary>Changes <see cref="Bridges"/> and sets them up. Changes take turns.</summary>
+    Task ChangeBridgesAsync(Action change);
+
+    bool IsPublished(Protocol protocol, string hostIp, int port, string except);
+
+    /// <summary>Repeats <paramref name="attach"/> for some time if a network has no free address.</summary>
+    Task<Attachment> AwaitAddressesAsync(Func<Task<Attachment>> attach, CancellationToken cancellation);
+
+    Task PublishLocalAsync(Attachment attachment, LocalRecord container);
+
+    Task UnpublishLocalAsync(string id);
+
+    Task DetachAsync(string id);
+}

@@ -1,0 +1,59 @@
+using System.Net;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Networks;
+using Orchestrator.Model;
+
+namespace Orchestrator.Local;
+
+/// <summary>Translates the spec of a local container into options for the engine.</summary>
+internal static class LocalSetup
+{
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(10);
+
+    /// <param name="attachment">The container's network, or null if it has none of its own.</param>
+    /// <param name="shared">The namespaces of other containers to join, or null if they are not known yet.</param>
+    /// <exception cref="ContainerException">A value of the spec is invalid.</exception>
+    public static ContainerOptions Of(LocalRecord record, StoredImage image, Attachment? attachment, SharedNamespaces? shared = null)
+    {
+        var (spec, network) = (record.Spec.Container, record.Spec.Network);
+        var options = SpecMeaning.Of(spec, record.Id, image, network, attachment);
+        return options with
+        {
+            Mounts = [.. spec.Mounts.Select(Mount)],
+            Limits = SpecMeaning.Limits(record.Spec.Limits),
+            NetworkNamespace = options.NetworkNamespace ?? (shared is { Network: > 0 } ? $"/proc/{shared.Network}/ns/net" : null),
+            PidsOf = shared?.Pids ?? 0,
+            NoNewPrivileges = spec.SecurityOptions.Any(o => o is "no-new-privileges" or "no-new-privileges:true" or "no-new-privileges=true"),
+            Input = spec.StdinOpen && record.Spec.StdinOnce && !spec.Tty ? ContainerInput.UntilDetach : options.Input,
+            IsKept = !record.Spec.AutoRemove,
+            LogBytesMax = record.Spec.Log?.MaxSizeBytes ?? 0,
+            LogFilesMax = record.Spec.Log?.MaxFiles ?? 0,
+        };
+    }
+
+    /// <summary>Returns the time until a container is killed, or null if it is never killed.</summary>
+    public static TimeSpan? Grace(ContainerSpec spec) => spec.StopGracePeriodMs switch
+    {
+        0 => s_grace,
+        < 0 => null,
+        var milliseconds => TimeSpan.FromMilliseconds(milliseconds),
+    };
+
+    private static ContainerMount Mount(MountSpec mount) => mount.Type switch
+    {
+        MountType.Bind => new BindMount(mount.Source, mount.Target, mount.ReadOnly, mount.CreateHostPath)
+        {
+            Propagation = mount.Propagation,
+        },
+        MountType.Tmpfs => SpecMeaning.Tmpfs(mount),
+        _ => new VolumeMount(
+            mount.Source.Length == 0 ? null : mount.Source, mount.Target, mount.ReadOnly, mount.Subpath)
+        {
+            IsLeftEmpty = mount.NoCopy,
+        },
+    };
+}
+
+/// <summary>The processes of the containers whose namespaces are joined, or 0 for none.</summary>
+internal sealed record SharedNamespaces(int Network, int Pids);

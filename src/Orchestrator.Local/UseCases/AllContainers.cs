@@ -1,0 +1,48 @@
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Local.UseCases;
+
+/// <summary>Shows local containers and replicas in one list, and signals replicas.</summary>
+internal sealed class AllContainers(LocalTable table, ContainerNames names)
+{
+    /// <summary>A <paramref name="stack"/> hides everything except the replicas of that stack.</summary>
+    public IReadOnlyList<LocalContainer> List(bool all, IEnumerable<string> filters, string? stack = null)
+    {
+        var filter = new ContainerFilter(
+            filters, all, image => ImageNames.Find(table.Around.Images, image)?.Digest.ToString(),
+            name => Find(name, stack).CreatedMs);
+        return [.. Entries(stack).Select(e => e.Show()).Where(filter.Matches).OrderByDescending(c => c.CreatedMs)];
+    }
+
+    public LocalContainer Find(string name, string? stack = null) =>
+        NameSearch.Find(Entries(stack), name.TrimStart('/'), e => e.Id, e => e.Name, "container").Show();
+
+    public bool IsReplica(string id) => !table.Owns(id) && names.Replicas.Any(replica => replica.Id == id);
+
+    public ImageConfig? FindImage(string name) => ImageNames.Find(table.Around.Images, name)?.Config;
+
+    public long MeasureChanges(string id) => table.Around.Engine.Find(id) is { IsReleased: false } container
+        ? FileTree.SizeBytes(container.ChangesDirectory) : 0;
+
+    public void Resize(string id, int columns, int rows) =>
+        table.Around.Engine.Resize(names.Find(id).Running, columns, rows);
+
+    /// <summary>The service's restart policy decides whether a replica that ends is replaced.</summary>
+    public void SignalReplica(string id, string signal) =>
+        names.Find(id).Running.Signal(ContainerLifecycle.ParseSignal(signal) ?? Signals.Kill);
+
+    public Task StopReplicaAsync(string id, TimeSpan grace) => names.Find(id).Running.StopAsync(grace);
+
+    private List<Entry> Entries(string? stack) =>
+    [
+        .. table.All.Where(_ => stack is null)
+        .Select(r => new Entry(r.Id, r.Name, () => LocalView.Of(r, table.Around))),
+        .. names.Replicas.Where(r => r.Container is not null && (stack is null || r.Assignment.Stack == stack))
+            .Select(r => new Entry(r.Id, r.Name, () => ReplicaView.Of(r, table.Around))),
+    ];
+
+    private sealed record Entry(string Id, string Name, Func<LocalContainer> Show);
+}
