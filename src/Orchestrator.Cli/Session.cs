@@ -63,6 +63,8 @@ internal sealed class Session(
 
     public LocalVolumes.LocalVolumesClient Volumes => new(Engine);
 
+    public LocalCheckpoints.LocalCheckpointsClient Checkpoints => new(Engine);
+
     public LocalImages.LocalImagesClient Images => new(Engine);
 
     public LocalBuilds.LocalBuildsClient Builds => new(Engine);

@@ -154,6 +154,7 @@ internal sealed class Shell(
         ("build", BuildCommand.Create),
         ("builder", BuilderCommands.Create),
         ("container", ContainerCommands.Create),
+        ("checkpoint", CheckpointCommands.Create),
         ("volume", VolumeCommands.Create),
         ("system", SystemCommands.Create),
         ("doctor", DoctorCommand.Create),

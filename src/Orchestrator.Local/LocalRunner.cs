@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Engine.Checkpoints;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
@@ -160,6 +161,44 @@ internal sealed class LocalRunner : IDisposable
         Tell(paused ? "pause" : "unpause");
     }
 
+    /// <param name="save">Writes a checkpoint, and then calls its argument while the container is still frozen.</param>
+    /// <param name="leaveRunning">If false, the container ends at the saved moment.</param>
+    public async Task SaveAsync(Func<Action, Task> save, bool leaveRunning)
+    {
+        using var turn = await TakeTurnAsync(interruptsRestart: false);
+        if (_run is not { Container.Ended.IsCompleted: false } run)
+            throw LocalRefusal.Conflict($"container {Name} does not run");
+        if (run.IsPaused)
+            throw LocalRefusal.Conflict($"container {Name} is paused; unpause it first");
+        await save(() =>
+        {
+            if (leaveRunning)
+                return;
+            Note(r => (r.Wanted, r.StoppedByUser) = (false, true));
+            _around.Engine.KillFrozenProcesses(run.Container);
+        });
+        if (!leaveRunning)
+            await run.Finished;
+    }
+
+    public async Task RestoreAsync(Checkpoint checkpoint)
+    {
+        using var turn = await TakeTurnAsync();
+        if (_run is { Container.Ended.IsCompleted: false })
+            throw LocalRefusal.Conflict($"container {Name} runs; stop it first");
+        await (_run?.Finished ?? Task.CompletedTask);
+        Note(r => (r.Restarts, r.StoppedByUser) = (0, false));
+        _lastWait = TimeSpan.Zero;
+        await BeginAsync(checkpoint: checkpoint);
+    }
+
+    /// <summary>Does the work while no other request for this container runs.</summary>
+    public async Task InTurnAsync(Action work)
+    {
+        using var turn = await TakeTurnAsync(interruptsRestart: false);
+        work();
+    }
+
     public async Task RenameAsync(string name)
     {
         using var turn = await TakeTurnAsync(interruptsRestart: false);
@@ -313,7 +352,7 @@ internal sealed class LocalRunner : IDisposable
         return new Turn(_gate);
     }
 
-    private async Task BeginAsync(Func<Container, Task>? beforeStart = null)
+    private async Task BeginAsync(Func<Container, Task>? beforeStart = null, Checkpoint? checkpoint = null)
     {
         var image = _around.ImageOf(_record) ?? throw LocalRefusal.Conflict(
             $"the image of container {Name}, {_record.Spec.Container.Image}, is no longer on this machine");
@@ -322,6 +361,7 @@ internal sealed class LocalRunner : IDisposable
         {
             var attachment = await AttachAsync();
             var options = LocalSetup.Of(_record, image, attachment, _table.Shared(_record));
+            options = options with { Checkpoint = checkpoint };
             var container = Container is { } before
                 ? await _around.Engine.RenewAsync(before, options)
                 : await Task.Run(() => _around.Engine.Create(options));

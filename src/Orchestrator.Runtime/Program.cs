@@ -76,6 +76,7 @@ public static class Program
             "plan" => PlanVerb.Run(rest),
             KeeperVerb.Name => KeeperVerb.Run(root, rest),
             LaunchVerb.Name => LaunchVerb.Run(root, rest),
+            SaveVerb.Name => SaveVerb.Run(root, rest),
             InitVerb.Name => InitVerb.Run(rest),
             "features" => FeaturesVerb.Run(),
             "help" => VersionVerb.Help(),

@@ -25,6 +25,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
         var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)
         {
             AppArmorProfile = options.Privileged || options.AppArmorUnconfined ? null : AppArmor.EnsureProfile(),
+            CriuSearchPath = options.Checkpoint is null ? "" : Checkpoints.Criu.RequireSearchPath(),
             DefaultOomScore = engine.OomScore,
         };
         File.WriteAllBytes(Path.Combine(directory, "config.json"), config.ToRuntimeConfig().ToJson());
@@ -41,6 +42,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
             Input = options.Input,
             IsKept = options.IsKept,
             IsIdle = options.IsIdle,
+            IsRestored = options.Checkpoint is not null,
             LogBytesMax = options.LogBytesMax,
             LogFilesMax = options.LogFilesMax,
             Volumes = plan.Volumes,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Orchestrator.Keeping;
 using Orchestrator.Oci.Runtime;
 using Orchestrator.Oci.Runtime.Seccomp;
 
@@ -17,6 +18,8 @@ internal sealed record BundleConfig(
     private const ulong DefaultShares = 1024;
 
     public string? AppArmorProfile { get; init; }
+
+    public string CriuSearchPath { get; init; } = "";
 
     /// <summary>Has the meaning of <see cref="EngineOptions.OomScore"/>.</summary>
     public int? DefaultOomScore { get; init; }
@@ -145,6 +148,11 @@ internal sealed record BundleConfig(
         };
         if (Options.Init)
             annotations[RuntimeAnnotations.Init] = "true";
+        if (Options.Checkpoint is { } checkpoint)
+        {
+            annotations[RestoreAnnotations.Checkpoint] = checkpoint.Directory;
+            annotations[RestoreAnnotations.SearchPath] = CriuSearchPath;
+        }
         return annotations;
     }
 

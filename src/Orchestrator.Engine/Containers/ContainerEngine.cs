@@ -38,6 +38,8 @@ public sealed class ContainerEngine : IDisposable
     /// <summary>The reason why the memory of all containers together is not limited, or null.</summary>
     public string? MemoryProblem { get; private set; }
 
+    internal RuntimeCommand Runtime => _runtime;
+
     internal int KeeperPid => _keeper.KeeperPid;
 
     public Container? Find(string id) => _containers.GetValueOrDefault(id);
@@ -156,6 +158,8 @@ public sealed class ContainerEngine : IDisposable
             if (container.State != ContainerState.Created)
                 throw new ContainerException($"container {container.Id} cannot be started: it is {container.State}");
             container.Become(container.Record with { State = ContainerState.Starting });
+            if (container.Record.IsRestored)
+                await _keeper.AwaitVersionAsync(KeeperProtocol.RestoreVersion);
             BecomeRunning(container, await _keeper.StartAsync(new StartRequest(
                 container.Id, container.Directory, container.LogPath, LogBytesMax(container), LogFilesMax(container), (InputMode)container.Record.Input)
             {

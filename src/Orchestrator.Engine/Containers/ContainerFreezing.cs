@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Linux.Cgroups;
 
 namespace Orchestrator.Engine.Containers;
 
@@ -31,6 +32,14 @@ public static class ContainerFreezing
     {
         engine.ThawCgroup(container);
         container.IsFrozen = false;
+    }
+
+    /// <summary>Kills each process of a frozen container. If only the first one were killed, the others would run for
+    /// a moment after the thaw.</summary>
+    public static void KillFrozenProcesses(this ContainerEngine engine, Container container)
+    {
+        foreach (var pid in engine.CgroupOf(container).Processes)
+            Cgroup.Send(pid, Signals.Kill);
     }
 
     internal static void ThawCgroup(this ContainerEngine engine, Container container)

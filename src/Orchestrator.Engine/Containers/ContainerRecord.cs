@@ -58,6 +58,9 @@ public sealed record ContainerRecord
     /// <summary>True if the container gets only the CPU and disk time that no other program needs.</summary>
     public bool IsIdle { get; init; }
 
+    /// <summary>True if this run continues from a checkpoint.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>
     /// The size in bytes at which the log file is rotated. For this size and for the number of log files, 0 means the
     /// engine's default.

@@ -53,7 +53,7 @@ internal sealed class KeeperClient(
     public async Task<RunningProcess> StartAsync(StartRequest request)
     {
         if (request.LeaseMs > 0)
-            await AwaitLeasesAsync();
+            await AwaitVersionAsync(KeeperProtocol.LeaseVersion);
         var start = ExpectAsync(request.Id);
         lock (_sending)
             Send(request.Write(_sent));
@@ -187,11 +187,11 @@ internal sealed class KeeperClient(
         }
     }
 
-    /// <summary>Waits until the keeper process supports leases. A keeper of an earlier release is upgraded after the
+    /// <summary>Waits until the keeper process has this version. A keeper of an earlier release is upgraded after the
     /// connection, but does not report when that is done. So this asks for its version until it has changed.</summary>
-    private async Task AwaitLeasesAsync()
+    public async Task AwaitVersionAsync(int version)
     {
-        for (var since = BootClock.NowMs; _version < KeeperProtocol.LeaseVersion; await Task.Delay(s_retry))
+        for (var since = BootClock.NowMs; _version < version; await Task.Delay(s_retry))
         {
             if (BootClock.NowMs - since > s_patience.TotalMilliseconds)
                 throw new ContainerException(

@@ -28,6 +28,8 @@ internal sealed class MachineUseCases(
 
     public ContainerFileCopies Copies { get; } = new(table, new(table, replicas));
 
+    public ContainerCheckpoints Checkpoints { get; } = new(table);
+
     public ContainerCommits Commits { get; } = new(table, clock);
 
     public ContainerProcesses Processes { get; } = new(table, new(table, replicas));

@@ -50,6 +50,9 @@ public sealed class Container
     /// </summary>
     public string FifoPath(string stream) => Path.Combine(_directory, stream);
 
+    /// <summary>Criu writes the pid of the restored first process into this file.</summary>
+    public string RestoredPidPath => Path.Combine(_directory, "restored.pid");
+
     public bool Exists => FileSystem.Exists(_directory);
 
     public ContainerRecord? Record => Read("state.json", ContainerRecord.Parse);

@@ -4,6 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Linux.Tapes;
 using Orchestrator.Oci.Runtime;
+using Orchestrator.Runtime.Checkpoints;
 using Orchestrator.Runtime.Planning;
 using Orchestrator.Runtime.Keeping;
 
@@ -127,6 +128,8 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
         {
             cgroup.Create();
             LimitWriter.Write(cgroup, plan.Limits);
+            if (_kept is not null && ContainerRestore.IsAskedFor(config))
+                return Restore(facts);
             return Clone(plan, cgroup, facts, errorPipe);
         }
         catch
@@ -189,6 +192,13 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
                 new HookRunner(container.Id, bundle, config, facts).RunPoststop();
             throw;
         }
+    }
+
+    private ChildProcess Restore(LaunchFacts facts)
+    {
+        var child = new ContainerRestore(container, config, facts).Run();
+        Remember(child);
+        return child;
     }
 
     private void Remember(ChildProcess child)

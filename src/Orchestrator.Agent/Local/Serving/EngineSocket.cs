@@ -35,7 +35,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         var app = Build(
             path, loggers, new ContainersEndpoint(machine, replicas), new VolumesEndpoint(machine.Volumes),
             new ImagesEndpoint(machine.Images, machine.Pushes, machine.Commits, machine.Copies, machine.Disk),
-            new BuildsEndpoint(builder, machine.Images), files, history);
+            new BuildsEndpoint(builder, machine.Images), new CheckpointsEndpoint(machine.Checkpoints), files, history);
         await app.StartAsync();
         FileSystem.ChangeMode(path, OwnerOnly);
         return new EngineSocket(app);
@@ -72,6 +72,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         var app = builder.Build();
         app.MapGrpcService<ContainersEndpoint>();
         app.MapGrpcService<VolumesEndpoint>();
+        app.MapGrpcService<CheckpointsEndpoint>();
         app.MapGrpcService<ImagesEndpoint>();
         app.MapGrpcService<BuildsEndpoint>();
         app.MapGrpcService<NodeFilesEndpoint>();

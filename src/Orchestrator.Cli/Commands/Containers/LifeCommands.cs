@@ -13,13 +13,21 @@ internal static class LifeCommands
         var names = ContainerCommands.Names();
         var stay = Flag.Switch("--attach", "attach to the container", "-a");
         var interactive = Flag.Switch("--interactive", "forward standard input", "-i");
+        var checkpoint = Flag.Text("--checkpoint", "NAME", "continue from this checkpoint");
         var attach = new AttachOptions();
-        var command = new Command("start", "Start stopped containers") { names, stay, interactive };
+        var command = new Command("start", "Start stopped containers") { names, stay, interactive, checkpoint };
         attach.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var wanted = parse.GetRequiredValue(names);
-            if (!parse.GetValue(stay) && !parse.GetValue(interactive))
+            var attaches = parse.GetValue(stay) || parse.GetValue(interactive);
+            if (parse.GetValue(checkpoint) is { } saved)
+                return wanted is [var one] && !attaches
+                    ? await CheckpointCommands.RestoreAsync(session, one, saved, cancellation)
+                    : throw new RefusedException(
+                        "--checkpoint takes one container, and neither -a nor -i; use `orc attach` afterwards",
+                        ExitCode.Usage);
+            if (!attaches)
                 return await EachAsync(session, wanted, n => session.Containers.StartAsync(new LocalName { Name = n }, cancellationToken: cancellation).ResponseAsync);
             if (wanted.Length > 1)
                 throw new RefusedException("attach to one container at a time", ExitCode.Usage);
