@@ -12,7 +12,8 @@ public static unsafe class Btrfs
 
     // These are positions in btrfs_ioctl_vol_args, its second version, and btrfs_ioctl_get_subvol_info_args.
     private const int ArgumentBytes = 4096, NameAt = 8, FlagsAt = 16, SnapshotNameAt = 56;
-    private const int UuidAt = 296, ParentUuidAt = 312, ChangedAt = 344, CreatedAt = 352, UuidBytes = 16;
+    private const int WrittenAt = 280, UuidAt = 296, ParentUuidAt = 312, ChangedAt = 344, CreatedAt = 352,
+    UuidBytes = 16;
 
     public static bool Contains(string directory) =>
         Directory.Exists(directory) && FileSystem.Space(directory).MagicType == Magic;
@@ -40,6 +41,20 @@ public static unsafe class Btrfs
         Call(InfoCall, "examine", snapshot, kept);
         return live.AsSpan(UuidAt, UuidBytes).SequenceEqual(kept.AsSpan(ParentUuidAt, UuidBytes))
             && BitConverter.ToUInt64(live, ChangedAt) <= BitConverter.ToUInt64(kept, CreatedAt);
+    }
+
+    /// <summary>Marks the subvolumes as changed that were written after their last snapshot. After a power loss, the
+    /// kernel restores flushed writes from its log, but does not count them for <see cref="IsUnchanged"/>.</summary>
+    public static void NoteRestoredWrites(IEnumerable<string> subvolumes, IEnumerable<string> snapshots)
+    {
+        var taken = snapshots.Select(snapshot => Call(InfoCall, "examine", snapshot, Arguments())).ToLookup(
+            info => new Guid(info.AsSpan(ParentUuidAt, UuidBytes)), info => BitConverter.ToUInt64(info, CreatedAt));
+        foreach (var subvolume in subvolumes)
+        {
+            var info = Call(InfoCall, "examine", subvolume, Arguments());
+            if (taken[new(info.AsSpan(UuidAt, UuidBytes))].All(at => at < BitConverter.ToUInt64(info, WrittenAt)))
+                File.SetUnixFileMode(subvolume, File.GetUnixFileMode(subvolume));
+        }
     }
 
     /// <summary>Flushes the file system, and lets the kernel free the room of deleted subvolumes.</summary>

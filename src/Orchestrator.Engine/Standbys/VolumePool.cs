@@ -12,6 +12,7 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
 
     private readonly PoolFile _file = new(directory);
     private readonly Lock _lock = new();
+    private bool _wasOpened;
 
     public string LiveDirectory => Path.Combine(directory, "live");
 
@@ -50,10 +51,11 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
     {
         lock (_lock)
         {
-            if (IsOpen)
+            if (_wasOpened && IsOpen)
                 return;
+            _wasOpened = false;
             DurableFile.MakeDirectory(directory);
-            if (!_file.Exists && FindObstacle() is { } obstacle)
+            if (!Exists && FindObstacle() is { } obstacle)
                 throw new IOException(obstacle);
             if (!_file.Exists && !Btrfs.Contains(directory))
                 _file.Create(fixedBytes > 0 ? fixedBytes : 2 * Gibibyte);
@@ -62,6 +64,10 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
                 _file.Mount();
             Directory.CreateDirectory(LiveDirectory);
             Directory.CreateDirectory(HistoryDirectory);
+            Btrfs.NoteRestoredWrites(
+                Directory.GetDirectories(LiveDirectory),
+                Directory.GetDirectories(HistoryDirectory).SelectMany(Directory.GetDirectories));
+            _wasOpened = true;
         }
     }
 

@@ -69,6 +69,29 @@ public sealed class SnapshotStoreTests : IDisposable
             .Select(snapshot => Read(_owner.SnapshotPath(Name, snapshot.Name))));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_flushed_write_counts_as_a_change_after_a_power_loss(bool writes)
+    {
+        var promoted = await BeginAsync();
+        using (var file = File.OpenWrite(Path.Combine(_owner.PathOf(Name), "text")))
+        {
+            file.Write(writes ? "unsent"u8 : []);
+            file.Flush(flushToDisk: true);
+        }
+        // A copy of the mounted file is what a disk has after a power loss.
+        var disk = Path.GetDirectoryName(_owner.Pool.LiveDirectory) + ".img";
+        PoolTool.Run("cp", "--sparse=always", disk, disk + ".lost");
+        _owner.Pool.Close();
+        File.Move(disk + ".lost", disk, overwrite: true);
+
+        _owner.Pool.Open();
+
+        Assert.Equal(writes ? "unsent" : "first", Read(_owner.PathOf(Name)));
+        Assert.Equal(!writes, _owner.IsUnchanged(Name, promoted));
+    }
+
     [Fact]
     public async Task A_write_through_a_memory_mapping_counts_as_a_change()
     {
