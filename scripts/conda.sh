@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs peers from conda-forge into .cache/: SeaweedFS as the S3 server for backups, Docker Compose and Traefik.
+# Installs peers from conda-forge into .cache/: SeaweedFS as the S3 server for backups, and clients of the Docker API.
 # Without micromamba, nothing is installed, and their tests are skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -14,3 +14,5 @@ install_peer() { # PACKAGE VERSION PROGRAM
 install_peer seaweedfs 4.18 weed
 install_peer docker-compose 5.5.1 docker-compose
 install_peer traefik 3.7.1 traefik
+install_peer act 0.2.87 act
+install_peer docker-cli 29.5.2 docker

@@ -1,5 +1,6 @@
 using System.Net.Quic;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Docker;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Examining;
 using Orchestrator.Agent.History;
@@ -70,13 +71,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var networks = new NodeNetworks(new NetworkOptions(options.DataDirectory, options.RunDirectory), host);
         await networks.PrepareTunnelAsync(cancellationToken);
         await using var dns = new DnsServer(networks, host, loggers.CreateLogger<DnsServer>());
-        var certificates = new CertificateFiles(Path.Combine(options.RunDirectory, "certificates"), dispatcher);
         using var challenges = new Challenges(dispatcher);
-        var launcher = LauncherForHttp();
-        await using var http = new Ingress(Path.Combine(options.RunDirectory, "http"), launcher, certificates.GetAsync, challenges.AnswerAsync, new OpenPorts(), logger)
-        {
-            CertificatesNamed = certificates.RemoveOthers,
-        };
+        await using var http = IngressOf(dispatcher, challenges, logger);
         await using var metrics = new AgentMetrics(options.Metrics, http.MetricsAsync, logger);
         await using var ipv6 = new Ipv6Ports(host, a => networks.Ipv6.ToIpv4(a) is not null, loggers.CreateLogger<Ipv6Ports>());
         using var table = new EndpointTable(networks, host) { IsOwn = l => http.IsOpen(l.IsUdp, l.Port) || l.Port == ipv6.RelayPort };
@@ -86,12 +82,11 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Mtu = NodeAddress.MtuOf(options.DataAddress ?? options.Address!, membership.Servers),
         };
         var lease = new NodeLease(options.Time.NowMs, engine.Renew);
-        var secrets = new SecretFiles(
-            Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
-            options.Time);
+        await using var docker = new DockerFront(options, membership, dispatcher, logger);
+        var secrets = SecretFilesOf(dispatcher, membership);
         using var files = DeliveriesOf(engine, kept);
         using var logs = OpenLogArchive(logger);
-        using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logs, logger);
+        using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logs, docker);
         var replicas = new ReplicaTable(around, options.Time, cancellationToken);
         around.Owners.Replicas = () => replicas.All;
         using var local = new LocalTable(new LocalSurroundings(
@@ -102,6 +97,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
         var machine = new MachineUseCases(
             local, listed.WithContainers, registries, options.Time, kept.Images, builder.Cache);
+        await docker.StartAsync(machine, builder);
         await using var socket = await EngineSocket.StartAsync(
             options.RunDirectory, machine, builder, listed, new(files, kept),
             new(replicas, engine, logs, http, options), loggers);
@@ -109,6 +105,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var ended = await Task.WhenAny(
+            around.Events.RunAsync(local.Around.Events, listed.WithContainers, cancellationToken),
             _cleaning.RunAsync(Cleaner(local, replicas, kept, builder), cancellationToken),
             ImageRepair.RunAsync(images, options.Time, logger, cancellationToken), logs.RunAsync(cancellationToken),
             ServeAsync(
@@ -123,6 +120,20 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Identity = () => membership.Identity.Current, Now = around.Lease.Pauses.Now, Pull = around.PullAsync,
         };
 
+    private Ingress IngressOf(Dispatcher.DispatcherClient dispatcher, Challenges challenges, ILogger logger)
+    {
+        var certificates = new CertificateFiles(Path.Combine(options.RunDirectory, "certificates"), dispatcher);
+        var directory = Path.Combine(options.RunDirectory, "http");
+        return new(directory, LauncherForHttp(), certificates.GetAsync, challenges.AnswerAsync, new OpenPorts(), logger)
+        {
+            CertificatesNamed = certificates.RemoveOthers,
+        };
+    }
+
+    private SecretFiles SecretFilesOf(Dispatcher.DispatcherClient dispatcher, NodeMembership membership) => new(
+        Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
+        options.Time);
+
     private LogArchive OpenLogArchive(ILogger logger) =>
         new(Path.Combine(options.DataDirectory, "log-history"), options.LogHistory, options.LogHistoryBytes, logger);
 
@@ -132,9 +143,12 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private ReplicaSurroundings SurroundingsOf(
         ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, FileDeliveries files,
-        ObservedReports reports, NodeLease lease, LogArchive logs, ILogger logger) =>
-        new(Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, files, reports, logger)
+        ObservedReports reports, NodeLease lease, LogArchive logs, DockerFront docker) =>
+        new(
+            Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, files, reports,
+            loggers.CreateLogger<AgentNode>())
         {
+            Sockets = docker.Sockets,
             Lease = lease,
             KeepLog = (replica, directory) => logs.Keep(ReplicaLog.Of(replica, directory)),
             Hostname = options.Hostname,
@@ -172,6 +186,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         ImageReports images, ObservedReports reports, NodeLease lease, BindPaths paths, RegistryNode registry,
         ILogger logger, CancellationToken cancellationToken)
     {
+        _surroundings.Bridges = dataPlane.Bridges;
         var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas, logger);
         var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks);
         using var upgrade = UpgradeOf(engine, servers);

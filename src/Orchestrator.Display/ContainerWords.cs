@@ -53,12 +53,12 @@ public static class ContainerWords
     public static string Target(PortSpec port) =>
         string.Create(CultureInfo.InvariantCulture, $"{port.Target}/{port.Protocol.ToString().ToLowerInvariant()}");
 
-    internal static string HostIp(PortSpec port) => port.HostIp.Length == 0 ? AnyAddress : port.HostIp;
+    public static string HostIp(PortSpec port) => port.HostIp.Length == 0 ? AnyAddress : port.HostIp;
 
     private static string Ended(LocalContainer container, TimeProvider? clock) => string.Create(
         CultureInfo.InvariantCulture, $"({container.ExitCode}) {Text.Age(container.FinishedMs, clock)} ago");
 
-    private static string HealthNote(LocalHealth health) => health switch
+    public static string HealthNote(LocalHealth health) => health switch
     {
         LocalHealth.None => "",
         LocalHealth.Starting => " (health: starting)",

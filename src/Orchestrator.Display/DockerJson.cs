@@ -137,17 +137,19 @@ public static class DockerJson
             ["StopSignal"] = spec.StopSignal,
         };
         if (spec.Healthcheck is { } check)
-            config["Healthcheck"] = new JsonObject
-            {
-                ["Test"] = List(check.Test),
-                ["Interval"] = check.IntervalMs * 1_000_000,
-                ["Timeout"] = check.TimeoutMs * 1_000_000,
-                ["Retries"] = check.Retries,
-                ["StartPeriod"] = check.StartPeriodMs * 1_000_000,
-                ["StartInterval"] = check.StartIntervalMs * 1_000_000,
-            };
+            config["Healthcheck"] = Of(check);
         return config;
     }
+
+    public static JsonObject Of(Healthcheck check) => new()
+    {
+        ["Test"] = List(check.Test),
+        ["Interval"] = check.IntervalMs * 1_000_000,
+        ["Timeout"] = check.TimeoutMs * 1_000_000,
+        ["Retries"] = check.Retries,
+        ["StartPeriod"] = check.StartPeriodMs * 1_000_000,
+        ["StartInterval"] = check.StartIntervalMs * 1_000_000,
+    };
 
     private static JsonObject Network(LocalContainer container)
     {
@@ -182,7 +184,7 @@ public static class DockerJson
         ["HostPort"] = port.Published.ToString(CultureInfo.InvariantCulture),
     };
 
-    private static JsonObject Limit(Ulimit limit) => new()
+    public static JsonObject Limit(Ulimit limit) => new()
     {
         ["Name"] = limit.Name,
         ["Soft"] = limit.Soft,
@@ -206,12 +208,12 @@ public static class DockerJson
         _ => "no",
     };
 
-    private static string Time(long milliseconds) => milliseconds == 0 ? "0001-01-01T00:00:00Z"
+    public static string Time(long milliseconds) => milliseconds == 0 ? "0001-01-01T00:00:00Z"
         : DateTimeOffset.FromUnixTimeMilliseconds(milliseconds)
             .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    private static JsonArray List(IEnumerable<string> items) => new([.. items.Select(i => (JsonNode)i)]);
+    public static JsonArray List(IEnumerable<string> items) => new([.. items.Select(i => (JsonNode)i)]);
 
-    private static JsonObject Map(IEnumerable<KeyValuePair<string, string>> items) =>
+    public static JsonObject Map(IEnumerable<KeyValuePair<string, string>> items) =>
         new([.. items.Select(i => KeyValuePair.Create(i.Key, (JsonNode?)i.Value))]);
 }

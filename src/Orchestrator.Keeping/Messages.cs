@@ -183,16 +183,21 @@ public readonly record struct Ended(string Id, int ExitCode, int Signal, bool Oo
 /// </summary>
 public readonly record struct AttachRequest(string Id, bool Input, bool AwaitStart)
 {
+    /// <summary>If true, the container waits for this client when it is slow, so that it misses no output.</summary>
+    public bool IsLossless { get; init; }
+
     public ReadOnlySpan<byte> Write(Span<byte> buffer)
     {
         var message = new MessageWriter(buffer, MessageKind.Attach);
         message.Put(Id);
         message.Put(Input);
         message.Put(AwaitStart);
+        message.Put(IsLossless);
         return message.Message;
     }
 
-    public static AttachRequest Read(MessageReader message) => new(message.Text(), message.Flag(), message.Flag());
+    public static AttachRequest Read(MessageReader message) =>
+        new(message.Text(), message.Flag(), message.Flag()) { IsLossless = !message.IsAtEnd && message.Flag() };
 }
 
 /// <summary>

@@ -23,7 +23,7 @@ internal sealed class EarlyAttachments(ContainerEngine engine)
     public async Task AttachAsync(Container container)
     {
         foreach (var (client, withInput) in _waiting)
-            _attached.Add((client, await engine.AttachAsync(container, withInput)));
+            _attached.Add((client, await engine.AttachAsync(container, withInput, isLossless: true, default)));
     }
 
     public async Task ReleaseAsync(bool hasStarted)

@@ -27,7 +27,13 @@ public sealed class TidyTests
         ["Web"] = ["Transport"],
         ["Engine"] = ["Dockerfiles", "Oci", "Linux", "Keeping"],
         ["Http"] = ["Linux", "Model", "Passwords"],
-        ["Agent"] = ["Backups", "Display", "Engine", "Http", "Oci", "Linux", "Model", "Transport", "Upgrading"],
+        ["Local"] = ["Display", "Engine", "Model"],
+        ["DockerApi"] = ["BuildContexts", "Compose", "Local"],
+        ["Agent"] =
+        [
+            "Backups", "Display", "DockerApi", "Engine", "Http", "Local", "Oci", "Linux", "Model", "Transport",
+            "Upgrading",
+        ],
         ["Runtime"] = ["Oci", "Linux", "Keeping"],
         ["BuildContexts"] = ["Display", "Dockerfiles"],
         ["Setup"] = ["Transport", "Upgrading"],

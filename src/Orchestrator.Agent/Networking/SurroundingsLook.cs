@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -17,6 +18,9 @@ internal sealed class SurroundingsLook(Func<IReadOnlyList<string>> servers)
 
     public Surroundings Found { get; private set; } = new();
 
+    /// <summary>The leader avoids their subnets when it chooses one for a network of the cluster.</summary>
+    public BridgeNetworks? Bridges { private get; set; }
+
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (true)
@@ -31,7 +35,8 @@ internal sealed class SurroundingsLook(Func<IReadOnlyList<string>> servers)
         var resolved = await Task.WhenAll(servers().Select(server => ResolveAsync(server, cancellation)));
         Servers = [.. resolved.SelectMany(addresses => addresses).Where(IsOutside)];
         var hosts = Servers.Concat(MachineSurroundings.NameServers()).Concat(NodeAddress.All().Where(IsOutside));
-        Found = new() { Hosts = { Texts(hosts) }, Routes = { Texts(MachineSurroundings.Routes()) } };
+        var bridges = Bridges?.All.Select(bridge => IPNetwork.Parse(bridge.Subnet)) ?? [];
+        Found = new() { Hosts = { Texts(hosts) }, Routes = { Texts(MachineSurroundings.Routes().Concat(bridges)) } };
     }
 
     private static IEnumerable<string> Texts<T>(IEnumerable<T> all) =>

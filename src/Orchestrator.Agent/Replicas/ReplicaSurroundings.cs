@@ -1,12 +1,15 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Docker;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Model.Sidecars;
@@ -40,6 +43,10 @@ internal sealed class ReplicaSurroundings(
     public required NodeLease Lease { get; init; }
     public required SidecarOwners Owners { get; init; }
 
+    public required ServiceSockets Sockets { private get; init; }
+
+    public ReplicaEvents Events { get; } = new();
+
     /// <summary>The hostname of this node.</summary>
     public required string Hostname { get; init; }
 
@@ -53,7 +60,11 @@ internal sealed class ReplicaSurroundings(
 
     public Attachment? FindAttachment(string replicaId) => Networks.Find(replicaId);
 
-    public void Report(string replicaId, Observed observed) => reports.Put(replicaId, observed);
+    public void Report(string replicaId, Observed observed)
+    {
+        reports.Put(replicaId, observed);
+        Events.Note(replicaId, observed);
+    }
 
     /// <summary>
     /// Cleans up after an earlier agent. It removes the containers and addresses of replicas without a record. The
@@ -75,6 +86,8 @@ internal sealed class ReplicaSurroundings(
         foreach (var replica in records.Select(r => r.Assignment)
             .OrderByDescending(r => Engine.Find(r.ReplicaId)?.Record.CreatedAtUnixMs))
             KeepVolumes(replica);
+        foreach (var record in records)
+            RecoverSocket(record.Assignment);
         // A file server may not answer, and must not delay the start of the agent.
         foreach (var replica in records.Select(r => r.Assignment).Where(r => r.Spec.Container.Mounts.Count > 0))
             if (Engine.Find(replica.ReplicaId) is { State: not ContainerState.Ended } container)
@@ -125,6 +138,7 @@ internal sealed class ReplicaSurroundings(
         if (Engine.Find(replicaId) is { } container)
             await Engine.RemoveAsync(container);
         dataPlane.Forget(replicaId);
+        Events.Note(replicaId, null);
         Paths.Forget(replicaId);
         Files.Release(replicaId);
         File.Delete(PathOf(replicaId));
@@ -215,7 +229,7 @@ internal sealed class ReplicaSurroundings(
     private void Create(Assignment replica, ContainerOptions options)
     {
         Paths.Check(replica);
-        Paths.Note(replica, Engine.Create(options).Record.CreatedAtUnixMs);
+        Paths.Note(replica, Engine.Create(Sockets.Provide(replica, options)).Record.CreatedAtUnixMs);
     }
 
     public async Task StartAsync(Assignment replica, ContainerLease? lease, CancellationToken cancellationToken)
@@ -303,6 +317,7 @@ internal sealed class ReplicaSurroundings(
         }
         await dataPlane.DetachAsync(replica.ReplicaId);
         Secrets.Remove(replica.ReplicaId);
+        Sockets.Remove(replica.ReplicaId);
         Files.Release(replica.ReplicaId);
         Owners.Memory.Remove(replica.ReplicaId);
     }
@@ -329,6 +344,18 @@ internal sealed class ReplicaSurroundings(
     }
 
     public void Dispose() => _turns.Dispose();
+
+    private void RecoverSocket(Assignment replica)
+    {
+        try
+        {
+            Sockets.Recover(replica);
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            Logger.LogWarning("replica {Id} has lost its Docker socket: {Message}", replica.ReplicaId, e.Message);
+        }
+    }
 
     private string PathOf(string replicaId) => Path.Combine(directory, replicaId + ".replica");
 

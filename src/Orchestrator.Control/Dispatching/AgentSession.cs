@@ -31,6 +31,9 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public string NodeId => nodeId;
+
+    /// <summary>An agent ends its session if another message comes before the answer to its registration.</summary>
+    public bool IsRegistered { get; set; }
     public CancellationToken Superseded => _superseded.Token;
 
     /// <summary>Completes when the session has ended. The agent cannot answer any more then, so nobody must wait for

@@ -73,9 +73,10 @@ internal sealed class AgentStreams(Sessions sessions)
     {
         for (var waited = TimeSpan.Zero; ; waited += s_look)
         {
-            if (sessions.Find(nodeId) is { } session)
+            var session = sessions.Find(nodeId);
+            if (session is { IsRegistered: true })
                 return session;
-            if (waited >= s_restart || !sessions.Expects(nodeId))
+            if (waited >= s_restart || (session is null && !sessions.Expects(nodeId)))
                 throw new AgentUnreachableException($"node {nodeId} is not connected");
             await Task.Delay(s_look, cancellation);
         }

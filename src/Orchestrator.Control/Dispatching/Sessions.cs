@@ -110,6 +110,7 @@ internal sealed class Sessions(
                 : Registration.InParts(Registration.Operations(register, store.State));
             var node = await RegisterAsync(register, parts, cancellation);
             await session.SendAsync(new ServerMessage { Registered = Registered(node) }, cancellation);
+            session.IsRegistered = true;
             _messages.SendRemarks(session, remarks);
             await RunAsync(session, requests, responses, cancellation);
         }

@@ -241,10 +241,19 @@ public sealed class ContainerEngine : IDisposable
     /// <summary>Attaches a client to the container's stdin, stdout and stderr. Attach before the start to receive all
     /// output.</summary>
     /// <exception cref="ContainerException">The container has ended.</exception>
-    public Task<AttachSession> AttachAsync(Container container, bool input, CancellationToken cancellationToken = default) =>
+    public Task<AttachSession> AttachAsync(
+        Container container, bool input, CancellationToken cancellationToken = default) =>
+        AttachAsync(container, input, isLossless: false, cancellationToken);
+
+    /// <summary>With <paramref name="isLossless"/>, the container waits for a slow client, as for a pipe.</summary>
+    public Task<AttachSession> AttachAsync(
+        Container container, bool input, bool isLossless, CancellationToken cancellationToken) =>
         container.State == ContainerState.Ended
             ? throw new ContainerException($"container {container.Id} has ended")
-            : AttachSession.OpenAsync(_keeper.SocketPath, new AttachRequest(container.Id, input, AwaitStart: container.State != ContainerState.Running), cancellationToken);
+            : AttachSession.OpenAsync(
+                _keeper.SocketPath,
+                new(container.Id, input, container.State != ContainerState.Running) { IsLossless = isLossless },
+                cancellationToken);
 
     /// <summary>Sets the size of the container's terminal. Does nothing if the container has no terminal.</summary>
     public void Resize(Container container, int columns, int rows) => _keeper.Resize(container.Id, columns, rows);

@@ -77,7 +77,7 @@ internal sealed class ExecGroup
             .Where(n => n.StartsWith(AttachedPrefix, StringComparison.Ordinal) || n.StartsWith(DetachedPrefix, StringComparison.Ordinal))];
     }
 
-    private bool TryRemove()
+    public bool TryRemove()
     {
         try
         {

@@ -21,6 +21,9 @@ public sealed record ExecOptions(IReadOnlyList<string> Command)
     /// <summary>If true, the command continues when the agent ends.</summary>
     public bool IsDetached { get; init; }
 
+    /// <summary>If true, processes that the command has left in the background continue after its end.</summary>
+    public bool KeepsChildren { get; init; }
+
     internal bool WaitsIfFrozen { get; init; }
 }
 
@@ -43,6 +46,8 @@ public sealed class ExecSession : IAsyncDisposable
     public Stream Input => _process.StandardInput.BaseStream;
     public Stream Output => _process.StandardOutput.BaseStream;
     public Stream Error => _process.StandardError.BaseStream;
+
+    private bool KeepsChildren { get; init; }
 
     /// <param name="runtime">Starts the command.</param>
     /// <param name="id">The container's id.</param>
@@ -68,7 +73,8 @@ public sealed class ExecSession : IAsyncDisposable
             sizes = new FileStream(FileSystem.Open(fifo, OpenFlags.ReadWrite), FileAccess.Write, 0);
         }
         var group = ExecGroup.Create(cgroup, options.IsDetached);
-        return new ExecSession(runtime.Start(["exec", "--cgroup", group.Option, .. arguments], Variables(options)), group, fifo, sizes);
+        var process = runtime.Start(["exec", "--cgroup", group.Option, .. arguments], Variables(options));
+        return new ExecSession(process, group, fifo, sizes) { KeepsChildren = options.KeepsChildren };
     }
 
     /// <summary>Sets the size of the command's terminal. Does nothing if the command has no terminal.</summary>
@@ -116,7 +122,10 @@ public sealed class ExecSession : IAsyncDisposable
         _sizes?.Dispose();
         if (_fifo is not null)
             File.Delete(_fifo);
-        await _group.EndAsync();
+        if (KeepsChildren)
+            _group.TryRemove();
+        else
+            await _group.EndAsync();
     }
 
     private static IEnumerable<string> Arguments(string id, ProcessMark container, ExecOptions options, string? fifo)

@@ -58,9 +58,15 @@ public sealed partial class ImageStore
         var (document, manifest) = _held.Find(FindRecord(image));
         foreach (var blob in manifest.Layers.Prepend(manifest.Config).DistinctBy(b => b.Digest))
         {
-            await registry.PushBlobAsync(
-                target, blob, () => File.OpenRead(_content.PathOf(blob.Digest)), Report(blob), cancellation);
-            progress?.Report(new PushProgress(blob.Digest.ToString(), blob.Size, blob.Size));
+            var wasSent = false;
+            await registry.PushBlobAsync(target, blob, Open, Report(blob), cancellation);
+            progress?.Report(new PushProgress(blob.Digest.ToString(), blob.Size, blob.Size) { WasSent = wasSent });
+
+            Stream Open()
+            {
+                wasSent = true;
+                return File.OpenRead(_content.PathOf(blob.Digest));
+            }
         }
         var pushed = await registry.PushManifestAsync(target, document.MediaType, document.Content, cancellation);
         _catalog.NotePush(image.Digest, target.ToString(), pushed);

@@ -27,7 +27,8 @@ internal sealed class ContainerAttachments(LocalTable table)
         try
         {
             if (start)
-                await runner.StartAsync(async c => session = await engine.AttachAsync(c, withInput, cancellation));
+                await runner.StartAsync(
+                    async c => session = await engine.AttachAsync(c, withInput, isLossless: true, cancellation));
             if (!runner.IsRunning && session is null)
                 throw LocalRefusal.Conflict($"container {runner.Name} does not run");
             session ??= await engine.AttachAsync(runner.Run!.Container, withInput, cancellation);

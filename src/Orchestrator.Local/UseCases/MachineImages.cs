@@ -4,6 +4,7 @@ using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Archives;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Local.UseCases;
@@ -72,6 +73,26 @@ internal sealed class MachineImages(
         foreach (var image in loaded)
             events.Tell("image", "load", image.Digest.ToString());
         return [.. loaded.Select(Show)];
+    }
+
+    /// <summary>Creates an image from the tar archive of a root file system.</summary>
+    public async Task<LocalImage> ImportAsync(
+        Stream tar, ImageReference? name, ImportOptions options, CancellationToken cancellation)
+    {
+        var directory = Directory.CreateTempSubdirectory("orc-import-").FullName;
+        try
+        {
+            var (input, archive) = (Path.Combine(directory, "input.tar"), Path.Combine(directory, "image.tar"));
+            await using (var file = File.Create(input))
+                await tar.CopyToAsync(file, cancellation);
+            await ImagePublisher.ImportToArchiveAsync([input], archive, name, options, null, cancellation);
+            await using var made = File.OpenRead(archive);
+            return (await LoadAsync(made, cancellation, $"{options.Platform}"))[0];
+        }
+        finally
+        {
+            Directory.Delete(directory, recursive: true);
+        }
     }
 
     /// <summary>Writes an archive with images. An image that the caller names by its digest gets no name in the

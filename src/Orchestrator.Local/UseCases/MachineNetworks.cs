@@ -82,7 +82,8 @@ internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
             throw LocalRefusal.Invalid(error);
     }
 
-    private uint ChooseVni() => Enumerable.Range(1, BridgesMost).Select(number => MachineNetwork.Vni + (uint)number)
+    // The cluster's networks have the identifiers above that of the machine's network.
+    private uint ChooseVni() => Enumerable.Range(1, BridgesMost).Select(number => MachineNetwork.Vni - (uint)number)
         .Except(_plane.Bridges.All.Select(network => network.Vni)).FirstOrDefault() is > 0 and var free ? free
         : throw LocalRefusal.Conflict($"a machine can have {BridgesMost} bridge networks; remove unused ones");
 

@@ -6,7 +6,11 @@ namespace Orchestrator.Oci.Archives;
 /// <param name="What">The file of a layer, or the digest of a blob.</param>
 /// <param name="Bytes">The bytes that are read so far.</param>
 /// <param name="Total">The size of the file or blob.</param>
-public sealed record PushProgress(string What, long Bytes, long Total);
+public sealed record PushProgress(string What, long Bytes, long Total)
+{
+    /// <summary>Only the last report about a stored blob has a value. False means that the registry had it.</summary>
+    public bool? WasSent { get; init; }
+}
 
 /// <summary>Pushes images to a registry. It reads tars of root file systems, as docker import does, and image archives
 /// (docker save, OCI layout).</summary>

@@ -30,7 +30,7 @@ internal sealed class ContainerStream(KeptContainer container, SafeFileHandle ha
             loop.Watch(this, PollEvents.None);
             container.WaitForLog();
         }
-        else if (!ReadOnce())
+        else if (container.TryWaitForClient() || !ReadOnce())
             loop.Watch(this, PollEvents.None);
     }
 

@@ -19,7 +19,7 @@ internal sealed class KeeperConnection(Keeper keeper, SafeFileHandle socket) : E
     private const int HeadMax = 16;
     private static readonly byte[] s_received = new byte[KeeperProtocol.MessageMax], s_sent = new byte[KeeperProtocol.PieceMax + HeadMax];
     private long _missed;
-    private bool _isEnding;
+    private bool _isEnding, _isLossless, _holdsOutput, _isUnread;
 
     public override int Descriptor => socket.Number();
 
@@ -40,7 +40,25 @@ internal sealed class KeeperConnection(Keeper keeper, SafeFileHandle socket) : E
                 keeper.Close(this);
             return;
         }
-        HandleNext();
+        if (_holdsOutput && (events & ~PollEvents.Readable) != 0)
+        {
+            _holdsOutput = false;
+            Watch();
+            Container?.ResumeOutput();
+        }
+        else
+            HandleNext();
+    }
+
+    /// <summary>Returns true if the container has to wait for this client, which then resumes it. A socket stops being
+    /// writable long before it is full, so the last output of an ending container still fits.</summary>
+    public bool TryHoldOutput()
+    {
+        if (!_isLossless || FileDescriptors.Poll(Descriptor, PollEvents.Writable, 0) != PollEvents.None)
+            return false;
+        _holdsOutput = true;
+        Watch();
+        return true;
     }
 
     /// <summary>Processes all messages that have arrived on this connection.</summary>
@@ -116,20 +134,30 @@ internal sealed class KeeperConnection(Keeper keeper, SafeFileHandle socket) : E
         }
     }
 
-    public void StopReading() => keeper.Loop.Watch(this, PollEvents.None);
+    public void StopReading()
+    {
+        _isUnread = true;
+        Watch();
+    }
 
     public void ResumeReading()
     {
+        _isUnread = false;
         if (!socket.IsClosed)
-            keeper.Loop.Watch(this, PollEvents.Readable);
+            Watch();
     }
 
     public void Close()
     {
         keeper.Loop.Watch(this, PollEvents.None);
         Container?.Detach(this, GivesInput);
+        if (_holdsOutput)
+            Container?.ResumeOutput();
         socket.Dispose();
     }
+
+    private void Watch() => keeper.Loop.Watch(
+        this, (_isUnread ? 0 : PollEvents.Readable) | (_holdsOutput ? PollEvents.Writable : 0));
 
     private bool HandleNext()
     {
@@ -213,7 +241,7 @@ internal sealed class KeeperConnection(Keeper keeper, SafeFileHandle socket) : E
     private void Attach(AttachRequest request)
     {
         MessageSocket.SetSendBuffer(Descriptor, AttachBytesMax);
-        GivesInput = request.Input;
+        (GivesInput, _isLossless) = (request.Input, request.IsLossless);
         if (keeper.Find(request.Id) is { Process: not null, EndsAt: 0 } container)
             Join(container);
         else if (request.AwaitStart)

@@ -153,6 +153,16 @@ internal sealed class KeptContainer(Keeper keeper, StartRequest request)
             _attached[i].SendOutput(kind, said);
     }
 
+    public bool TryWaitForClient() => _attached?.Exists(client => client.TryHoldOutput()) ?? false;
+
+    public void ResumeOutput()
+    {
+        if (EndsAt > 0)
+            return;
+        _output?.Resume();
+        _errors?.Resume();
+    }
+
     public void TakeInput(ReadOnlySpan<byte> bytes, KeeperConnection sender) => _input?.Write(bytes, sender);
 
     public void EndInput() => _input?.End();

@@ -12,6 +12,9 @@ internal static class StandbyStory
     /// <summary>Only seeds from this one on have the stack, so that each lower seed keeps its run.</summary>
     public const ulong FirstSeed = 1_000_000_000_000_000;
 
+    // A copy becomes older than the usual max_loss in this time.
+    private const long AgingMs = 21_000;
+
     public static void Begin(SimulatedCluster cluster, long untilMs)
     {
         cluster.Time.After(1200, () => cluster.User.Ask(new ApplyStack(Stack(cluster.Dice))));
@@ -47,15 +50,20 @@ internal static class StandbyStory
         if (cluster.Dice.Of(StandbyGroups.Of(cluster.Log.Newest), _ => true) is not { } group)
             return;
         var owner = cluster.Machine(group.OwnerId)!;
-        var lastsMs = Math.Min(cluster.Dice.Between(10_000, 40_000), untilMs - cluster.Time.NowMs);
+        var lastsMs = Math.Min(cluster.Dice.Between(10_000, 55_000), untilMs - cluster.Time.NowMs);
         string[] servers = [.. cluster.Servers.Select(server => server.Name)], standby = [group.Record.NodeId];
-        switch (cluster.Dice.Between(1, 5))
+        switch (cluster.Dice.Between(1, 6))
         {
             case 1:
                 cluster.User.Ask(new DrainNode(owner.Name, Availability.Drain, null));
                 break;
             case 2:
                 owner.PowerOff();
+                cluster.Time.After(lastsMs, () => owner.PowerOn(wiped: false));
+                break;
+            case 6 when lastsMs > AgingMs:
+                Cut(cluster, owner.Name, group.Record.NodeId, lastsMs);
+                cluster.Time.After(AgingMs, owner.PowerOff);
                 cluster.Time.After(lastsMs, () => owner.PowerOn(wiped: false));
                 break;
             case var kind:

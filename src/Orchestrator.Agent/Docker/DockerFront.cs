@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Session;
+using Orchestrator.DockerApi;
+using Orchestrator.DockerApi.Swarm;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine.Building;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.Agent.Docker;
+
+/// <summary>Hosts the Docker Engine API in the agent, on a socket for root and on the sockets of services.</summary>
+internal sealed class DockerFront(
+    AgentOptions options, NodeMembership membership, Dispatcher.DispatcherClient servers, ILogger logger)
+    : IAsyncDisposable
+{
+    private const uint OwnerOnly = 0x180;
+    private const int ClientsMost = 2048;
+    private readonly SocketListeners _listeners = new();
+    private readonly SocketToken _token = new(TokenFileOf(options), membership);
+    private IDisposable? _root;
+    private DockerServer? _server;
+
+    public ServiceSockets Sockets =>
+        field ??= new(options.RunDirectory, _listeners, replica => new(replica, servers, options.Time));
+
+    public async Task StartAsync(MachineUseCases machine, ImageBuilder builder)
+    {
+        var swarm = new SwarmAccess(membership.Identity.Current.Id, TokenFileOf(options), _token.Connect);
+        var facts = new HostFacts(options.Hostname, options.DataDirectory, options.Time);
+        _server =
+            await DockerServer.StartAsync(_listeners, DockerRoutes.Create(machine, builder, swarm, facts), logger);
+        var path = Path.Combine(options.RunDirectory, ServiceSockets.RootFileName);
+        _root = _listeners.Listen(path, OwnerOnly, ClientsMost, () => Task.FromResult(SocketRights.Root));
+        if (options.DockerSocket is { } link && link != path && new FileInfo(link).LinkTarget != path)
+            Link(link, path);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _root?.Dispose();
+        Sockets.Dispose();
+        if (_server is not null)
+            await _server.DisposeAsync();
+        await _listeners.DisposeAsync();
+        _token.Dispose();
+    }
+
+    private static string TokenFileOf(AgentOptions options) => Path.Combine(options.DataDirectory, "docker.token");
+
+    // An existing file is never replaced, because it belongs to Docker.
+    private void Link(string link, string path)
+    {
+        try
+        {
+            File.CreateSymbolicLink(link, path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            logger.LogWarning(
+                "--docker-socket: the Docker API stays at {Path}; remove Docker and its socket first: {Reason}", path,
+                e.Message);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Linux;
+using Orchestrator.Local;
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Agent.Docker;
+
+/// <summary>Gives each replica that mounts docker.sock a socket of its own.</summary>
+/// <remarks>A restarted agent cannot listen on the old file again. So the first socket is a shared mount, and the
+/// container has a slave of it. The agent mounts its new socket on top, and the kernel passes that on.</remarks>
+internal sealed class ServiceSockets(
+    string runDirectory, SocketListeners listeners, Func<Assignment, ReplicaRights> rightsOf) : IDisposable
+{
+    public const string RootFileName = "docker.sock";
+    private const string First = "0";
+    private const uint EveryUser = 0x1B6;
+    private const int ClientsMost = 256;
+    private readonly ConcurrentDictionary<string, IDisposable> _open = [];
+
+    /// <summary>Returns the options with the replica's own socket in the place of Docker's.</summary>
+    public ContainerOptions Provide(Assignment replica, ContainerOptions options)
+    {
+        if (options.Mounts.OfType<BindMount>().Where(IsReplaced).ToList() is not [_, ..] replaced)
+            return options;
+        Remove(replica.ReplicaId);
+        var path = Listen(replica);
+        ContainerMount Replace(ContainerMount mount) => mount is BindMount bind && replaced.Contains(bind)
+            ? bind with { Source = path, Propagation = "rslave" } : mount;
+        return options with { Mounts = [.. options.Mounts.Select(Replace)] };
+    }
+
+    public void Recover(Assignment replica)
+    {
+        if (Directory.Exists(DirectoryOf(replica.ReplicaId)))
+            Listen(replica);
+    }
+
+    public void Remove(string replicaId)
+    {
+        if (_open.TryRemove(replicaId, out var listener))
+            listener.Dispose();
+        if (DirectoryOf(replicaId) is var directory && !Directory.Exists(directory))
+            return;
+        Mounts.Unmount(directory);
+        Directory.Delete(directory, recursive: true);
+    }
+
+    public void Dispose() => _open.Values.ToList().ForEach(listener => listener.Dispose());
+
+    // The socket of a real Docker stays, because the service was written to use that one.
+    private bool IsReplaced(BindMount mount) =>
+        DataPaths.Normalize(mount.Source) is "/var/run/docker.sock" or "/run/docker.sock"
+        && new FileInfo(mount.Source) is var file
+        && (!file.Exists || Path.GetFileName(file.LinkTarget) == RootFileName && IsOurs(file));
+
+    private bool IsOurs(FileInfo link) =>
+        FileSystem.RealPath(Path.GetDirectoryName(link.ResolveLinkTarget(true)!.FullName)!) == FileSystem.RealPath(
+            runDirectory);
+
+    private string Listen(Assignment replica)
+    {
+        var directory = DirectoryOf(replica.ReplicaId);
+        var first = Path.Combine(directory, First);
+        if (!File.Exists(first))
+            CreatePrivate(directory);
+        var path = Path.Combine(directory, $"{Directory.GetFiles(directory).Count(file => !Path.HasExtension(file))}");
+        _open[replica.ReplicaId] = listeners.Listen(path, EveryUser, ClientsMost, rightsOf(replica).FindAsync);
+        Mounts.Bind(path, first);
+        Mounts.Mount("none", first, null, MountFlags.Shared);
+        return first;
+    }
+
+    private static void CreatePrivate(string directory)
+    {
+        Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Mounts.Mount("tmpfs", directory, "tmpfs", MountFlags.None, "mode=700,size=4k");
+        Mounts.Mount("none", directory, null, MountFlags.Private);
+    }
+
+    // The path of a socket must be short.
+    private string DirectoryOf(string replicaId) =>
+        Path.Combine(runDirectory, "docker", SwarmNames.IdOf("task", replicaId)[..12]);
+}

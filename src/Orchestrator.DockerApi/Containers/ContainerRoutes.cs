@@ -1,0 +1,96 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Orchestrator.DockerApi.Images;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+using static Orchestrator.DockerApi.Wire.RouteAccess;
+
+namespace Orchestrator.DockerApi.Containers;
+
+/// <summary>Creates containers and shows them.</summary>
+internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider clock)
+{
+    public IEnumerable<ApiRoute> All =>
+    [
+        new("POST /containers/create", CreateAsync), new("GET /containers/json", ListAsync, OwnStack),
+        new("GET /containers/*/json", InspectAsync, OwnStack), new("GET /containers/*/logs", LogsAsync, OwnStack),
+        new("GET /containers/*/top", TopAsync),
+    ];
+
+    private async Task CreateAsync(DockerCall call)
+    {
+        var body = await call.ReadAsync();
+        var name = body["Image"].Text is { Length: > 0 } text ? text : throw body["Image"].Refuse("an image");
+        var image = machine.Containers.FindImage(name);
+        if (image is null || ImagePlatforms.Parse(call.Query.Platform)?.Accepts(image.Platform) == false)
+            throw ImageJson.Missing(name);
+        var spec = new CreateRequest(body, image, KeyOf).ToSpec();
+        if (spec.Container.Mounts.FirstOrDefault(m =>
+            m is { Type: MountType.Bind, CreateHostPath: false } && !Path.Exists(m.Source)) is { } bind)
+            throw DockerException.Invalid($"invalid mount: bind source path does not exist: {bind.Source}");
+        foreach (var volume in MountRequest.ReadVolumes(body).Where(v => v.Labels.Count + v.Options.Count > 0))
+            machine.Volumes.Create(volume.Name, volume.Labels, volume.Options);
+        var answer = Json.One("Warnings", Json.List(body.Warnings()));
+        answer["Id"] = (await ExplainTakenAsync(call, machine.Lifecycle.CreateAsync(call.Query["name"], spec))).Id;
+        await call.AnswerAsync(answer, HttpStatusCode.Created);
+    }
+
+    /// <summary>Uses Docker's words for a taken name, because tools search for them.</summary>
+    public static async Task<LocalContainer> ExplainTakenAsync(DockerCall call, Task<LocalContainer> naming)
+    {
+        try
+        {
+            return await naming;
+        }
+        catch (LocalRefusal e) when (e.Kind == LocalRefusalKind.NameTaken)
+        {
+            throw DockerException.Conflict($"Conflict. The container name \"/{call.Query["name"].TrimStart('/')}\" is "
+                + "already in use; remove or rename that container first");
+        }
+    }
+
+    // The CLI would pull the image again after a 404.
+    private string KeyOf(string name) =>
+        FindNetwork(name)?.Key ?? throw DockerException.Invalid($"network {name} not found");
+
+    private NetworkView? FindNetwork(string name) => machine.Networks.List().OrderBy(network => network.Name != name)
+        .FirstOrDefault(n => n.Name == name || (name.Length >= 12 && n.Id.StartsWith(name, StringComparison.Ordinal)));
+
+    private Task ListAsync(DockerCall call)
+    {
+        var limit = (int)(call.Query.Number("limit", -1, int.MaxValue) ?? 0);
+        var filters = call.Query.Filters.Select(filter =>
+            filter.Split('=', 2) is ["network", var name] ? $"network={FindNetwork(name)?.Name ?? name}" : filter);
+        var found = machine.Containers.List(call.Query.IsOn("all") || limit > 0, filters, call.Rights.OnlyStack);
+        var (shown, withSize) = (new ContainerJson(machine, call.Rights), call.Query.IsOn("size"));
+        return call.AnswerAsync(Json.List(found.Take(limit > 0 ? limit : found.Count),
+            container => shown.Summarize(container, clock).With(withSize ? shown.Measure(container) : [])));
+    }
+
+    private Task InspectAsync(DockerCall call)
+    {
+        var (container, shown) = (machine.Find(call), new ContainerJson(machine, call.Rights));
+        return call.AnswerAsync(shown.Inspect(container).With(call.Query.IsOn("size") ? shown.Measure(container) : []));
+    }
+
+    private async Task LogsAsync(DockerCall call)
+    {
+        var container = machine.Find(call);
+        using var log = new LogAnswer(call, container.Spec.Container.Tty);
+        await log.BeginAsync();
+        await foreach (var line in machine.Logs.ReadRunAsync(container.Id, log.Query, call.Left))
+            await log.WriteAsync(line);
+    }
+
+    private Task TopAsync(DockerCall call)
+    {
+        var top = machine.Processes.Get(machine.FindRunning(call).Id);
+        return call.AnswerAsync(new JsonObject
+        {
+            ["Titles"] = Json.List(top.Titles),
+            ["Processes"] = new JsonArray([.. top.Processes.Select(process => Json.List(process.Fields))]),
+        });
+    }
+}

@@ -1,0 +1,128 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Orchestrator.Display;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Containers;
+
+/// <summary>Starts, stops, changes and removes containers.</summary>
+internal sealed class LifecycleRoutes(MachineUseCases machine)
+{
+    private const int GraceSecondsMost = 30 * 86_400;
+    private readonly ContainerLifecycle _lifecycle = machine.Lifecycle;
+
+    public IEnumerable<ApiRoute> All =>
+    [
+        new("POST /containers/*/start", StartAsync), new("POST /containers/*/stop", StopAsync),
+        new("POST /containers/*/kill", KillAsync), new("POST /containers/*/wait", WaitAsync),
+        new("POST /containers/*/update", UpdateAsync), new("POST /containers/prune", PruneAsync),
+        Change("restart", (id, call) => _lifecycle.RestartAsync(id, GraceOf(call), call.Query["signal"])),
+        Change("pause", (id, _) => _lifecycle.PauseAsync(id)),
+        Change("unpause", (id, _) => _lifecycle.UnpauseAsync(id)),
+        Change("rename", (id, call) =>
+            ContainerRoutes.ExplainTakenAsync(call, _lifecycle.RenameAsync(id, call.Query["name"]))),
+        new("DELETE /containers/*", call => call.Name.Split('/') is [var container, "checkpoints", var checkpoint]
+            ? new CheckpointRoutes(machine).RemoveAsync(call, container, checkpoint) : RemoveAsync(call)),
+    ];
+
+    private ApiRoute Change(string verb, Func<string, DockerCall, Task> change) =>
+        new($"POST /containers/*/{verb}", call => call.AnswerAfterAsync(change(machine.FindLocal(call.Name).Id, call)));
+
+    private Task StartAsync(DockerCall call) => machine.FindLocal(call.Name) switch
+    {
+        var container when call.Query["checkpoint"].Length > 0 => RestoreAsync(call, container.Id),
+        { State: LocalState.LocalPaused } =>
+            throw DockerException.Conflict("cannot start a paused container; unpause it"),
+        { State: LocalState.LocalRunning } => call.AnswerAfterAsync(Task.CompletedTask, HttpStatusCode.NotModified),
+        var container => call.AnswerAfterAsync(StartOrRemoveAsync(container)),
+    };
+
+    private Task RestoreAsync(DockerCall call, string id)
+    {
+        CheckpointRoutes.RefuseDirectory(call.Query["checkpoint-dir"]);
+        return call.AnswerAfterAsync(machine.Checkpoints.RestoreAsync(id, call.Query["checkpoint"]));
+    }
+
+    private async Task StartOrRemoveAsync(LocalContainer container)
+    {
+        try
+        {
+            await _lifecycle.StartAsync(container.Id);
+        }
+        catch when (container.Spec.AutoRemove)
+        {
+            // `docker run --rm` waits for the removal also after a failed start.
+            await _lifecycle.RemoveAsync(container.Id, force: true, volumes: true);
+            throw;
+        }
+    }
+
+    private Task StopAsync(DockerCall call)
+    {
+        var (container, grace) = (machine.Find(call), GraceOf(call));
+        if (container.State is LocalState.LocalCreated or LocalState.LocalExited)
+            return call.AnswerAfterAsync(Task.CompletedTask, HttpStatusCode.NotModified);
+        var usual = LocalSetup.Grace(container.Spec.Container) ?? Timeout.InfiniteTimeSpan;
+        return call.AnswerAfterAsync(machine.Containers.IsReplica(container.Id)
+            ? machine.Containers.StopReplicaAsync(container.Id, grace ?? usual)
+            : _lifecycle.StopAsync(container.Id, grace, call.Query["signal"]));
+    }
+
+    private Task KillAsync(DockerCall call)
+    {
+        var id = machine.FindRunning(call).Id;
+        if (!machine.Containers.IsReplica(id))
+            return call.AnswerAfterAsync(_lifecycle.KillAsync(id, call.Query["signal"]));
+        machine.Containers.SignalReplica(id, call.Query["signal"]);
+        return call.AnswerAfterAsync(Task.CompletedTask);
+    }
+
+    private async Task WaitAsync(DockerCall call)
+    {
+        var condition = call.Query["condition"] switch
+        {
+            "" or "not-running" => WaitCondition.NotRunning,
+            "next-exit" => WaitCondition.NextExit,
+            "removed" => WaitCondition.Removed,
+            var other => throw DockerException.Invalid(
+                $"invalid condition \"{other}\": expected not-running, next-exit or removed"),
+        };
+        var waiting = _lifecycle.WaitAsync(machine.FindLocal(call.Name).Id, condition, call.Left);
+        await call.BeginAsync();
+        await call.SendAsync(Json.One("StatusCode", (await waiting).ExitCode));
+    }
+
+    private async Task UpdateAsync(DockerCall call)
+    {
+        var body = await call.ReadAsync();
+        await _lifecycle.UpdateAsync(machine.FindLocal(call.Name).Id, LimitRequest.Read(body));
+        await call.AnswerAsync(Json.One("Warnings", Json.List(body.Warnings())));
+    }
+
+    private Task RemoveAsync(DockerCall call)
+    {
+        var (container, force) = (machine.FindLocal(call.Name), call.Query.IsOn("force"));
+        if (call.Query.IsOn("link"))
+            throw DockerException.Unsupported("links are not supported; containers of a network know each other");
+        return !force && (ContainerWords.HasProcess(container) || container.State == LocalState.LocalRestarting)
+            ? throw DockerException.Conflict($"cannot remove container \"/{container.Name}\": container is "
+                + $"{ContainerWords.State(container.State)}; stop it first, or use --force")
+            : call.AnswerAfterAsync(_lifecycle.RemoveAsync(container.Id, force, call.Query.IsOn("v")));
+    }
+
+    private async Task PruneAsync(DockerCall call)
+    {
+        var (ids, bytes) = await machine.List.PruneAsync(call.Query.Filters);
+        await call.AnswerAsync(new JsonObject { ["ContainersDeleted"] = Json.List(ids), ["SpaceReclaimed"] = bytes });
+    }
+
+    private static TimeSpan? GraceOf(DockerCall call) => call.Query.Number("t", int.MinValue) switch
+    {
+        null => null,
+        < 0 or > GraceSecondsMost => Timeout.InfiniteTimeSpan,
+        var seconds => TimeSpan.FromSeconds(seconds.Value),
+    };
+}

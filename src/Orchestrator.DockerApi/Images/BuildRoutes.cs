@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Orchestrator.BuildContexts;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Dockerfiles;
+using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Images;
+using Orchestrator.Local.Builds;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Images;
+
+internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder builder)
+{
+    public const string NoBuildKit = "BuildKit's protocol is not served; set DOCKER_BUILDKIT=0, or use `orc build`";
+    private const int DockerfileBytesMost = (4 << 20) + 1;
+    private static readonly string[] s_ignored =
+        ["squash", "cpushares", "cpusetcpus", "cpusetmems", "memswap", "cgroupparent", "ulimits", "outputs"];
+
+    public IEnumerable<ApiRoute> All =>
+    [
+        new("POST /build", BuildAsync), new("POST /build/prune", PruneAsync),
+        ApiRoute.Unsupported("POST /session", NoBuildKit), ApiRoute.Unsupported("POST /grpc", NoBuildKit),
+    ];
+
+    private async Task BuildAsync(DockerCall call)
+    {
+        var options = ReadOptions(call, call.Query);
+        using var context = await Task.Run(() => TarContext.Read(call.OpenArchive()));
+        options.Dockerfile = context.ReadText(options.DockerfileName, DockerfileBytesMost)
+            ?? throw DockerException.Invalid($"Cannot locate specified Dockerfile: {options.DockerfileName}");
+        // Clients send the Dockerfile and these rules even if the rules exclude them.
+        var rules = IgnoreRules.Parse(context.ReadText(".dockerignore", DockerfileBytesMost) ?? "", ".dockerignore");
+        var build = new ArchiveBuild(builder, context.Source(rules));
+        foreach (var name in s_ignored.Where(name => call.Query.IsOn(name) && call.Query[name] is not ("null" or "[]")))
+            build.Warn($"{name} is not supported and has no effect");
+        var building = build.RunAsync(new RequestedBuild(options, machine.Images.Registries).ToRequest(), call.Left);
+        await foreach (var text in build.Output.ReadAllAsync(CancellationToken.None).Where(_ => !options.Quiet))
+            await SendAsync(call, text).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await FinishAsync(call, building, options);
+    }
+
+    private static async Task FinishAsync(DockerCall call, Task<StoredImage> building, BuildOptions options)
+    {
+        try
+        {
+            var digest = (await building).Digest;
+            await call.SendAsync(Json.One("aux", Json.One("ID", $"{digest}")));
+            await SendAsync(call, options.Quiet ? $"{digest}\n" : $"Successfully built {digest.Hex[..12]}\n");
+            foreach (var tag in options.Tags.Where(_ => !options.Quiet))
+                await SendAsync(call, $"Successfully tagged {ImageJson.Shorten(tag)}\n");
+        }
+        catch (BuildException e) when (ExitCode().Match(e.Message) is { Success: true } match)
+        {
+            var code = int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
+            await call.SendErrorAsync(ExitCode().Replace(e.Message, "returned a non-zero code: $1"), code);
+        }
+    }
+
+    private static async Task SendAsync(DockerCall call, string text) => await call.SendAsync(Json.One("stream", text));
+
+    private static BuildOptions ReadOptions(DockerCall call, RequestQuery query)
+    {
+        if (query["version"] == "2")
+            throw DockerException.Unsupported(NoBuildKit);
+        if (query["remote"].Length > 0)
+            throw DockerException.Unsupported("remote is not supported; send the context as the body");
+        var arguments = query.Parse("buildargs").Entries.Where(argument => argument.Value.Exists)
+            .DistinctBy(a => a.Name);
+        return new()
+        {
+            DockerfileName = query.All("dockerfile").FirstOrDefault("Dockerfile"), Tags = { query.All("t") },
+            Target = query["target"], BuildArgs = { arguments.ToDictionary(a => a.Name, a => a.Value.Text) },
+            Labels = { query.Parse("labels").Map }, Platforms = { query.All("platform") }, Quiet = query.IsOn("q"),
+            NoCache = query.IsOn("nocache"), Pull = query.IsOn("pull"), CacheFrom = { query.Parse("cachefrom").Texts },
+            Network = query["networkmode"], ExtraHosts = { query.All("extrahosts") },
+            ShmBytes = query.Number("shmsize") ?? 0, MemoryBytes = query.Number("memory") ?? 0,
+            Cpus = (query.Number("cpuquota", -1) ?? 0) / (query.Number("cpuperiod") is > 0 and var period ? period
+                : 1e5),
+            Logins = { RequestLogins.ForBuild(call) },
+        };
+    }
+
+    private async Task PruneAsync(DockerCall call)
+    {
+        var (filters, clock) =
+            (call.Query.Filters.Select(filter => filter.Split('=', 2)).ToList(), machine.Images.Clock);
+        var ageMs = filters.Where(filter => filter[0] == "until")
+            .Select(filter => clock.GetUtcNow().ToUnixTimeMilliseconds() - LocalTimes.ParseMs(filter[1], clock));
+        var prune = new CachePrune(TimeSpan.FromMilliseconds(ageMs.FirstOrDefault()))
+        {
+            KeepsShared = !call.Query.IsOn("all"),
+            KeepBytes = Math.Max(call.Query.Number("keep-storage") ?? 0, call.Query.Number("reserved-space") ?? 0),
+        };
+        // Steps have no labels, so other filters match nothing.
+        var (_, bytes) = filters.TrueForAll(f => f[0] == "until") ? await Task.Run(() => builder.Cache.Prune(prune))
+            : default;
+        await call.AnswerAsync(new JsonObject { ["CachesDeleted"] = null, ["SpaceReclaimed"] = bytes });
+    }
+
+    [GeneratedRegex("ended with exit code ([0-9]{1,3})")]
+    private static partial Regex ExitCode();
+}

@@ -1,0 +1,94 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Orchestrator.DockerApi.Containers;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+using Orchestrator.Oci;
+
+namespace Orchestrator.DockerApi.Images;
+
+/// <summary>Shows, names and removes the images of this machine.</summary>
+internal sealed class ImageRoutes(MachineUseCases machine)
+{
+    private readonly MachineImages _images = machine.Images;
+
+    public IEnumerable<ApiRoute> All =>
+    [
+        new("GET /images/json", ListAsync, RouteAccess.Read), new("GET /images/*/json", InspectAsync, RouteAccess.Read),
+        new("GET /images/*/history", HistoryAsync), new("POST /images/*/tag", TagAsync),
+        new("POST /images/prune", PruneAsync), new("DELETE /images/*", RemoveAsync), new("POST /commit", CommitAsync),
+    ];
+
+    private LocalImage Find(string name) =>
+        machine.Containers.FindImage(name) is null ? throw ImageJson.Missing(name) : _images.Inspect(name);
+
+    private Task ListAsync(DockerCall call)
+    {
+        var filters = call.Query.Filters.Concat(call.Query.All("filter").Select(name => $"reference={name}"));
+        return call.AnswerAsync(Json.List(_images.List(filters), ImageJson.Summarize));
+    }
+
+    private Task InspectAsync(DockerCall call)
+    {
+        var shown = ImageJson.Inspect(Find(call.Name));
+        if (!call.Rights.IsRoot)
+            shown["Config"] = Json.One("Labels", shown["Config"]!["Labels"]?.DeepClone());
+        return call.AnswerAsync(shown);
+    }
+
+    private Task HistoryAsync(DockerCall call) => call.AnswerAsync(Json.List(
+        _images.GetHistory(Find(call.Name).Digest), step => new()
+        {
+            ["Id"] = step.Digest.Length > 0 ? step.Digest : "<missing>", ["Created"] = step.CreatedMs / 1000,
+            ["CreatedBy"] = step.CreatedBy, ["Size"] = step.SizeBytes, ["Comment"] = step.Comment, ["Tags"] = null,
+        }));
+
+    private Task TagAsync(DockerCall call)
+    {
+        _images.Tag(Find(call.Name).Digest, call.Query.ImageName("repo"));
+        return call.AnswerAfterAsync(Task.CompletedTask, HttpStatusCode.Created);
+    }
+
+    private Task RemoveAsync(DockerCall call)
+    {
+        var removed = Remove(call.Name, Find(call.Name), call.Query.IsOn("force"));
+        var answer = Json.List(removed.Untagged, name => Json.One("Untagged", ImageJson.Shorten(name)));
+        if (removed.Digest is { } digest)
+            answer.Add((JsonNode)Json.One("Deleted", digest));
+        return call.AnswerAsync(answer);
+    }
+
+    private RemovedImage Remove(string name, LocalImage image, bool force)
+    {
+        var isName = image.References.Contains(ImageReference.Complete(name));
+        if (!isName && !force && image.References.Count > 1)
+            throw DockerException.Conflict(
+                $"conflict: image {name} is referenced in multiple repositories, so the removal must be forced");
+        if (!isName || !force || image.UsedBy.Count == 0)
+            return _images.Remove(name);
+        _images.Untag(name);
+        return new([name], null);
+    }
+
+    private Task PruneAsync(DockerCall call)
+    {
+        var (names, bytes) = _images.Prune(all: false, call.Query.Filters);
+        var removed = Json.List(names, name => name.StartsWith("sha256:", StringComparison.Ordinal)
+            ? Json.One("Deleted", name) : Json.One("Untagged", ImageJson.Shorten(name)));
+        return call.AnswerAsync(new JsonObject { ["ImagesDeleted"] = removed, ["SpaceReclaimed"] = bytes });
+    }
+
+    private async Task CommitAsync(DockerCall call)
+    {
+        (await call.ReadAsync()).RefuseUnread();
+        var request = new CommitRequest
+        {
+            Container = machine.FindLocal(call.Query["container"]).Id, Reference = call.Query.ImageName("repo"),
+            Message = call.Query["comment"], Author = call.Query["author"], Changes = { call.Query.All("changes") },
+            Pause = call.Query.IsOn("pause", usual: true),
+        };
+        var image = await machine.Commits.CommitAsync(request, call.Left);
+        await call.AnswerAsync(Json.One("Id", $"{image.Digest}"), HttpStatusCode.Created);
+    }
+}

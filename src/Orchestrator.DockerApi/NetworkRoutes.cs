@@ -1,0 +1,161 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Orchestrator.Display;
+using Orchestrator.DockerApi.Containers;
+using Orchestrator.DockerApi.Swarm;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+using Orchestrator.Model.Allocating;
+
+namespace Orchestrator.DockerApi;
+
+/// <summary>Serves the bridge networks of this machine, and the cluster's networks as overlay networks.</summary>
+internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
+{
+    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(25), s_patience = TimeSpan.FromSeconds(5);
+
+    public IEnumerable<ApiRoute> All =>
+    [
+        new("GET /networks", ListAsync, RouteAccess.OwnStack),
+        new("GET /networks/*", InspectAsync, RouteAccess.OwnStack),
+        new("POST /networks/create", CreateAsync), new("POST /networks/prune", PruneAsync),
+        new("POST /networks/*/connect", ConnectAsync), new("POST /networks/*/disconnect", DisconnectAsync),
+        new("DELETE /networks/*", call => call.AnswerAfterAsync(RemoveAsync(call))),
+    ];
+
+    private List<NetworkView> Visible(DockerCall call)
+    {
+        var own = call.Rights.OnlyStack is not { } stack ? null
+            : machine.Containers.List(false, [], stack).SelectMany(container => container.Addresses.Keys).ToHashSet();
+        var scope = call.Query["scope"];
+        return [.. machine.Networks.List()
+            .Where(n => own?.Contains(n.Key) != false && (scope.Length == 0 || scope == ScopeOf(n)))];
+    }
+
+    private NetworkView Find(DockerCall call) =>
+        NameSearch.Find(Visible(call), call.Name, n => n.Id, n => n.Name, "network");
+
+    private Task ListAsync(DockerCall call)
+    {
+        var filters =
+            new LocalFilters(call.Query.Filters, "name", "id", "label", "driver", "scope", "type", "dangling");
+        var found = Visible(call).Where(n => filters.Name(n.Name) && filters.Labels(n.Settings.Labels)
+            && filters.Any("id", id => n.Id.StartsWith(id, StringComparison.Ordinal))
+            && filters.Any("driver", driver => driver == n.Driver) && filters.Any("scope", scope => scope == ScopeOf(n))
+            && filters.Any("type", type => type == (n.IsPredefined ? "builtin" : "custom"))
+            && filters.Any("dangling", d =>
+                ImageFilter.IsTrue(d) == (!n.IsPredefined && machine.Networks.UsersOf(n) is [])));
+        return call.AnswerAsync(Json.List(found, network => Show(network, [])));
+    }
+
+    private Task InspectAsync(DockerCall call) =>
+        call.AnswerAsync(Show(Find(call), machine.Containers.List(false, [], call.Rights.OnlyStack)));
+
+    private async Task CreateAsync(DockerCall call)
+    {
+        var body = await call.ReadAsync();
+        body.Ignore("CheckDuplicate", "Attachable", "Scope", "EnableIPv4");
+        var range = body["IPAM"]["Config"].Items is [var first, ..] ? first : RequestJson.Parse([]);
+        var wanted = new BridgeNetwork
+        {
+            Name = body["Name"].Text, Subnet = range["Subnet"].Text, Internal = body["Internal"].IsTrue,
+            Labels = { body["Labels"].Map },
+        };
+        var id = body["Driver"].OneOf("bridge", "overlay") == "overlay" ? await CreateOverlayAsync(call, body, wanted)
+            : await CreateBridgeAsync(body, wanted, range["Gateway"].Text);
+        await call.AnswerAsync(new JsonObject { ["Id"] = id, ["Warning"] = "" }, HttpStatusCode.Created);
+    }
+
+    // The CLI does not print the warning of this call, so unsupported settings are refused.
+    private async Task<string> CreateBridgeAsync(RequestJson body, BridgeNetwork wanted, string gateway)
+    {
+        body.RefuseUnread();
+        return (await machine.Networks.CreateAsync(wanted, gateway)).Id;
+    }
+
+    private async Task<string> CreateOverlayAsync(DockerCall call, RequestJson body, BridgeNetwork wanted)
+    {
+        var cluster = swarm.Open(call);
+        var network = new CreateNetwork
+        {
+            Name = wanted.Name, Subnet = wanted.Subnet, Internal = wanted.Internal, Labels = { wanted.Labels },
+            Encrypted = body["Options"]["encrypted"] is { Exists: true, Text: not "false" },
+            Ipv6 = body["EnableIPv6"].IsTrue,
+        };
+        body.RefuseUnread();
+        var made = await cluster.Api.CreateNetworkAsync(new() { Network = network }, cluster.Options);
+        await AwaitHereAsync(made.Network.Id, true, call.Left);
+        return NetworkView.Of(made.Network).Id;
+    }
+
+    private async Task RemoveAsync(DockerCall call)
+    {
+        var network = Find(call);
+        if (network.IsPredefined)
+            throw DockerException.Forbidden($"{network.Name} is a pre-defined network and cannot be removed");
+        if (network.OfCluster is null)
+        {
+            await machine.Networks.RemoveAsync(network);
+            return;
+        }
+        var cluster = swarm.Open(call);
+        await cluster.RemoveWhenReleasedAsync(() =>
+            cluster.Api.RemoveNetworkAsync(new() { Name = network.Key }, cluster.Options).ResponseAsync);
+        await AwaitHereAsync(network.Key, false, call.Left);
+    }
+
+    // The client's next request must see the change, but this node learns of it a moment after the servers.
+    private async Task AwaitHereAsync(string key, bool exists, CancellationToken left)
+    {
+        bool IsHere() => machine.Networks.List().Any(network => network.Key == key && network.Gateway.Length > 0);
+        for (var waited = TimeSpan.Zero; waited < s_patience && IsHere() != exists; waited += s_look)
+            await Task.Delay(s_look, left);
+    }
+
+    private async Task PruneAsync(DockerCall call) => await call.AnswerAsync(
+        Json.One("NetworksDeleted", Json.List(await machine.Networks.PruneAsync(call.Query.Filters))));
+
+    private async Task ConnectAsync(DockerCall call)
+    {
+        var (body, network) = (await call.ReadAsync(), Find(call));
+        var (container, endpoint) =
+            (machine.FindLocal(body["Container"].Text), CreateRequest.ReadEndpoint(body["EndpointConfig"]));
+        body.RefuseUnread();
+        if (container.Addresses.ContainsKey(network.Key))
+            throw DockerException.Forbidden(
+                $"endpoint with name {container.Name} already exists in network {network.Name}");
+        if (!endpoint.Equals(container.Spec.Endpoints.GetValueOrDefault(network.Key))
+            || !container.Spec.MoreNetworks.Append(container.Spec.Network).Contains(network.Key))
+            await machine.Lifecycle.ConnectAsync(container.Id, network.Key, endpoint);
+    }
+
+    private async Task DisconnectAsync(DockerCall call) => await machine.Lifecycle.DisconnectAsync(
+        machine.FindLocal((await call.ReadAsync())["Container"].Text).Id, Find(call).Name);
+
+    private static string ScopeOf(NetworkView network) => network.OfCluster is null ? "local" : "swarm";
+
+    private static JsonObject Show(NetworkView network, IEnumerable<LocalContainer> containers) => new()
+    {
+        ["Name"] = network.Name, ["Id"] = network.Id, ["Created"] = DockerJson.Time(network.Settings.CreatedMs),
+        ["Scope"] = ScopeOf(network), ["Driver"] = network.Driver, ["Internal"] = network.Settings.Internal,
+        ["EnableIPv4"] = true, ["EnableIPv6"] = network.OfCluster is { Ipv6Subnet.Length: > 0 }, ["Ingress"] = false,
+        ["Attachable"] = network.OfCluster is { Attachable: true },
+        ["Labels"] = DockerJson.Map(network.Settings.Labels),
+        ["Options"] = network.OfCluster is { Encrypted: true } ? Json.One("encrypted", "") : [],
+        ["IPAM"] = new JsonObject
+        {
+            ["Driver"] = "default",
+            ["Config"] = network.Settings.Subnet.Length == 0 ? []
+                : new JsonArray(new JsonObject { ["Subnet"] = network.Settings.Subnet, ["Gateway"] = network.Gateway }),
+        },
+        ["Containers"] = Json.Map(containers.Where(c => c.Addresses.ContainsKey(network.Key)), c => c.Id, c =>
+            Show(c, network)),
+    };
+
+    private static JsonObject Show(LocalContainer container, NetworkView network) => new()
+    {
+        ["Name"] = container.Name, ["IPv6Address"] = "",
+        ["IPv4Address"] = $"{container.Addresses[network.Key]}/{network.Settings.Subnet.Split('/')[^1]}",
+    };
+}

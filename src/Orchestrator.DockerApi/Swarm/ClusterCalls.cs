@@ -1,0 +1,55 @@
+using Grpc.Core;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+/// <summary>Calls the cluster's API for one request.</summary>
+internal sealed class ClusterCalls(Api.ApiClient api, CancellationToken left)
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2), s_look = TimeSpan.FromMilliseconds(200);
+
+    public Api.ApiClient Api => api;
+
+    public CallOptions Options { get; } = new(deadline: DateTime.UtcNow + s_patience, cancellationToken: left);
+
+    public static string IdOf(Service service) => SwarmNames.IdOf("service", service.Id);
+
+    public static string NameOf(Service service) => SwarmNames.NameOf(service.Stack, service.Name, service.Spec);
+
+    public static ServiceStatus Find(IReadOnlyList<ServiceStatus> all, string name) =>
+        NameSearch.Find(all, name, status => IdOf(status.Service), status => NameOf(status.Service), "service");
+
+    public async Task<IReadOnlyList<ServiceStatus>> ListServicesAsync() =>
+        [.. (await api.ListServicesAsync(new(), Options))
+            .Services.Where(s => s.Service is { Removing: false, Run: null })];
+
+    public async Task<ServiceStatus> FindServiceAsync(string name) => Find(await ListServicesAsync(), name);
+
+    /// <summary>Waits for services that are being removed, because `docker stack rm` removes their secrets and networks
+    /// while the replicas still stop.</summary>
+    public async Task RemoveWhenReleasedAsync(Func<Task> remove)
+    {
+        var leaving = await ListLeavingAsync();
+        try
+        {
+            await remove();
+        }
+        catch (RpcException e) when (leaving.Exists(id => e.Status.Detail.Contains(id, StringComparison.Ordinal)))
+        {
+            await AwaitRemovalAsync(leaving.FindAll(id => e.Status.Detail.Contains(id, StringComparison.Ordinal)));
+            await RemoveWhenReleasedAsync(remove);
+        }
+    }
+
+    public async Task AwaitRemovalAsync(IReadOnlyList<string> services)
+    {
+        while ((await ListLeavingAsync()).Intersect(services).Any())
+            await Task.Delay(s_look, left);
+    }
+
+    private async Task<List<string>> ListLeavingAsync() =>
+        [.. (await api.ListServicesAsync(new(), Options)).Services.Where(s => s.Service.Removing)
+            .Select(s => s.Service.Id)];
+}

@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using Orchestrator.Display;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+internal static class NodeJson
+{
+    public static string IdOf(Node node) => SwarmNames.IdOf("node", node.Id);
+
+    public static string MachineWord(string architecture) =>
+        architecture switch { "amd64" => "x86_64", "arm64" => "aarch64", _ => architecture };
+
+    public static string RoleOf(Node node, GetClusterInfoResponse cluster) =>
+        ServerOf(node, cluster) is null ? "worker" : "manager";
+
+    public static JsonObject Show(Node node, GetClusterInfoResponse cluster) =>
+        SwarmObjects.Head(IdOf(node), node.Revision, node.JoinedMs, node.StatusSinceMs).With(new()
+        {
+            ["Spec"] = new JsonObject
+            {
+                ["Role"] = RoleOf(node, cluster), ["Labels"] = DockerJson.Map(node.Labels),
+                ["Availability"] = node.Availability == Availability.Drain ? "drain" : "active",
+            },
+            ["Description"] = Describe(node.Hostname, node.Description ?? new()),
+            ["Status"] = new JsonObject
+            {
+                ["State"] = $"{node.Status}"["Node".Length..].ToLowerInvariant(), ["Addr"] = node.Description?.Address,
+            },
+            ["ManagerStatus"] = ServerOf(node, cluster) is not { } server ? null : new JsonObject
+            {
+                ["Leader"] = server.Id == cluster.LeaderId, ["Addr"] = server.ApiAddress,
+                ["Reachability"] = cluster.Unreachable.Any(s => s.ServerId == server.Id) ? "unreachable" : "reachable",
+            },
+        });
+
+    private static ServerMember? ServerOf(Node node, GetClusterInfoResponse cluster) =>
+        cluster.Servers.FirstOrDefault(server => server.Hostname == node.Hostname);
+
+    private static JsonObject Describe(string hostname, NodeDescription node) => new()
+    {
+        ["Hostname"] = hostname, ["Engine"] = Json.One("EngineVersion", node.Version),
+        ["Platform"] = new JsonObject { ["Architecture"] = MachineWord(node.Architecture), ["OS"] = node.Os },
+        ["Resources"] = new JsonObject { ["NanoCPUs"] = node.NanoCpus, ["MemoryBytes"] = node.MemoryBytes },
+    };
+}

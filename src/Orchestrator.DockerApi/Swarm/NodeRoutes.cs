@@ -1,0 +1,97 @@
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+/// <summary>Shows the cluster as a swarm, and changes its nodes.</summary>
+internal sealed class NodeRoutes(SwarmAccess swarm)
+{
+    public IEnumerable<ApiRoute> All =>
+    [
+        swarm.Route("GET /nodes", ListAsync), swarm.Route("GET /nodes/*", InspectAsync),
+        swarm.Route("POST /nodes/*/update", UpdateAsync), swarm.Route("DELETE /nodes/*", RemoveAsync),
+        swarm.Route("GET /swarm", InspectSwarmAsync),
+        ApiRoute.Unsupported("POST /swarm/init", "`orcd init` creates a cluster, and this node is already part of one; "
+            + $"to manage it with docker, write a token from `orc token create` to {swarm.TokenFile}"),
+        ApiRoute.Unsupported("POST /swarm/join", "a machine joins a cluster with `orcd join`"),
+        ApiRoute.Unsupported("POST /swarm/leave", "a node leaves with `orcd leave`, and --force changes nothing here"),
+        ApiRoute.Unsupported("POST /swarm/*", "use `orc cluster` for the settings and the lock of the cluster"),
+        ApiRoute.Unsupported("GET /swarm/unlockkey", "use `orc cluster` for the lock of the cluster"),
+    ];
+
+    /// <summary>Never fails, because local tools ask for it and must work without the servers.</summary>
+    public async Task<JsonObject> ShowMembershipAsync(DockerCall call)
+    {
+        var shown = new JsonObject { ["LocalNodeState"] = "inactive", ["ControlAvailable"] = false, ["NodeID"] = "" };
+        try
+        {
+            return swarm.Find(call) is not { } cluster ? shown : ShowMembership(await cluster.Api.GetClusterInfoAsync(
+                new(), cluster.Options.WithDeadline(DateTime.UtcNow.AddSeconds(2))));
+        }
+        catch (RpcException e)
+        {
+            return shown.With(new() { ["LocalNodeState"] = "error", ["Error"] = e.Status.Detail });
+        }
+    }
+
+    private JsonObject ShowMembership(GetClusterInfoResponse info) => new()
+    {
+        ["LocalNodeState"] = "active", ["ControlAvailable"] = true, ["NodeID"] = SwarmNames.IdOf("node", swarm.NodeId),
+        ["Managers"] = info.Servers.Count, ["Nodes"] = info.NodesTotal, ["Cluster"] = Show(info), ["Error"] = "",
+        ["RemoteManagers"] = Json.List(info.Servers, server => Json.One("Addr", server.ApiAddress)),
+    };
+
+    private static JsonObject Show(GetClusterInfoResponse info) =>
+        SwarmObjects.Head(SwarmNames.IdOf("cluster", info.Id), info.Revision, 0)
+            .With(Json.One("Spec", Json.One("Name", "default")));
+
+    private static async Task InspectSwarmAsync(DockerCall call, ClusterCalls cluster)
+    {
+        var info = await cluster.Api.GetClusterInfoAsync(new() { Tokens = true }, cluster.Options);
+        static string Rename(string token) => token.Replace("ORC-", "SWMTKN-", StringComparison.Ordinal);
+        var tokens = new JsonObject { ["Worker"] = Rename(info.AgentToken), ["Manager"] = Rename(info.ServerToken) };
+        await call.AnswerAsync(Show(info).With(Json.One("JoinTokens", tokens)));
+    }
+
+    private static async Task<Node> FindAsync(DockerCall call, ClusterCalls cluster) => NameSearch.Find(
+        (await cluster.Api.ListNodesAsync(new(), cluster.Options)).Nodes, call.Name, NodeJson.IdOf, n =>
+            n.Hostname, "node");
+
+    private static async Task ListAsync(DockerCall call, ClusterCalls cluster)
+    {
+        var filters = new LocalFilters(call.Query.Filters.Select(f =>
+            f.Replace("node.label=", "label=", StringComparison.Ordinal)), "id", "name", "label", "role");
+        var info = await cluster.Api.GetClusterInfoAsync(new(), cluster.Options);
+        var found = (await cluster.Api.ListNodesAsync(new(), cluster.Options)).Nodes
+            .Where(node => filters.Match(NodeJson.IdOf(node), node.Hostname, node.Labels))
+            .Where(node => filters.Any("role", role => role == NodeJson.RoleOf(node, info)));
+        await call.AnswerAsync(Json.List(found, node => NodeJson.Show(node, info)));
+    }
+
+    private static async Task InspectAsync(DockerCall call, ClusterCalls cluster) => await call.AnswerAsync(
+        NodeJson.Show(await FindAsync(call, cluster), await cluster.Api.GetClusterInfoAsync(new(), cluster.Options)));
+
+    private static async Task UpdateAsync(DockerCall call, ClusterCalls cluster)
+    {
+        var (body, node) = (await call.ReadAsync(), await FindAsync(call, cluster));
+        SwarmObjects.CheckVersion(call, node.Revision);
+        if (body["Role"].Text != NodeJson.RoleOf(node, await cluster.Api.GetClusterInfoAsync(new(), cluster.Options)))
+            throw DockerException.Unsupported(
+                "a machine becomes a manager by `orcd join` with the token for servers, and `orc node rm` removes one");
+        var labels = body["Labels"].Map;
+        var update = new UpdateNodeRequest { Node = node.Id, SetLabels = { labels } };
+        update.RemoveLabels.Add(node.Labels.Keys.Except(labels.Keys));
+        var wanted = body["Availability"].OneOf("active", "drain") == "drain" ? Availability.Drain
+            : Availability.Active;
+        if (wanted != node.Availability)
+            update.Availability = wanted;
+        await cluster.Api.UpdateNodeAsync(update, cluster.Options);
+    }
+
+    private static async Task RemoveAsync(DockerCall call, ClusterCalls cluster) => await cluster.Api.RemoveNodeAsync(
+        new() { Node = (await FindAsync(call, cluster)).Id, Force = call.Query.IsOn("force") }, cluster.Options);
+}

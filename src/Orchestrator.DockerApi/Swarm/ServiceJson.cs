@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Orchestrator.Display;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+internal static class ServiceJson
+{
+    public static Dictionary<string, string> LabelsOf(string stack, ServiceSpec spec) => SwarmNames.IsAlone(stack, spec)
+        ? spec.Labels.Where(label => label.Key != SwarmNames.AloneLabel).ToDictionary()
+        : new(spec.Labels) { [SwarmNames.StackLabel] = stack };
+
+    /// <summary>Changes only with the spec, so that the progress of a rollout does not fail an update.</summary>
+    public static ulong VersionOf(Service service) => service.SpecRevision;
+
+    public static JsonObject Show(ServiceStatus status)
+    {
+        var service = status.Service;
+        var head = SwarmObjects.Head(
+            ClusterCalls.IdOf(service), VersionOf(service), service.CreatedMs, service.Rollout?.StartedMs ?? 0);
+        return head.With(new()
+        {
+            ["Spec"] = ShowSpec(service.Stack, service.Spec), ["UpdateStatus"] = service.History.Count > 0
+                ? Show(service.Rollout) : null,
+            ["PreviousSpec"] = service.History.MaxBy(old => old.ReplacedMs) is { } last
+                ? ShowSpec(service.Stack, last.Spec) : null,
+            ["Endpoint"] = new JsonObject
+            {
+                ["Spec"] = ShowEndpoint(service.Spec), ["Ports"] = Json.List(service.Spec.Ports, Show),
+                ["VirtualIPs"] = Json.List(service.VirtualIps, address => new()
+                {
+                    ["NetworkID"] = SwarmNames.IdOf("network", address.Key), ["Addr"] = $"{address.Value}/32",
+                }),
+            },
+            ["ServiceStatus"] = new JsonObject
+            {
+                ["RunningTasks"] = status.Running, ["DesiredTasks"] = status.Asked,
+                ["CompletedTasks"] = status.Completed,
+            },
+        });
+    }
+
+    public static JsonObject ShowSpec(string stack, ServiceSpec spec) => new()
+    {
+        ["Name"] = SwarmNames.NameOf(stack, spec.Name, spec), ["Labels"] = DockerJson.Map(LabelsOf(stack, spec)),
+        ["TaskTemplate"] = TemplateJson.Show(stack, spec), ["EndpointSpec"] = ShowEndpoint(spec),
+        ["UpdateConfig"] = Show(spec.Update), ["RollbackConfig"] = Show(spec.Rollback), ["Mode"] = ShowMode(spec),
+    };
+
+    private static JsonObject ShowMode(ServiceSpec spec) => spec switch
+    {
+        { Mode: ServiceMode.Global } => Json.Set([spec.Job is null ? "Global" : "GlobalJob"]),
+        { Job: null } => Json.One("Replicated", Json.One("Replicas", spec.Replicas)),
+        _ => Json.One("ReplicatedJob", new JsonObject
+        {
+            ["TotalCompletions"] = spec.Replicas,
+            ["MaxConcurrent"] = spec.Job.Parallelism > 0 ? spec.Job.Parallelism : spec.Replicas,
+        }),
+    };
+
+    private static JsonObject ShowEndpoint(ServiceSpec spec) =>
+        new() { ["Mode"] = spec.DnsRoundRobin ? "dnsrr" : "vip", ["Ports"] = Json.List(spec.Ports, Show) };
+
+    private static JsonObject Show(PortSpec port) => new()
+    {
+        ["Protocol"] = $"{port.Protocol}".ToLowerInvariant(), ["TargetPort"] = port.Target,
+        ["PublishedPort"] = port.Published, ["PublishMode"] = $"{port.Mode}".ToLowerInvariant(),
+    };
+
+    private static JsonObject? Show(RolloutPolicy? policy) => policy is null ? null : new()
+    {
+        ["Parallelism"] = policy.HasParallelism ? policy.Parallelism : 1, ["Delay"] = Json.Nanoseconds(policy.DelayMs),
+        ["FailureAction"] = $"{policy.FailureAction}".ToLowerInvariant(),
+        ["Monitor"] = Json.Nanoseconds(policy.MonitorMs), ["MaxFailureRatio"] = policy.MaxFailurePpm / 1e6,
+        ["Order"] = policy.Order == RolloutOrder.StartFirst ? "start-first" : "stop-first",
+    };
+
+    private static JsonObject? Show(Rollout? rollout) => rollout is null ? null : new()
+    {
+        ["Message"] = rollout.Message, ["StartedAt"] = DockerJson.Time(rollout.StartedMs),
+        ["State"] = (rollout.RolledBack > 0 ? "rollback_" : "") + rollout.State switch
+        {
+            RolloutState.RolloutComplete => "completed",
+            RolloutState.RolloutPaused => "paused",
+            _ => rollout.RolledBack > 0 ? "started" : "updating",
+        },
+    };
+}

@@ -1,0 +1,22 @@
+using System.Net;
+using Grpc.Core;
+using Orchestrator.DockerApi.Wire;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+/// <summary>Reaches the cluster with the operator's token, and never with the node's own certificate.</summary>
+/// <param name="NodeId">The id of this node.</param>
+/// <param name="TokenFile">The path of the token, for messages.</param>
+/// <param name="Connect">Returns null while there is no token.</param>
+internal sealed record SwarmAccess(string NodeId, string TokenFile, Func<CallInvoker?> Connect)
+{
+    public ClusterCalls? Find(DockerCall call) =>
+        call.Rights.IsRoot && Connect() is { } servers ? new(new(servers), call.Left) : null;
+
+    public ClusterCalls Open(DockerCall call) => Find(call) ?? throw new DockerException(
+        HttpStatusCode.ServiceUnavailable, "This node is not a swarm manager. To manage the cluster with docker, "
+        + $"write a token from `orc token create` to {TokenFile}");
+
+    public ApiRoute Route(string pattern, Func<DockerCall, ClusterCalls, Task> handle) =>
+        new(pattern, call => handle(call, Open(call)));
+}

@@ -1,0 +1,119 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using Orchestrator.Display;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+/// <summary>Shows replicas as tasks, with their logs.</summary>
+internal sealed class TaskRoutes(SwarmAccess swarm)
+{
+    private static readonly string[] s_filters =
+        ["id", "name", "label", "service", "node", "desired-state", "_up-to-date", "runtime"];
+
+    public IEnumerable<ApiRoute> All =>
+    [
+        swarm.Route("GET /tasks", ListAsync), swarm.Route("GET /services/*/logs", ServiceLogsAsync),
+        swarm.Route("GET /tasks/*/logs", TaskLogsAsync),
+        swarm.Route("GET /tasks/*", async (call, cluster) =>
+            await call.AnswerAsync(Show(await FindAsync(call, cluster)))),
+    ];
+
+    private static string IdOf(Replica replica) => SwarmNames.IdOf("task", replica.Id);
+
+    private static string NameOf(Replica replica) =>
+        $"{SwarmNames.NameOf(replica.Stack, replica.Service, replica.Spec)}.{replica.Slot}.{IdOf(replica)}";
+
+    private static async Task<IReadOnlyList<Replica>> ReadAsync(ClusterCalls cluster) =>
+        (await cluster.Api.ListReplicasAsync(new() { All = true }, cluster.Options)).Replicas;
+
+    private static async Task<Replica> FindAsync(DockerCall call, ClusterCalls cluster) =>
+        NameSearch.Find(await ReadAsync(cluster), call.Name, IdOf, NameOf, "task");
+
+    private static async Task ListAsync(DockerCall call, ClusterCalls cluster)
+    {
+        var filters = new LocalFilters(call.Query.Filters, s_filters);
+        var services = await cluster.ListServicesAsync();
+        var nodes = filters.Has("node") ? (await cluster.Api.ListNodesAsync(new(), cluster.Options)).Nodes : [];
+        var found =
+            from service in services.Select(status => status.Service)
+            where filters.Any("service", name => ClusterCalls.Find(services, name).Service.Id == service.Id)
+            join replica in await ReadAsync(cluster) on service.Id equals replica.ServiceId
+            where filters.Match(IdOf(replica), NameOf(replica), ServiceJson.LabelsOf(service.Stack, service.Spec))
+                && filters.Any("_up-to-date", _ => replica.SpecRevision == service.SpecRevision)
+                && filters.Any("desired-state", state => state == DesiredOf(replica))
+                && filters.Any("node", name =>
+                    NameSearch.Find(nodes, name, NodeJson.IdOf, n => n.Hostname, "node").Id == replica.NodeId)
+            select replica;
+        await call.AnswerAsync(Json.List(found, Show));
+    }
+
+    private static async Task ServiceLogsAsync(DockerCall call, ClusterCalls cluster)
+    {
+        var service = (await cluster.FindServiceAsync(call.Name)).Service;
+        await SendLogsAsync(call, cluster, service.Id, service.Spec);
+    }
+
+    private static async Task TaskLogsAsync(DockerCall call, ClusterCalls cluster)
+    {
+        var replica = await FindAsync(call, cluster);
+        await SendLogsAsync(call, cluster, replica.Id, replica.Spec);
+    }
+
+    private static async Task SendLogsAsync(DockerCall call, ClusterCalls cluster, string id, ServiceSpec spec)
+    {
+        using var log = new LogAnswer(call, spec.Container.Tty);
+        var request = new LogsRequest { Service = id, Follow = log.Query.Follow, Tail = log.Query.Tail };
+        request.SinceMs = log.Query.SinceNs / 1_000_000;
+        using var lines = cluster.Api.Logs(request, cancellationToken: call.Left);
+        var details = new Dictionary<string, string>();
+        await foreach (var line in lines.ResponseStream.ReadAllAsync(call.Left))
+        {
+            // The headers wait for the first line, so that a refusal can still be shown.
+            if (!call.Response.HasStarted)
+                await log.BeginAsync();
+            if (!details.ContainsKey(line.ReplicaId))
+                details[line.ReplicaId] =
+                    DetailsOf((await ReadAsync(cluster)).FirstOrDefault(r => r.Id == line.ReplicaId) ?? new());
+            var text = line.Error.Length > 0 ? Encoding.UTF8.GetBytes($"orc: {line.Error}") : line.Text.Memory;
+            await log.WriteAsync(new(line.TimeNs, line.Stderr || line.Error.Length > 0, text), details[line.ReplicaId]);
+        }
+    }
+
+    private static string DetailsOf(Replica replica) =>
+        $"com.docker.swarm.node.id={SwarmNames.IdOf("node", replica.NodeId)},{SwarmNames.TaskLabel}={IdOf(replica)},"
+        + $"com.docker.swarm.service.id={SwarmNames.IdOf("service", replica.ServiceId)}";
+
+    private static string DesiredOf(Replica replica) =>
+        replica.Desired == DesiredState.DesiredRunning && replica.IsLive() ? "running" : "shutdown";
+
+    private static JsonObject Show(Replica replica) =>
+        SwarmObjects.Head(IdOf(replica), replica.Revision, replica.CreatedMs).With(new()
+        {
+            ["ServiceID"] = SwarmNames.IdOf("service", replica.ServiceId), ["DesiredState"] = DesiredOf(replica),
+            ["NodeID"] = replica.NodeId.Length > 0 ? SwarmNames.IdOf("node", replica.NodeId) : "",
+            ["Slot"] = replica.Spec.Mode == ServiceMode.Global ? 0 : replica.Slot, ["Labels"] = new JsonObject(),
+            ["Spec"] = TemplateJson.Show(replica.Stack, replica.Spec),
+            ["Status"] = ShowStatus(replica, replica.Observed ?? new()),
+        });
+
+    // Swarm calls a task running only when it is healthy, and clients wait for that.
+    private static JsonObject ShowStatus(Replica replica, Observed observed) => new()
+    {
+        ["State"] = observed is { State: ReplicaState.Running, Health: Health.Starting or Health.Unhealthy }
+            ? "starting"
+            : $"{replica.State()}".ToLowerInvariant(),
+        ["Timestamp"] = DockerJson.Time(Math.Max(replica.CreatedMs, Math.Max(observed.StartedMs, observed.FinishedMs))),
+        ["Message"] = Text.Reason(replica),
+        ["Err"] = replica.State() is ReplicaState.Pending or ReplicaState.Failed or ReplicaState.Rejected
+            ? Text.Reason(replica) : "",
+        ["ContainerStatus"] = new JsonObject
+        {
+            ["ContainerID"] = replica.Id, ["PID"] = observed.Pid, ["ExitCode"] = observed.ExitCode,
+        },
+    };
+}

@@ -1,0 +1,96 @@
+using System.Text.Json.Nodes;
+using Orchestrator.Display;
+using Orchestrator.DockerApi.Containers;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
+using Orchestrator.Model;
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+/// <summary>Shows a service's TaskTemplate. Clients send it back in updates, so it has all that they can set.</summary>
+internal static class TemplateJson
+{
+    public static JsonObject Show(string stack, ServiceSpec spec) => new()
+    {
+        ["ContainerSpec"] = Show(stack, spec.Container), ["Runtime"] = "container", ["ForceUpdate"] = 0,
+        ["Resources"] = new JsonObject { ["Limits"] = Show(spec.Limits), ["Reservations"] = Show(spec.Reservations) },
+        ["RestartPolicy"] = Show(spec.Restart), ["Networks"] = ShowNetworks(stack, spec),
+        ["LogDriver"] = spec.Container.Log is { } log ? ContainerJson.ShowLog(log, "Name", "Options") : null,
+        ["Placement"] = new JsonObject
+        {
+            ["Constraints"] = Json.List(spec.Constraints), ["MaxReplicas"] = spec.MaxReplicasPerNode,
+            ["Preferences"] = Json.List(spec.Spread, by => Json.One("Spread", Json.One("SpreadDescriptor", by))),
+        },
+    };
+
+    private static JsonArray ShowNetworks(string stack, ServiceSpec spec) => spec.NetworkMode == "host"
+        ? new(Json.One("Target", "host")) : Json.List(spec.Networks, network => new()
+        {
+            ["Target"] = SwarmNames.IdOf("network", NetworkNames.IdOf(stack, network)),
+            ["Aliases"] = Json.List(network.Aliases),
+        });
+
+    private static JsonObject Show(string stack, ContainerSpec spec) => new()
+    {
+        ["Image"] = spec.Image, ["Command"] = Json.List(spec.Entrypoint), ["Args"] = Json.List(spec.Command),
+        ["Env"] = Json.List(spec.Environment.Select(variable => $"{variable.Key}={variable.Value}")),
+        ["Labels"] = DockerJson.Map(spec.Labels), ["Hostname"] = spec.Hostname, ["Dir"] = spec.WorkingDir,
+        ["User"] = spec.User, ["Groups"] = Json.List(spec.GroupAdd), ["Init"] = spec.Init, ["TTY"] = spec.Tty,
+        ["OpenStdin"] = spec.StdinOpen, ["ReadOnly"] = spec.ReadOnly, ["StopSignal"] = spec.StopSignal,
+        ["StopGracePeriod"] = spec.StopGracePeriodMs > 0 ? Json.Nanoseconds(spec.StopGracePeriodMs) : null,
+        ["Sysctls"] = DockerJson.Map(spec.Sysctls), ["OomScoreAdj"] = spec.OomScoreAdj,
+        ["CapabilityAdd"] = Json.List(spec.CapAdd), ["CapabilityDrop"] = Json.List(spec.CapDrop),
+        ["Ulimits"] = Json.List(spec.Ulimits, DockerJson.Limit), ["Healthcheck"] = spec.Healthcheck is { } check
+            ? DockerJson.Of(check) : null,
+        ["Hosts"] = Json.List(spec.ExtraHosts.Select(host => string.Join(' ', host.Split([':', '='], 2).Reverse()))),
+        ["Mounts"] = Json.List(spec.Mounts, mount => Show(stack, mount)),
+        ["Secrets"] = ShowFiles(spec, SecretKind.Secret), ["Configs"] = ShowFiles(spec, SecretKind.Config),
+        ["DNSConfig"] = new JsonObject
+        {
+            ["Nameservers"] = Json.List(spec.Dns), ["Search"] = Json.List(spec.DnsSearch),
+            ["Options"] = Json.List(spec.DnsOptions),
+        },
+    };
+
+    private static JsonArray ShowFiles(ContainerSpec spec, SecretKind kind) =>
+        Json.List(spec.Secrets.Where(file => file.Kind == kind), file => new()
+        {
+            [$"{kind}ID"] = SwarmNames.IdOf(SecretRules.Name(kind), file.Source), [$"{kind}Name"] = file.Source,
+            ["File"] = new JsonObject
+            {
+                ["Name"] = file.Target, ["UID"] = $"{file.Uid}", ["GID"] = $"{file.Gid}", ["Mode"] = file.Mode,
+            },
+        });
+
+    private static JsonObject Show(string stack, MountSpec mount) => new()
+    {
+        ["Type"] = $"{mount.Type}".ToLowerInvariant(), ["Source"] = VolumeNames.Of(stack, mount) ?? mount.Source,
+        ["Target"] = mount.Target, ["ReadOnly"] = mount.ReadOnly,
+        [$"{mount.Type}Options"] = mount.Type switch
+        {
+            MountType.Bind => Json.One("Propagation", mount.Propagation),
+            MountType.Tmpfs => new() { ["SizeBytes"] = mount.TmpfsSizeBytes, ["Mode"] = mount.TmpfsMode },
+            _ => new JsonObject
+            {
+                ["NoCopy"] = mount.NoCopy, ["Subpath"] = mount.Subpath,
+                ["DriverConfig"] = Json.One("Options", DockerJson.Map(mount.DriverOptions)),
+            },
+        },
+    };
+
+    private static JsonObject Show(Resources? resources) => resources is null ? [] : new()
+    {
+        ["NanoCPUs"] = resources.NanoCpus, ["MemoryBytes"] = resources.MemoryBytes, ["Pids"] = resources.Pids,
+    };
+
+    private static JsonObject? Show(RestartPolicy? policy) => policy is null ? null : new()
+    {
+        ["Condition"] = policy.Condition == RestartCondition.OnFailure ? "on-failure"
+            : $"{policy.Condition}".ToLowerInvariant(),
+        ["Delay"] = Json.Nanoseconds(policy.DelayMs), ["MaxAttempts"] = policy.MaxAttempts,
+        ["Window"] = Json.Nanoseconds(policy.WindowMs),
+    };
+}

@@ -1,0 +1,58 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Dockerfiles;
+using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Networks;
+using Orchestrator.Local;
+using Orchestrator.Oci;
+
+namespace Orchestrator.DockerApi.Wire;
+
+/// <summary>Ends a request with a status code and a message.</summary>
+internal sealed class DockerException(HttpStatusCode status, string message) : Exception(message)
+{
+    public HttpStatusCode Status => status;
+
+    public static DockerException Invalid(string message) => new(HttpStatusCode.BadRequest, message);
+
+    public static DockerException NotFound(string message) => new(HttpStatusCode.NotFound, message);
+
+    public static DockerException Conflict(string message) => new(HttpStatusCode.Conflict, message);
+
+    public static DockerException Forbidden(string message) => new(HttpStatusCode.Forbidden, message);
+
+    public static DockerException Unsupported(string message) => new(HttpStatusCode.NotImplemented, message);
+
+    /// <summary>Translates the failures that users can cause. Returns null for all others.</summary>
+    public static DockerException? Of(Exception failure) => failure switch
+    {
+        DockerException known => known,
+        LocalRefusal { Kind: LocalRefusalKind.NotFound } or RegistryException { IsMissing: true } =>
+            NotFound(failure.Message),
+        LocalRefusal { Kind: not LocalRefusalKind.Invalid } => Conflict(failure.Message),
+        LocalRefusal or FormatException or InvalidDataException or ContainerException or DockerfileException
+            or RegexMatchTimeoutException => Invalid(failure.Message),
+        JsonException => Invalid($"invalid JSON: {failure.Message}"),
+        BadHttpRequestException bad => new((HttpStatusCode)bad.StatusCode, bad.Message),
+        RpcException call => new(StatusOf(call.StatusCode), call.Status.Detail),
+        RegistryException { Failure: RegistryFailure.Unauthorized } =>
+            new(HttpStatusCode.InternalServerError, $"unauthorized: {failure.Message}"),
+        RegistryException or BuildException or NetworkFullException =>
+            new(HttpStatusCode.InternalServerError, failure.Message),
+        OperationCanceledException => new(HttpStatusCode.ServiceUnavailable, "the agent is stopping"),
+        _ => null,
+    };
+
+    private static HttpStatusCode StatusOf(StatusCode code) => code switch
+    {
+        StatusCode.NotFound => HttpStatusCode.NotFound,
+        StatusCode.InvalidArgument => HttpStatusCode.BadRequest,
+        StatusCode.AlreadyExists or StatusCode.FailedPrecondition or StatusCode.Aborted => HttpStatusCode.Conflict,
+        StatusCode.PermissionDenied or StatusCode.Unauthenticated => HttpStatusCode.Forbidden,
+        _ => HttpStatusCode.ServiceUnavailable,
+    };
+}

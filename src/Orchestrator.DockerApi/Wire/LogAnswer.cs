@@ -1,0 +1,31 @@
+using System.Globalization;
+using Orchestrator.Engine.Logs;
+
+namespace Orchestrator.DockerApi.Wire;
+
+/// <summary>Sends the log of a container or a service in the form that the request asks for.</summary>
+internal sealed class LogAnswer(DockerCall call, bool hasTerminal) : IDisposable
+{
+    private readonly OutputFrames _frames = new(call.Response.Body, hasTerminal, call.Left);
+    private readonly bool _output = call.Query.IsOn("stdout"), _errors = call.Query.IsOn("stderr");
+    private readonly bool _times = call.Query.IsOn("timestamps"), _details = call.Query.IsOn("details");
+
+    public LogQuery Query { get; } = new(
+        int.TryParse(call.Query["tail"], CultureInfo.InvariantCulture, out var tail) ? Math.Max(-1, tail) : -1,
+        call.Query.UnixNanoseconds("since"), call.Query.IsOn("follow"))
+    {
+        UntilNs = call.Query.UnixNanoseconds("until"),
+    };
+
+    public Task BeginAsync() => _output || _errors ? call.BeginAsync(call.StreamType(hasTerminal))
+        : throw DockerException.Invalid("choose at least one stream: stdout or stderr");
+
+    public Task WriteAsync(LogEntry line, string details = "")
+    {
+        var prefix = (_times ? Json.ExactTime(line.TimeNs) + " " : "") + (_details ? details + " " : "");
+        return (line.Stderr ? _errors : _output) ? _frames.WriteLineAsync(line.Stderr, prefix, line.Text.Span)
+            : Task.CompletedTask;
+    }
+
+    public void Dispose() => _frames.Dispose();
+}
