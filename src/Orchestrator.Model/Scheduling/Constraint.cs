@@ -40,9 +40,14 @@ public sealed class Constraint
         return s_parsed[text] = Read(text);
     }
 
-    public bool Allows(Node node, Cluster? cluster) => _allows(NodeField.Of(node, Field, cluster));
+    public bool Allows(Node node, Cluster? cluster) => _allows(NodeField.Of(node, Field, cluster))
+        || (Field == NodeField.Role && _allows("server") && HasServer(node, cluster));
 
     public override string ToString() => char.IsLetter(_operator[0]) ? $"{Field} {_operator} {_value}" : $"{Field}{_operator}{_value}";
+
+    // A server and the agent on its machine have different ids. The node stays an agent too, so no replica loses it.
+    private static bool HasServer(Node node, Cluster? cluster) =>
+        cluster?.Servers.Any(server => server.Hostname == node.Hostname) == true;
 
     private static Constraint? Read(string text)
     {

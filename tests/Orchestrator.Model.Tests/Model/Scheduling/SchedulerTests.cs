@@ -122,6 +122,16 @@ public sealed class SchedulerTests
     }
 
     [Theory]
+    [InlineData("alpha", "node.role == manager", true)]
+    [InlineData("alpha", "node.role == worker", true)]
+    [InlineData("beta", "node.role == manager", false)]
+    public void A_node_on_the_machine_of_a_server_has_both_roles(string hostname, string text, bool allowed)
+    {
+        var cluster = new Cluster { Servers = { new ServerMember { Id = "s1", Hostname = "alpha" } } };
+        Assert.Equal(allowed, Constraint.Parse(text)!.Allows(new() { Id = "n1", Hostname = hostname }, cluster));
+    }
+
+    [Theory]
     [InlineData("node.hostname")]
     [InlineData("node.hostname=a")]
     [InlineData("node.hostname==")]
