@@ -1,4 +1,3 @@
-using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
 namespace Orchestrator.Simulation.Agents;

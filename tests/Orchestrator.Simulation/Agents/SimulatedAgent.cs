@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
-using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;

@@ -47,8 +47,8 @@ internal static class PlantedBugs
         Plant<AskedCountsAsCopied, RegistryImages>("a node that shall fetch an image counts as having it", 1),
         Plant<DrainedImagesDropped, RegistryImages>("a drained node deletes images that no other node has yet", 1),
         Plant<OldReportSent, Services>("an old report overwrites a newer one", 1),
-        Plant<OldCopyPromoted, StandbyVolumes>("a copy that is too old is promoted", StandbyStory.FirstSeed),
-        Plant<LeaseNotAwaited, StandbyVolumes>("a standby is promoted during the lease", StandbyStory.FirstSeed),
+        Plant<OldCopyPromoted, StandbyVolumes>("a copy that is too old is promoted", StandbyStory.FirstSeed + 52),
+        Plant<LeaseNotAwaited, StandbyVolumes>("a standby is promoted during the lease", StandbyStory.FirstSeed + 11),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

@@ -1,4 +1,3 @@
-using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Simulation.Machines;

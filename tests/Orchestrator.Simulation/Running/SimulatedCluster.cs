@@ -1,4 +1,3 @@
-using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Faults;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
