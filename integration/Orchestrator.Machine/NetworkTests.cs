@@ -74,8 +74,9 @@ public sealed class NetworkTests : MachineTest
             (await _machine.OrcAsync(ask)).Output == "hello\n");
         (await _machine.OrcAsync("network", "disconnect", "lan", other)).Succeeded();
         Assert.Equal("", (await _machine.OrcAsync(ask)).Output);
+        (await _machine.OrcAsync("network", "disconnect", "lan", name)).Succeeded();
         var refusal = (await _machine.OrcAsync("network", "disconnect", "lan", name)).Refused();
-        Assert.Contains("create it again with another --network", refusal, StringComparison.Ordinal);
+        Assert.Contains("is not on network lan", refusal, StringComparison.Ordinal);
         await _machine.RemoveAsync(name, other);
         await Wait.UntilAsync("the network to be removed", async () =>
             (await _machine.OrcAsync("network", "rm", "lan")).ExitCode == 0);

@@ -77,11 +77,7 @@ internal sealed class AgentCommand
         "--log-history-size", 0, "room for the logs of removed replicas (default: 1G)");
     private readonly Option<long?> _poolBytes = FlagValue.Bytes(
         "--pool-size", 256 << 20, "room for volumes with a standby and their snapshots (default: it grows)");
-    private readonly Option<string?> _dockerSocket = new("--docker-socket")
-    {
-        Description = "also serve the Docker API here, such as /var/run/docker.sock, unless Docker is there",
-        HelpName = "PATH",
-    };
+    private readonly Option<string?> _dockerSocket = DockerSocketOption.Create();
     private readonly Option<string[]> _resources = new("--resource")
     {
         Description = "countable resource that replicas may reserve, such as gpu=2 (repeatable)", HelpName = "NAME=N",
@@ -185,7 +181,7 @@ internal sealed class AgentCommand
         LogHistory = TimeSpan.FromDays(parsed.GetValue(_logDays)),
         LogHistoryBytes = parsed.GetValue(_logBytes) ?? AgentOptions.UsualLogHistoryBytes,
         PoolBytes = parsed.GetValue(_poolBytes) ?? 0,
-        DockerSocket = parsed.GetValue(_dockerSocket) is { Length: > 0 } socket ? Path.GetFullPath(socket) : null,
+        DockerSocket = parsed.GetValue(_dockerSocket),
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),
         HttpSettings = parsed.GetRequiredValue(_http),
         NanoCpus = parsed.GetValue(_cpus) ?? 0,

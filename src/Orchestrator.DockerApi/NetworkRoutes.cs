@@ -4,9 +4,9 @@ using Orchestrator.Display;
 using Orchestrator.DockerApi.Containers;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
 
 namespace Orchestrator.DockerApi;
 
@@ -28,7 +28,7 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
     {
         var own = call.Rights.OnlyStack is not { } stack ? null
             : machine.Containers.List(false, [], stack).SelectMany(container => container.Addresses.Keys).ToHashSet();
-        var scope = call.Query["scope"];
+        var scope = call.Name == "host" ? "" : call.Query["scope"];
         return [.. machine.Networks.List()
             .Where(n => own?.Contains(n.Key) != false && (scope.Length == 0 || scope == ScopeOf(n)))];
     }
@@ -77,6 +77,8 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
     private async Task<string> CreateOverlayAsync(DockerCall call, RequestJson body, BridgeNetwork wanted)
     {
         var cluster = swarm.Open(call);
+        if (wanted.Labels.GetValueOrDefault(SwarmNames.StackLabel) is { } stack)
+            CheckStack(stack);
         var network = new CreateNetwork
         {
             Name = wanted.Name, Subnet = wanted.Subnet, Internal = wanted.Internal, Labels = { wanted.Labels },
@@ -87,6 +89,15 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         var made = await cluster.Api.CreateNetworkAsync(new() { Network = network }, cluster.Options);
         await AwaitHereAsync(made.Network.Id, true, call.Left);
         return NetworkView.Of(made.Network).Id;
+    }
+
+    // `docker stack deploy` begins with the networks, so a refusal here leaves nothing behind.
+    private void CheckStack(string stack)
+    {
+        if (stack != SwarmNames.StackFor(stack))
+            throw DockerException.Invalid($"invalid stack name \"{stack}\": use \"{SwarmNames.StackFor(stack)}\"");
+        if (machine.Networks.List().Any(network => network.OfCluster?.Stack == stack))
+            throw DockerException.Conflict($"stack {stack} exists, and was not deployed by docker; use `orc apply`");
     }
 
     private async Task RemoveAsync(DockerCall call)
@@ -125,8 +136,7 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         if (container.Addresses.ContainsKey(network.Key))
             throw DockerException.Forbidden(
                 $"endpoint with name {container.Name} already exists in network {network.Name}");
-        if (!endpoint.Equals(container.Spec.Endpoints.GetValueOrDefault(network.Key))
-            || !container.Spec.MoreNetworks.Append(container.Spec.Network).Contains(network.Key))
+        if (!endpoint.Equals(container.Spec.Endpoints.GetValueOrDefault(network.Key)))
             await machine.Lifecycle.ConnectAsync(container.Id, network.Key, endpoint);
     }
 

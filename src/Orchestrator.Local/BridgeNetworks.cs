@@ -9,8 +9,7 @@ namespace Orchestrator.Local;
 /// <summary>Stores the networks that users have created on this machine alone.</summary>
 internal sealed class BridgeNetworks(string path)
 {
-    // No name of a cluster's network has a colon, so a stack can later use the name of a bridge network.
-    private const string Prefix = MachineNetwork.Id + ":";
+    private const string Prefix = MachineNetwork.Prefix;
 
     private volatile BridgeNetworkList _list =
         File.Exists(path) ? BridgeNetworkList.Parser.ParseFrom(File.ReadAllBytes(path)) : new();

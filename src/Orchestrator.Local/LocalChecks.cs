@@ -26,7 +26,7 @@ internal static class LocalChecks
 
     private static void CheckNetwork(LocalSpec spec)
     {
-        if (spec.Ports.Count > 0 && !LocalNetworks.AreJoined(spec.Network))
+        if (spec.Ports.Count > 0 && !LocalNetworks.CanJoin(spec))
             throw LocalRefusal.Invalid($"ports cannot be published with --network {spec.Network}");
     }
 

@@ -18,6 +18,27 @@ internal static class LocalNetworks
             .Select(network => JoinOf(network, spec.Endpoints.GetValueOrDefault(network))),
     ];
 
+    /// <summary>A container that has left its last network can join again, but one that never had any cannot.</summary>
+    public static bool CanJoin(LocalSpec spec) => AreJoined(spec.Network) || spec.HasLeftNetworks;
+
+    public static void Join(LocalSpec spec, string network, LocalEndpoint endpoint)
+    {
+        spec.Endpoints[network] = endpoint;
+        if (spec.HasLeftNetworks)
+            (spec.Network, spec.HasLeftNetworks) = (network, false);
+        else
+            spec.MoreNetworks.Add(network);
+    }
+
+    public static void Leave(LocalSpec spec, string id)
+    {
+        var others = spec.MoreNetworks.Prepend(spec.Network).Where(network => IdOf(network) != id).ToList();
+        (spec.Network, spec.HasLeftNetworks) = (others.FirstOrDefault("none"), others.Count == 0);
+        spec.MoreNetworks.Clear();
+        spec.MoreNetworks.Add(others.Skip(1));
+        spec.Endpoints.Keys.Except(others).ToList().ForEach(left => spec.Endpoints.Remove(left));
+    }
+
     public static NetworkJoin JoinOf(string network, LocalEndpoint? endpoint) =>
         new(IdOf(network)) { Address = endpoint is { Address.Length: > 0 } ? IPAddress.Parse(endpoint.Address) : null };
 

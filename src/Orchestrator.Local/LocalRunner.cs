@@ -23,7 +23,7 @@ internal sealed class LocalRunner : IDisposable
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CancellationTokenSource _pause = new();
     private volatile LocalRecord _record;
-    private volatile LocalRun? _run;
+    private volatile LocalRun? _run, _stopping;
     private volatile bool _waitsToRestart;
     private TimeSpan _lastWait;
     private int _exits;
@@ -129,6 +129,8 @@ internal sealed class LocalRunner : IDisposable
 
     public async Task KillAsync(int signal)
     {
+        if (signal == Signals.Kill && await TryHastenStopAsync())
+            return;
         using var turn = await TakeTurnAsync(interruptsRestart: false);
         if (!IsRunning)
             throw LocalRefusal.Conflict($"container {Name} does not run");
@@ -224,7 +226,7 @@ internal sealed class LocalRunner : IDisposable
     {
         network = _around.DataPlane.Bridges.Resolve(network);
         using var turn = await TakeTurnAsync(interruptsRestart: false);
-        if (!LocalNetworks.AreJoined(_record.Spec.Network))
+        if (!LocalNetworks.CanJoin(_record.Spec))
             throw LocalRefusal.Conflict(
                 $"container {Name} was created with --network {_record.Spec.Network}, so it can join no others; "
                     + "create it again with another --network");
@@ -235,11 +237,7 @@ internal sealed class LocalRunner : IDisposable
         var join = LocalNetworks.JoinOf(network, endpoint);
         var attachment = !IsRunning ? null : await _around.DataPlane.AwaitAddressesAsync(
             () => _around.DataPlane.Networks.ConnectAsync(Id, join, _around.Stopping), _around.Stopping);
-        Note(r =>
-        {
-            r.Spec.MoreNetworks.Add(network);
-            r.Spec.Endpoints[network] = endpoint ?? new();
-        });
+        Note(r => LocalNetworks.Join(r.Spec, network, endpoint ?? new()));
         if (attachment is not null)
             await PublishAsync(attachment);
         Tell("connect", ("network", BridgeNetworks.NameOf(network)));
@@ -249,24 +247,46 @@ internal sealed class LocalRunner : IDisposable
     {
         using var turn = await TakeTurnAsync(interruptsRestart: false);
         var id = LocalNetworks.IdOf(_around.DataPlane.Bridges.Resolve(network));
-        if (_record.Spec.MoreNetworks.FirstOrDefault(n => LocalNetworks.IdOf(n) == id) is not { } known)
-            throw LocalRefusal.Conflict(LocalNetworks.AreJoined(_record.Spec.Network) && LocalNetworks.IdOf(_record.Spec.Network) == id
-                ? $"container {Name} cannot leave network {network}, because it uses the DNS server of that network; "
-                    + "create it again with another --network"
-                : $"container {Name} is not on network {network}");
+        if (LocalNetworks.Of(_record.Spec).All(joined => joined.NetworkId != id))
+            throw LocalRefusal.Conflict($"container {Name} is not on network {network}");
         if (IsRunning)
         {
             await _around.DataPlane.Networks.DisconnectAsync(Id, id, _around.Stopping);
             await PublishAsync(_around.DataPlane.Networks.Find(Id)!);
         }
-        Note(r => r.Spec.MoreNetworks.Remove(known));
+        Note(r => LocalNetworks.Leave(r.Spec, id));
         Tell("disconnect", ("network", network));
     }
 
     /// <param name="volumes">If true, the container's anonymous volumes are removed, too.</param>
     public async Task RemoveAsync(bool force, bool volumes)
     {
+        if (force)
+            await TryHastenStopAsync();
         using var turn = await TakeTurnAsync();
+        await RemoveInTurnAsync(force, volumes);
+    }
+
+    // A stop keeps its turn for the whole grace period, and a kill must not wait for that.
+    private async Task<bool> TryHastenStopAsync()
+    {
+        if (_stopping is not { Finished.IsCompleted: false } run)
+            return false;
+        run.Container.Signal(Signals.Kill);
+        await run.Finished;
+        return true;
+    }
+
+    // A restart also ends a run, but the container then has to stay.
+    private async Task RemoveAfterAsync(LocalRun run)
+    {
+        using var turn = await TakeTurnAsync();
+        if (_run == run)
+            await RemoveInTurnAsync(force: true, volumes: true);
+    }
+
+    private async Task RemoveInTurnAsync(bool force, bool volumes)
+    {
         if (_removed.Task.IsCompleted)
             return;
         if (IsRunning && !force)
@@ -435,7 +455,7 @@ internal sealed class LocalRunner : IDisposable
         if (restarts)
             await RestartAfterAsync(_lastWait = RestartDecision.Wait(_lastWait, ran));
         else if (_record is { Spec.AutoRemove: true, Removing: false })
-            await RemoveAsync(force: true, volumes: true);
+            await RemoveAfterAsync(run);
     }
 
     private async Task RestartAfterAsync(TimeSpan wait)
@@ -472,6 +492,7 @@ internal sealed class LocalRunner : IDisposable
     private async Task EndAsync(TimeSpan? grace, int? signal)
     {
         var run = _run!;
+        _stopping = run;
         var patience = grace ?? LocalSetup.Grace(_record.Spec.Container);
         run.Container.Signal(signal ?? run.Container.Record.StopSignal);
         Thaw();
@@ -511,7 +532,8 @@ internal sealed class LocalRunner : IDisposable
     }
 
     private Task PublishAsync(Attachment attachment) =>
-        attachment.Outward is null ? Task.CompletedTask : _around.DataPlane.PublishLocalAsync(attachment, _record);
+        attachment.Outward is null ? _around.DataPlane.UnpublishLocalAsync(Id)
+        : _around.DataPlane.PublishLocalAsync(attachment, _record);
 
     private async Task DetachAsync()
     {

@@ -1,4 +1,3 @@
-using System.Net;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;

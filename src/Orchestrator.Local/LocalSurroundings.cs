@@ -15,7 +15,8 @@ namespace Orchestrator.Local;
 /// <param name="directory">The directory of the containers' records.</param>
 /// <param name="host">Runs code in the machine's network namespace, or in the one that replaces it in a test.</param>
 internal sealed class LocalSurroundings(
-    string directory, ContainerEngine engine, ImageStore images, IDataPlane dataPlane, NetnsThread host, ILogger logger, CancellationToken stopping)
+    string directory, ContainerEngine engine, ImageStore images, IDataPlane dataPlane, NetnsThread host,
+    ILogger logger, CancellationToken stopping)
 {
     public ContainerEngine Engine { get; } = engine;
     public ImageStore Images { get; } = images;

@@ -32,7 +32,7 @@ internal sealed class DockerFront(
             await DockerServer.StartAsync(_listeners, DockerRoutes.Create(machine, builder, swarm, facts), logger);
         var path = Path.Combine(options.RunDirectory, ServiceSockets.RootFileName);
         _root = _listeners.Listen(path, OwnerOnly, ClientsMost, () => Task.FromResult(SocketRights.Root));
-        if (options.DockerSocket is { } link && link != path && new FileInfo(link).LinkTarget != path)
+        if (options.DockerSocket is { Length: > 0 } link && link != path && new FileInfo(link).LinkTarget != path)
             Link(link, path);
     }
 

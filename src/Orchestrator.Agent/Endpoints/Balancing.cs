@@ -25,6 +25,10 @@ public static class Balancing
         {
             [new($"networks{size}", $"{subnet}")] = $"{gateway}", [new($"within{size}", $"{subnet} . {subnet}")] = "", [new("gateways", $"{gateway}")] = "",
         };
+        // Docker's containers reach published ports at their gateway. Only its name server stays with the machine.
+        if (network.Network is { IsLocal: true, Internal: false } && elements.Remove(new("gateways", $"{gateway}")))
+            foreach (var protocol in new[] { "tcp", "udp" })
+                elements[new(MachinePorts.AddressSet, $"{gateway} . {protocol} . 53")] = "";
         // The firewall rules always accept packets from the nodes themselves. In a /16 network, the rules recognize the
         // address of a node by its last byte, which is 1. In smaller networks, they need this list of the nodes'
         // addresses.

@@ -8,7 +8,7 @@ namespace Orchestrator.Agent.Endpoints;
 /// connections.</summary>
 internal static class SmallNetworks
 {
-    private const int Largest = 17, Smallest = 26;
+    private const int Largest = 17, Smallest = 29;
 
     /// <summary>Returns the suffix in the names of nftables sets for networks of this size, such as "24". It is empty
     /// for a /16.</summary>

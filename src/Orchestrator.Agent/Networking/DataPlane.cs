@@ -141,11 +141,19 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     public async Task ChangeBridgesAsync(Action change)
     {
         await _planning.WaitAsync();
+        var before = Bridges.All;
         try
         {
             change();
             await Networks.EnsureAsync(Plan());
             await Publisher.PublishAsync(whole: false, [], []);
+        }
+        catch when (!ReferenceEquals(before, Bridges.All))
+        {
+            // A network that the kernel refuses would otherwise block all later plans.
+            Bridges.Save(before);
+            await Networks.EnsureAsync(Plan());
+            throw;
         }
         finally
         {

@@ -41,6 +41,9 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
         ApplyStackRequest request, Caller caller, CancellationToken cancellation)
     {
         var part = await resolver.ResolveAsync(request.Spec, null, new([], [], []), caller, cancellation);
+        foreach (var (name, revision) in request.ExpectedServices)
+            if ((part.State.Services.GetValueOrDefault($"{part.Spec.Name}/{name}")?.SpecRevision ?? 0) != revision)
+                throw Refusals.Precondition($"update out of sequence: service {name} has changed meanwhile; try again");
         var whole = StackMerge.Add(part.State, part.Spec);
         resolver.Confine(caller, part.State).Check(whole);
         StackResolver.Validate(whole, part.State);

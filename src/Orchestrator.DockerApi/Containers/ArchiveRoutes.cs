@@ -6,7 +6,6 @@ using Orchestrator.Engine.Copying;
 using Orchestrator.Linux;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Oci.Archives;
-using FileChangeKind = Orchestrator.Engine.Copying.FileChangeKind;
 
 namespace Orchestrator.DockerApi.Containers;
 
@@ -67,8 +66,16 @@ internal sealed class ArchiveRoutes(MachineUseCases machine)
         await machine.Copies.CopyInAsync(machine.Find(call).Id, call.Query["path"], tar, keepOwners: true, call.Left);
     }
 
+    private static List<FileChange> WithoutMountPoints(IReadOnlyList<FileChange> changes)
+    {
+        var own = changes.Where(c => c.Path is not ("/etc/hosts" or "/etc/hostname" or "/etc/resolv.conf")).ToList();
+        if (own.Count < changes.Count && !own.Exists(c => c.Path.StartsWith("/etc/", StringComparison.Ordinal)))
+            own.RemoveAll(change => change.Path == "/etc");
+        return own;
+    }
+
     private async Task ListChangesAsync(DockerCall call) => await call.AnswerAsync(Json.List(
-        await machine.Copies.GetChangesAsync(machine.FindLocal(call.Name).Id), change => new()
+        WithoutMountPoints(await machine.Copies.GetChangesAsync(machine.FindLocal(call.Name).Id)), change => new()
         {
             ["Path"] = change.Path,
             ["Kind"] = change.Kind switch { FileChangeKind.Added => 1, FileChangeKind.Deleted => 2, _ => 0 },

@@ -127,7 +127,7 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
 
     private JsonObject ShowNetworks(LocalContainer container) => Json.Map(
         container.Spec.MoreNetworks.Prepend(container.Spec.Network)
-            .Where(key => !key.StartsWith("container:", StringComparison.Ordinal)),
+            .Where(key => !container.Spec.HasLeftNetworks && !key.StartsWith("container:", StringComparison.Ordinal)),
         BridgeNetworks.NameOf, key => ShowEndpoint(container, key));
 
     private JsonObject ShowEndpoint(LocalContainer container, string key)

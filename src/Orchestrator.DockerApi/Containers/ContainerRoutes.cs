@@ -61,6 +61,9 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
     private Task ListAsync(DockerCall call)
     {
         var limit = (int)(call.Query.Number("limit", -1, int.MaxValue) ?? 0);
+        string[] states = ["created", "running", "paused", "restarting", "removing", "exited", "dead"];
+        if (Array.Find(call.Query.Filters, f => f.Split('=', 2) is ["status", var s] && !states.Contains(s)) is { } bad)
+            throw DockerException.Invalid($"invalid filter '{bad}': expected {string.Join(", ", states)}");
         var filters = call.Query.Filters.Select(filter =>
             filter.Split('=', 2) is ["network", var name] ? $"network={FindNetwork(name)?.Name ?? name}" : filter);
         var found = machine.Containers.List(call.Query.IsOn("all") || limit > 0, filters, call.Rights.OnlyStack);
@@ -86,6 +89,8 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
 
     private Task TopAsync(DockerCall call)
     {
+        if (call.Query["ps_args"] is not ("" or "-ef" or "aux" or "-aux"))
+            throw DockerException.Invalid("options of ps are not supported; the columns are always the same");
         var top = machine.Processes.Get(machine.FindRunning(call).Id);
         return call.AnswerAsync(new JsonObject
         {

@@ -9,7 +9,7 @@ namespace Orchestrator.DockerApi.Containers;
 /// <summary>A command that a client has prepared in a container. It runs once.</summary>
 internal sealed class ExecInstance(string containerId, RequestJson body, TimeProvider clock)
 {
-    private static readonly TimeSpan s_lastOutput = TimeSpan.FromSeconds(1), s_kept = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_lastOutput = TimeSpan.FromSeconds(2), s_kept = TimeSpan.FromMinutes(5);
     private readonly bool _output = body["AttachStdout"].IsTrue, _errors = body["AttachStderr"].IsTrue;
     private readonly bool _input = body["AttachStdin"].IsTrue;
     private readonly Model.TerminalSize? _size = CreateRequest.ReadSize(body["ConsoleSize"]);
@@ -18,8 +18,7 @@ internal sealed class ExecInstance(string containerId, RequestJson body, TimePro
     private bool _wasStarted;
     private int? _exitCode;
 
-    public ExecOptions Options { get; } =
-        new(body["Cmd"].Texts is [_, ..] words ? words : throw body["Cmd"].Refuse("a command"))
+    public ExecOptions Options { get; } = new(body["Cmd"].Texts)
     {
         Tty = body["Tty"].IsTrue, User = body["User"].Text, WorkingDirectory = body["WorkingDir"].Text,
         Environment = body["Env"].Variables, IsDetached = true, KeepsChildren = true,
@@ -70,15 +69,19 @@ internal sealed class ExecInstance(string containerId, RequestJson body, TimePro
         call, (bytes, stop) => session.Input.WriteAsync(bytes, stop).AsTask(), () =>
             session.Input.DisposeAsync().AsTask());
 
-    // A child in the background can keep the pipe open, so silence after the command's end also ends the output.
+    // A child in the background can keep the pipe open, so the waiting for output after the command's end is limited.
     private async Task PassAsync(Stream from, OutputFrames? frames, bool isError, Task ended)
     {
-        var buffer = new byte[32 << 10];
-        while (true)
+        var (buffer, patience) = (new byte[32 << 10], s_lastOutput);
+        while (patience > TimeSpan.Zero)
         {
             var reading = from.ReadAsync(buffer).AsTask();
             if (await Task.WhenAny(reading, ended) != reading)
-                await Task.WhenAny(reading, Task.Delay(s_lastOutput, clock));
+            {
+                var since = clock.GetTimestamp();
+                await Task.WhenAny(reading, Task.Delay(patience, clock));
+                patience -= clock.GetElapsedTime(since);
+            }
             if (!reading.IsCompletedSuccessfully || await reading is not (> 0 and var count))
                 return;
             if (frames is not null)

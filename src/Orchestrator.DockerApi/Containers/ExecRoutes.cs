@@ -26,6 +26,8 @@ internal sealed class ExecRoutes(MachineUseCases machine, TimeProvider clock)
             throw DockerException.Conflict($"container {container.Name} is paused; unpause it first");
         if (body["Privileged"].IsTrue && !container.Spec.Container.Privileged)
             throw body["Privileged"].Refuse("false, because a command gets the rights of its container");
+        if (body["Cmd"].Texts is [])
+            throw body["Cmd"].Refuse("a command");
         MakeRoom();
         var id = RandomNumberGenerator.GetHexString(64, lowercase: true);
         _instances[id] = new(container.Id, body, clock);

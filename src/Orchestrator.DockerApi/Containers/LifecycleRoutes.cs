@@ -73,6 +73,8 @@ internal sealed class LifecycleRoutes(MachineUseCases machine)
 
     private Task KillAsync(DockerCall call)
     {
+        if (machine.Find(call).State == LocalState.LocalRestarting && call.Query["signal"] is "" or "KILL" or "SIGKILL")
+            return StopAsync(call);
         var id = machine.FindRunning(call).Id;
         if (!machine.Containers.IsReplica(id))
             return call.AnswerAfterAsync(_lifecycle.KillAsync(id, call.Query["signal"]));
@@ -104,6 +106,8 @@ internal sealed class LifecycleRoutes(MachineUseCases machine)
 
     private Task RemoveAsync(DockerCall call)
     {
+        if (call.Query.IsOn("force") && !call.Query.IsOn("link") && machine.Containers.IsReplica(machine.Find(call).Id))
+            return KillAsync(call);
         var (container, force) = (machine.FindLocal(call.Name), call.Query.IsOn("force"));
         if (call.Query.IsOn("link"))
             throw DockerException.Unsupported("links are not supported; containers of a network know each other");

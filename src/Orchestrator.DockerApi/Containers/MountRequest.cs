@@ -47,8 +47,9 @@ internal static class MountRequest
             [var from, var to, var flags] => (from, to, flags.Split(',', StringSplitOptions.RemoveEmptyEntries)),
             _ => throw bind.Refuse("SOURCE:TARGET[:OPTIONS]"),
         };
-        return options.Except(s_options).Any() ? throw bind.Refuse($"a mode among {string.Join(", ", s_options)}")
-            : new()
+        if (options.Except(s_options).Any())
+            throw bind.Refuse($"a mode among {string.Join(", ", s_options)}");
+        return new()
         {
             Type = source.StartsWith('/') ? MountType.Bind : MountType.Volume, Source = source, Target = target,
             ReadOnly = options.Contains("ro"), NoCopy = options.Contains("nocopy"), CreateHostPath = true,

@@ -6,7 +6,6 @@ using Orchestrator.BuildContexts;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;
-using Orchestrator.Linux.Tapes;
 using Orchestrator.Local.Builds;
 using Digest = Orchestrator.Oci.Digest;
 

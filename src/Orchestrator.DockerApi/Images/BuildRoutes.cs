@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Orchestrator.BuildContexts;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;

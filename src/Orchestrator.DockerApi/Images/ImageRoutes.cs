@@ -62,13 +62,15 @@ internal sealed class ImageRoutes(MachineUseCases machine)
     private RemovedImage Remove(string name, LocalImage image, bool force)
     {
         var isName = image.References.Contains(ImageReference.Complete(name));
-        if (!isName && !force && image.References.Count > 1)
+        if (!isName && !force && image.References.DistinctBy(r => ImageReference.Parse(r).ShortName).Count() > 1)
             throw DockerException.Conflict(
                 $"conflict: image {name} is referenced in multiple repositories, so the removal must be forced");
-        if (!isName || !force || image.UsedBy.Count == 0)
+        if (!force || image.UsedBy.Count == 0
+            || (!isName && machine.Containers.List(false, [$"ancestor={image.Digest}"]).Count > 0))
             return _images.Remove(name);
-        _images.Untag(name);
-        return new([name], null);
+        List<string> names = isName ? [name] : [.. image.References];
+        names.ForEach(_images.Untag);
+        return new(names, null);
     }
 
     private Task PruneAsync(DockerCall call)

@@ -1,4 +1,6 @@
+using System.Net;
 using Grpc.Core;
+using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -40,6 +42,10 @@ internal sealed class ClusterCalls(Api.ApiClient api, CancellationToken left)
         {
             await AwaitRemovalAsync(leaving.FindAll(id => e.Status.Detail.Contains(id, StringComparison.Ordinal)));
             await RemoveWhenReleasedAsync(remove);
+        }
+        catch (RpcException e) when (DockerException.Of(e) is { Status: HttpStatusCode.Conflict })
+        {
+            throw DockerException.Conflict($"in use: {e.Status.Detail}");
         }
     }
 

@@ -12,8 +12,6 @@ internal static class DeploySection
         var (task, mode) = (body["TaskTemplate"], body["Mode"]);
         var replicas = mode["ReplicatedJob"].Exists ? mode["ReplicatedJob"]["TotalCompletions"]
             : mode["Replicated"]["Replicas"];
-        if (mode["ReplicatedJob"]["MaxConcurrent"].Number < replicas.Number)
-            mode["ReplicatedJob"].MarkUnread("MaxConcurrent");
         return Section(
             ("mode", ModeOf(mode)), ("replicas", replicas.Exists ? replicas.Number : null), ("labels", Pairs(labels)),
             ("endpoint_mode", Word(body["EndpointSpec"]["Mode"])), ("placement", WritePlacement(task["Placement"])),

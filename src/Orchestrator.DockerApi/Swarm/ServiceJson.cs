@@ -34,6 +34,8 @@ internal static class ServiceJson
                     ["NetworkID"] = SwarmNames.IdOf("network", address.Key), ["Addr"] = $"{address.Value}/32",
                 }),
             },
+            ["JobStatus"] = service.Spec.Job is null ? null
+                : Json.One("JobIteration", Json.One("Index", service.SpecRevision)),
             ["ServiceStatus"] = new JsonObject
             {
                 ["RunningTasks"] = status.Running, ["DesiredTasks"] = status.Asked,

@@ -68,6 +68,7 @@ internal sealed class ServiceRequest
             .ToLookup(n => n["Target"].Text == host.Name || n["Target"].Text == host.Id);
         return Section(
             ("deploy", DeploySection.Write(body, labels)), ("ports", Each(body["EndpointSpec"]["Ports"], WritePort)),
+            ("x-orc-parallelism", Count(body["Mode"]["ReplicatedJob"]["MaxConcurrent"])),
             ("network_mode", isHost[true].Any() ? "host" : null),
             ("networks", Json.Map(isHost[false], DeclareNetwork, WriteAttachment)),
             ("logging", Section(

@@ -50,7 +50,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm)
                 throw DockerException.Conflict(
                     $"stack {other.Stack} comes from `orc apply`; add the service to its file");
         await cluster.AwaitRemovalAsync([id]);
-        var warnings = await ApplyAsync(call, cluster, body, request);
+        var warnings = await ApplyAsync(call, cluster, body, request, 0);
         await call.AnswerAsync(
             new JsonObject { ["ID"] = SwarmNames.IdOf("service", id), ["Warnings"] = warnings },
             HttpStatusCode.Created);
@@ -85,7 +85,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm)
             await cluster.Api.ScaleServiceAsync(
                 new() { Service = service.Id, Replicas = scaled.Replicas }, cluster.Options);
         else if (IsFromDocker(service))
-            return await ApplyAsync(call, cluster, body, request);
+            return await ApplyAsync(call, cluster, body, request, service.SpecRevision);
         else if (!isScaling)
             throw DockerException.Conflict($"service {service.Id} comes from `orc apply`, and can have settings that "
                 + "Swarm lacks; docker can scale, restart and roll it back, but other changes belong into its file");
@@ -109,13 +109,16 @@ internal sealed class ServiceRoutes(SwarmAccess swarm)
         new(body, [.. (await cluster.Api.ListNetworksAsync(new(), cluster.Options)).Networks.Select(n => n.Network)]);
 
     private static async Task<JsonArray> ApplyAsync(
-        DockerCall call, ClusterCalls cluster, RequestJson body, ServiceRequest request)
+        DockerCall call, ClusterCalls cluster, RequestJson body, ServiceRequest request, ulong expected)
     {
         var info = await cluster.Api.GetClusterInfoAsync(new(), cluster.Options);
         var (spec, warnings) = request.Load(info.Settings?.TraefikLabels ?? "");
         warnings = [.. body.Warnings(), .. RequestLogins.ForImage(call) is null ? warnings : warnings.Append(NoLogin)];
-        var done = await cluster.Api.ApplyServicesAsync(
-            new() { Spec = spec, RequestId = $"{Guid.NewGuid()}" }, cluster.Options);
+        var apply = new ApplyStackRequest
+        {
+            Spec = spec, RequestId = $"{Guid.NewGuid()}", ExpectedServices = { [request.Name] = expected },
+        };
+        var done = await cluster.Api.ApplyServicesAsync(apply, cluster.Options);
         return Json.List(warnings.Concat(done.Warnings));
     }
 }

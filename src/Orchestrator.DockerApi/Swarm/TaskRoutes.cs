@@ -96,7 +96,9 @@ internal sealed class TaskRoutes(SwarmAccess swarm)
         {
             ["ServiceID"] = SwarmNames.IdOf("service", replica.ServiceId), ["DesiredState"] = DesiredOf(replica),
             ["NodeID"] = replica.NodeId.Length > 0 ? SwarmNames.IdOf("node", replica.NodeId) : "",
-            ["Slot"] = replica.Spec.Mode == ServiceMode.Global ? 0 : replica.Slot, ["Labels"] = new JsonObject(),
+            ["Slot"] = replica.Spec.Mode == ServiceMode.Global ? 0 : replica.Slot - (replica.Spec.Job is null ? 0 : 1),
+            ["JobIteration"] = replica.Spec.Job is null ? null : Json.One("Index", replica.SpecRevision),
+            ["Labels"] = new JsonObject(),
             ["Spec"] = TemplateJson.Show(replica.Stack, replica.Spec),
             ["Status"] = ShowStatus(replica, replica.Observed ?? new()),
         });

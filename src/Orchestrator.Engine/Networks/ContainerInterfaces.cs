@@ -180,7 +180,10 @@ internal sealed class ContainerInterfaces(RouteSocket route, string directory)
     private static void ConfigureInside(RouteSocket inside, int link, VethPair cable, InterfaceAddress address,
         bool isDefault)
     {
-        inside.AddAddress(new LinkAddress(link, address.Address, Ipv6.Alone(address.Address).PrefixLength));
+        // Programs on Docker's networks read their subnet from the interface. Its route is replaced below.
+        var isBridge = cable.Record.NetworkId.StartsWith(MachineNetwork.Prefix, StringComparison.Ordinal);
+        var shown = isBridge ? address.Subnet : Ipv6.Alone(address.Address);
+        inside.AddAddress(new LinkAddress(link, address.Address, shown.PrefixLength));
         inside.SetUp(link);
         inside.PutNeighbour(new Neighbour(link, address.Gateway, cable.HostMac));
         inside.PutRoute(new Route(Ipv6.Alone(address.Gateway), link));

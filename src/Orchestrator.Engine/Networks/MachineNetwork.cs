@@ -10,6 +10,10 @@ public static class MachineNetwork
 {
     public const string Id = "machine";
 
+    /// <summary>Begins the ids of further networks of this machine. No network of the cluster has a colon in its name,
+    /// so a stack can later use the name of such a network.</summary>
+    public const string Prefix = Id + ":";
+
     /// <summary>
     /// The VXLAN identifier of this network. Two networks of one machine cannot have the same one. So it is just below
     /// the identifiers of a cluster's networks, and far above those of Docker Swarm, which begin at 4096.

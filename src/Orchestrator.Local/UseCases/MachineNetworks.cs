@@ -9,7 +9,7 @@ namespace Orchestrator.Local.UseCases;
 /// <summary>Lists the networks of this machine, and creates and removes its bridge networks.</summary>
 internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
 {
-    private const int BridgesMost = 250, PrefixLeast = 8, PrefixMost = 30;
+    private const int BridgesMost = 250, PrefixLeast = 16, PrefixMost = 29;
     private static readonly string[] s_pools = ["172.26", "172.25", "10.132"];
     private readonly IDataPlane _plane = table.Around.DataPlane;
 

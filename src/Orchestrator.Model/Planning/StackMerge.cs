@@ -17,11 +17,12 @@ public static class StackMerge
             .ToList();
         var networks = services.SelectMany(spec => spec.Networks).Select(network => network.Network).ToHashSet();
         var secrets = present.Secrets.Where(s => s.ExternalName.Length == 0 || state.Secrets.ContainsKey(s.Version));
+        var declared = present.Networks.UnionBy(part.Networks, network => network.Name);
         return new StackSpec
         {
             Name = part.Name, Services = { services },
             Networks =
-                { present.Networks.UnionBy(part.Networks, n => n.Name).Where(n => !n.External || networks.Contains(n.Name)) },
+                { declared.Where(n => !n.External || networks.Contains(n.Name)) },
             Volumes = { part.Volumes.UnionBy(present.Volumes, volume => volume.Name) },
             Secrets = { part.Secrets.UnionBy(secrets, secret => (secret.Kind, secret.Name)) },
         }.Clone();

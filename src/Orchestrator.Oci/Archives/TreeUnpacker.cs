@@ -172,7 +172,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
     // A tar may lack the entries of directories. Some programs write none, and a copy of a volume in use may miss one.
     private ByteDirectory OpenDirectory(string path)
     {
-        if (options.IsWhole && path.Length > 0 && Find(path) is var found)
+        if ((options.IsWhole || options.FollowsLinks) && path.Length > 0 && Find(path) is var found)
         {
             if (found is not null)
                 return found;
