@@ -77,7 +77,8 @@ EOF
 
 start() {
   rm -f "$ORC_ENGINE"
-  spawn orcd "$bin/orcd" dev --data-dir "$dir/data" --run-dir "$dir/run" --cgroup-parent "$(name)"
+  spawn orcd "$bin/orcd" dev --data-dir "$dir/data" --run-dir "$dir/run" --cgroup-parent "$(name)" \
+    ${ORC_MACHINE_FLAGS:-}
   await 30 "orcd dev" run_in inside "$bin/orc" container ls
 }
 

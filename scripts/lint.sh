@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 . scripts/sdk.sh
 lint=tests/Orchestrator.Lint
 failed=0
-for script in scripts/*.sh integration/*.sh .ci/run; do bash -n "$script" || failed=1; done
+for script in scripts/*.sh integration/{,*/}*.sh .ci/run; do bash -n "$script" || failed=1; done
 { scripts/npm.sh && node_modules/.bin/biome ci --error-on-warnings --colors=off; } || failed=1
 dotnet format whitespace . --folder --verify-no-changes --include src/ tests/ integration/ bench/ || failed=1
 dotnet build $lint -c Release -v quiet -nologo -p:RunAnalyzers=false >/dev/null || { dotnet build $lint -c Release; exit 1; }

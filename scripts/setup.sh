@@ -9,9 +9,9 @@ declare -A packages=(
     btrfs-progs"
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
     curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
-    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq"
+    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq mmdebstrap"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
-    lego knot python3-grpcio python3-h2 nghttp2-client"
+    lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
   [machines]="systemd-container openssh-client mmdebstrap"
   [v2]="qemu-system-x86 cpio busybox-static mmdebstrap e2fsprogs"
   [bench]="gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static curl util-linux procps docker.io podman conmon etcd-server etcd-client crun runc mmdebstrap wrk haproxy nginx-light caddy nghttp2-client openssl python3"

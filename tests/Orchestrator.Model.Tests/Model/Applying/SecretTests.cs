@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.Planning;
 using Orchestrator.Model.Validation;
 using Xunit;
 
@@ -29,6 +30,21 @@ public sealed class SecretTests
         _cluster.Do(new Operation { RemoveStack = new() { Name = "shop" } });
         _cluster.Settle();
         Assert.Empty(_cluster.State.Secrets);
+    }
+
+    [Fact]
+    public void A_service_that_is_added_alone_leaves_the_others_with_their_secrets_and_replicas()
+    {
+        Apply("v1");
+        var before = _cluster.Live("web");
+        var part = new StackSpec { Name = "shop" };
+        part.Services.Add(new ServiceSpec(before[0].Spec) { Name = "db", Container = new() { Image = "db" } });
+
+        _cluster.Do(new Operation { PutStack = new() { Spec = StackMerge.Add(_cluster.State, part) } });
+        _cluster.Settle();
+
+        Assert.Equal(before, _cluster.Live("web"));
+        Assert.Single(_cluster.Live("db"));
     }
 
     [Fact]

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using Orchestrator.Compose;
+using Orchestrator.DockerApi.Containers;
+using Orchestrator.DockerApi.Swarm;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.DockerApi;
+
+/// <summary>Translates requests without an agent.</summary>
+public sealed class RequestTests
+{
+    private const string Container = """
+        {"image": "web", "Cmd": "run", "Env": ["A=1", "A=2"], "StopTimeout": 3, "ExposedPorts": {"53/udp": {}},
+         "Healthcheck": {"Interval": 1000000000}, "NetworkingConfig": {"EndpointsConfig": {"a": {"Aliases": ["b"]}}},
+         "HostConfig": {"Binds": ["data:/data:ro"], "PortBindings": {"80/tcp": [{"HostPort": "8080"}]},
+           "PublishAllPorts": true, "CpuQuota": 50000, "MemorySwappiness": -1, "CgroupParent": "mine",
+           "Mounts": [{"Type": "bind", "Source": "/a", "Target": "/a", "BindOptions": {"NonRecursive": true}}]}}
+        """;
+
+    private const string Service = """
+        {"Name": "shop_web", "Labels": {"com.docker.stack.namespace": "shop"}, "Mode": {"Replicated": {"Replicas": 2}},
+         "UpdateConfig": {"Parallelism": 2, "Order": "start-first", "MaxFailureRatio": 0.25},
+         "EndpointSpec": {"Ports": [{"TargetPort": 80, "PublishedPort": 8080}]},
+         "TaskTemplate": {"Resources": {"Limits": {"NanoCPUs": 500000000, "MemoryBytes": 67108864}},
+           "RestartPolicy": {"Condition": "on-failure", "MaxAttempts": 3},
+           "Placement": {"Constraints": ["node.labels.zone == a"]},
+           "Networks": [{"Target": "shop_back", "Aliases": ["web"]}],
+           "ContainerSpec": {"Image": "web:1", "Args": ["echo", "$HOME"], "Env": ["A=ü😀"], "Hosts": ["10.0.0.1 db"],
+             "Healthcheck": {"Test": ["CMD", "true"], "Interval": 1000000000},
+             "Secrets": [{"SecretName": "key", "File": {"Name": "key", "UID": "7", "GID": "0", "Mode": 256}}],
+             "Mounts": [{"Type": "volume", "Source": "shop_data", "Target": "/data"}]}}}
+        """;
+
+    private const string SameAsFile = """
+        services:
+          web:
+            image: web:1
+            command: [echo, $$HOME]
+            environment: {A: ü😀}
+            extra_hosts: ["db:10.0.0.1"]
+            healthcheck: {test: [CMD, "true"], interval: 1s}
+            ports: ["8080:80"]
+            networks: [back]
+            volumes: ["data:/data"]
+            secrets: [{source: key, uid: "7", mode: 0400}]
+            deploy:
+              replicas: 2
+              labels: {com.docker.stack.namespace: shop}
+              update_config: {parallelism: 2, order: start-first, max_failure_ratio: 0.25}
+              restart_policy: {condition: on-failure, max_attempts: 3}
+              placement: {constraints: [node.labels.zone == a]}
+              resources: {limits: {cpus: 0.5, memory: 64M}}
+        networks: {back: {name: shop_back, external: true}}
+        volumes: {data: {}}
+        secrets: {key: {external: true}}
+        """;
+
+    [Fact]
+    public void A_container_gets_its_settings_and_a_warning_for_each_other_field()
+    {
+        var body = Parse(Container);
+
+        var spec = ReadContainer(body);
+
+        Assert.Equal(("a", "2", 500_000_000), (spec.Network, spec.Container.Environment["A"], spec.Limits.NanoCpus));
+        Assert.Equal([(80, 8080), (53, 0)], spec.Ports.Select(port => (port.Target, port.Published)));
+        Assert.Equal(
+            ["HostConfig.CgroupParent", "HostConfig.Mounts[0].BindOptions.NonRecursive"], body.FindUnread().Order());
+    }
+
+    [Fact]
+    public void A_service_equals_that_of_its_compose_file_also_after_an_inspection()
+    {
+        var expected = ComposeLoader.Load(
+            "a.yaml", "/", path => path.EndsWith("a.yaml", StringComparison.Ordinal)
+                ? new MemoryStream(Encoding.UTF8.GetBytes(SameAsFile)) : null,
+            new Dictionary<string, string>(), "shop").Spec!;
+
+        var shown = Parse(ServiceJson.ShowSpec("shop", expected.Services[0]).ToJsonString());
+
+        Assert.Equal(expected, ReadService(Parse(Service)));
+        Assert.Equal(expected, ReadService(shown));
+        Assert.Empty(shown.FindUnread());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_wrong_value_in_any_field_is_accepted_or_refused_as_the_clients_fault(bool isService)
+    {
+        string[] values =
+            ["null", "-5", "1e99", "9223372036854775807", "true", "\"\"", "\":/\\u0000\"", "[null]", "{}"];
+        var body = JsonNode.Parse(isService ? Service : Container)!;
+        foreach (var place in Enumerable.Range(1, Walk(body).Count() - 1))
+            foreach (var value in values)
+            {
+                var changed = body.DeepClone();
+                Walk(changed).ElementAt(place).ReplaceWith(JsonNode.Parse(value));
+                var request = Parse(changed.ToJsonString());
+                var failure = Record.Exception(() => isService ? ReadService(request) : (object)ReadContainer(request));
+                Assert.True(failure is null || DockerException.Of(
+                    failure) is { Status: < HttpStatusCode.InternalServerError }, $"{failure}\n{changed}");
+            }
+    }
+
+    private static IEnumerable<JsonNode> Walk(JsonNode? node) => node switch
+    {
+        JsonObject fields => fields.SelectMany(field => Walk(field.Value)).Prepend(node),
+        JsonArray items => items.SelectMany(Walk).Prepend(node),
+        _ => [node!],
+    };
+
+    private static RequestJson Parse(string text) => RequestJson.Parse(Encoding.UTF8.GetBytes(text));
+
+    private static LocalSpec ReadContainer(RequestJson body) =>
+        new CreateRequest(body, new() { Os = "linux", Architecture = "amd64", RootFs = new() { DiffIds = [] } }, name =>
+            name).ToSpec();
+
+    private static StackSpec ReadService(RequestJson body) =>
+        new ServiceRequest(body, [new() { Id = "shop_back" }]).Load("").Spec;
+}
