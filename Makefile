@@ -101,6 +101,12 @@ bench: bench-volume
 bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
 	@scripts/bench-volume.sh
 
+.PHONY: bench-docker
+bench: bench-docker
+bench-docker: ## docker run, docker ps and docker compose up through the Docker API, beside dockerd
+	@scripts/setup.sh bench
+	@scripts/bench-docker.sh
+
 bench-scale: ## Placements, one change, memory and a million containers on 5,000 nodes, of the model alone
 	@scripts/bench-scale.sh
 
