@@ -77,7 +77,8 @@ public sealed class TerminalTests : MachineTest
         using var second = _machine.Start("attach", "--no-stdin", name);
         await Machine.ReadUntilAsync(first, "waiting");
         await Machine.ReadUntilAsync(second, "waiting");
-        (await _machine.OrcAsync("exec", name, "touch", "/go")).Succeeded();
+        // The container ends as soon as the file exists, and could kill a command that the test waits for.
+        (await _machine.OrcAsync("exec", "-d", name, "touch", "/go")).Succeeded();
         await Machine.ReadUntilAsync(first, "seen");
         await Machine.ReadUntilAsync(second, "seen");
         Assert.Equal((3, 3), (await Machine.EndAsync(first), await Machine.EndAsync(second)));

@@ -64,7 +64,7 @@ ok "the database continues after a power cut of its owner ($lost_ms ms lost)"
 
 stop_writers
 boot_again
-await "unsent snapshot" says "-unsent +[^ ]+ +guest" orc volume history bank_data
+await "unsent snapshot" says "-unsent +[0-9]+ [a-z]+ +guest" orc volume history bank_data
 orc volume restore bank_data --at "$(orc volume history bank_data | awk '/-unsent .*guest/ { print $1 }')" --stop
 await "database" sql 'select 1'
 expect "the last acknowledged row" 1 "$(sql "select count(*) from written where at = $last")"
