@@ -55,7 +55,8 @@ internal sealed class ServiceRequest
             : throw DockerException.Invalid($"invalid stack name \"{Stack}\": use \"{spec.Name}\"");
     }
 
-    private static string Explain(Diagnostic finding) => $"{finding.Field}: {finding.Message}";
+    private static string Explain(Diagnostic finding) =>
+        finding.Field.Length == 0 ? finding.Message : $"{finding.Field}: {finding.Message}";
 
     private string WithoutStack(string name) =>
         name.StartsWith(Stack + "_", StringComparison.Ordinal) ? name[(Stack.Length + 1)..] : name;

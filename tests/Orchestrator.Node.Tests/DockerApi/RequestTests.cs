@@ -87,6 +87,16 @@ public sealed class RequestTests
         Assert.Empty(shown.FindUnread());
     }
 
+    [Fact]
+    public void A_refusal_without_a_field_begins_with_its_message()
+    {
+        var body = Parse("""{"Name": "a b", "TaskTemplate": {"ContainerSpec": {"Image": "web"}}}""");
+
+        var refusal = Assert.Throws<DockerException>(() => ReadService(body));
+
+        Assert.StartsWith("the stack name is \"a b\"", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
