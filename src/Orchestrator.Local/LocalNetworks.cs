@@ -10,7 +10,8 @@ internal static class LocalNetworks
 {
     /// <summary>Returns whether the value of `--network` names networks, and not the host's or another container's
     /// namespace or none at all.</summary>
-    public static bool AreJoined(string network) => network is not ("host" or "none") && !network.StartsWith("container:", StringComparison.Ordinal);
+    public static bool AreJoined(string network) =>
+        network is not ("host" or "none") && !network.StartsWith("container:", StringComparison.Ordinal);
 
     public static IReadOnlyList<NetworkJoin> Of(LocalSpec spec) =>
     [
@@ -82,9 +83,11 @@ internal static class LocalNetworks
             throw LocalRefusal.NotFound($"network {BridgeNetworks.NameOf(id)} not found on this machine");
         if (dataPlane.ClusterNetworks.FirstOrDefault(n => n.Id == id) is not { } network)
             throw LocalRefusal.NotFound(
-                $"network \"{name}\": the cluster has none of this name; expected bridge, host, none, container:NAME, or one that `orc network ls` shows");
+                $"network \"{name}\": the cluster has none of this name; expected bridge, host, none, container:NAME, "
+                + "or one that `orc network ls` shows");
         if (!network.Attachable)
-            throw LocalRefusal.Conflict($"network {name} is for the services of stack {network.Stack} alone; write attachable: true under it in the compose file");
+            throw LocalRefusal.Conflict($"network {name} is for the services of stack {network.Stack} alone; "
+                + "write attachable: true under it in the compose file");
         if (dataPlane.Networks.Networks.All(n => n.Network.Id != id))
             throw LocalRefusal.Conflict($"network {name} is full: no address is left for this node");
     }

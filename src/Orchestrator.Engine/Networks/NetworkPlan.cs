@@ -19,7 +19,7 @@ public sealed record NetworkPlan(
     [property: JsonPropertyName("Block")] int Number, IPAddress UnderlayAddress, IReadOnlyList<ClusterNetwork> Networks,
     IReadOnlyList<NetworkPeer> Peers)
 {
-    /// <summary>Returns this node's number in the network. In the network that exists only on this machine, the number
+    /// <summary>Returns this node's number in the network. In a network that exists only on this machine, the number
     /// is always the same. So its addresses do not change when the machine joins a cluster.</summary>
     internal int NumberIn(ClusterNetwork network) => network.IsLocal ? NodeNumber.First : Number;
 
@@ -54,7 +54,7 @@ public sealed record ClosedPort(IPAddress Address, int Port);
 /// <param name="Subnet">The IPv4 subnet: a /16, or a smaller one with <see cref="Ranges"/>. The first sixteenth of a
 /// /16 is for virtual IPs.</param>
 /// <param name="Internal">True if containers cannot reach addresses outside the cluster through this network.</param>
-/// <param name="IsLocal">True for the network that exists only on this machine.</param>
+/// <param name="IsLocal">True for a network that exists only on this machine.</param>
 public sealed record ClusterNetwork(string Id, uint Vni, IPNetwork Subnet, bool Internal, bool IsLocal = false)
 {
     private ILookup<int, IPNetwork>? _byNode;

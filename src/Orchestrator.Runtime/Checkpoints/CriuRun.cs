@@ -9,7 +9,7 @@ using static Orchestrator.Runtime.Planning.KernelArguments;
 
 namespace Orchestrator.Runtime.Checkpoints;
 
-/// <summary>One run of criu. The caller first adds the system calls that prepare its process.</summary>
+/// <summary>Runs criu once. The caller first adds the system calls that prepare its process.</summary>
 internal sealed class CriuRun : IDisposable
 {
     private const int OutputMax = 1 << 20, FirstInherited = 100;

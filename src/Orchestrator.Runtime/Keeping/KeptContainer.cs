@@ -146,7 +146,7 @@ internal sealed class KeptContainer(Keeper keeper, StartRequest request)
             _input?.Close();
     }
 
-    /// <summary>Sends output to the attached clients. A client that reads too slowly misses this output.</summary>
+    /// <summary>Sends output to the attached clients. A slow client misses it, unless it is lossless.</summary>
     public void Pass(MessageKind kind, ReadOnlySpan<byte> said)
     {
         for (var i = 0; _attached is not null && i < _attached.Count; i++)

@@ -26,7 +26,7 @@ internal sealed class TransferView(Session session, string volume)
         if (last?.Sum is not { } sum)
             throw new RefusedException($"{volume}: the connection ended before the server reported the result; "
                 + "`orc volume ls` shows where the volume is");
-        // Nobody counts the files of a volume that continues from a snapshot.
+        // The sum is empty if the volume continues from a snapshot, because the agent then copies no files.
         session.Out.WriteLine($"{volume} {Text.OneLine(last.Step)}{(sum.Equals(new()) ? "" : $": {Words(sum)}")}");
         if (last.Left.Length > 0)
             session.Warn([last.Left]);
