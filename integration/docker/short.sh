@@ -29,7 +29,8 @@ run_containers() {
   docker exec passing true
   docker kill passing
   wait $!
-  says "container rename" docker events --since 1h --until 0s
+  # The CLI rounds a relative time down to whole seconds, which would hide the newest events.
+  says "container rename" docker events --since 1h --until "$(date +%s.%N)"
   says "network create" orc events --since 1h --until 0s
 }
 
