@@ -59,7 +59,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
 
     /// <summary>
     /// A request may take longer than a whole election here. A candidate that waited for the hanging server would
-    /// therefore never win. A candidate without a majority does wait, so the time until a leader proves nothing.
+    /// therefore never win. A candidate without a majority does wait, so the limit allows several requests.
     /// </summary>
     [Fact, Slow(Part.Store)]
     public async Task An_election_does_not_wait_for_the_server_that_hangs()
@@ -74,7 +74,7 @@ public sealed class PausedServerTests(ITestOutputHelper output)
             var hung = await group.LeaderAsync(cancellation: TestContext.Current.CancellationToken);
             await hung.PauseAsync();
             var watch = Stopwatch.StartNew();
-            await group.LeaderAsync(hung, TestContext.Current.CancellationToken);
+            await group.LeaderAsync(hung, TestContext.Current.CancellationToken).WaitAsync(TimeSpan.FromSeconds(15), TestContext.Current.CancellationToken);
             output.WriteLine($"a new leader after {watch.ElapsedMilliseconds} ms");
             await WriteAsync(group, (2 * round) + 2);
             await hung.ResumeAsync();
