@@ -49,15 +49,20 @@ internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(clust
     {
         var copy = volume.Copies.Single(c => c.NodeId == change.OwnerId);
         var lostMs = _writtenMs.GetValueOrDefault((change.OwnerId, volume.Name)) - long.Parse(change.Promote.Snapshot);
-        // The volume's record follows the file only while its owner is ready, but a user can allow a loss later.
-        var written = StandbyGroups.Of(before)
-            .FirstOrDefault(group => group.OwnerId == change.OwnerId && group.Has(volume.Name))?.Policy;
-        var allowedMs = copy.Held.Length > 0 ? 0 : Math.Max(copy.Standby.Policy.MaxLossMs, written?.MaxLossMs ?? 0);
+        var allowedMs = copy.Held.Length > 0 ? 0 : ReadMaxLossMs(before, volume, copy);
         Cluster.Trace.Write(
             change.Promote.NodeId, $"takes over {volume.Name}, and {lostMs} of {allowedMs} ms are lost");
         if (lostMs > allowedMs || (copy.Held.Length == 0 && allowedMs == 0))
             throw Violation($"{volume.Name} loses {lostMs} ms, and may lose {allowedMs} ms");
     }
+
+    // The specs count, because the volume's record follows them only while its owner is ready.
+    private static long ReadMaxLossMs(ClusterState state, Volume volume, VolumeCopy copy) => (
+        from user in copy.Users
+        let service = state.Services.GetValueOrDefault(user.ServiceId)
+        from mount in service?.Spec.Container.Mounts ?? []
+        where mount.Standby is not null && $"{service.Stack}_{mount.Source}" == volume.Name.Split('.')[0]
+        select mount.Standby.MaxLossMs).DefaultIfEmpty().Min();
 
     private string? Wrong(StandbyGroup group, StandbyFacts facts)
     {
