@@ -72,9 +72,14 @@ public sealed class DockerTests(Dockerd docker) : IClassFixture<Dockerd>
     public void Memory_beyond_the_limit_kills_and_docker_knows_why()
     {
         Dockerd.Require();
+        string[] limited = ["--memory", "16m", "--memory-swap", "16m", "busybox"];
+        string[] greedy = ["dd", "if=/dev/zero", "of=/dev/null", "bs=60M", "count=1"];
+        var first = docker.Start([.. limited, .. greedy]);
+        Assert.Equal("137", docker.Get("wait", first));
+        docker.Get("rm", first);
         // containerd can miss the kernel's event right after a start or before an exit, so the container outlives it.
-        var id = docker.Start("--memory", "16m", "--memory-swap", "16m", "busybox", "sleep", "1000");
-        Assert.Equal(137, docker.Run("exec", id, "dd", "if=/dev/zero", "of=/dev/null", "bs=60M", "count=1").ExitCode);
+        var id = docker.Start([.. limited, "sleep", "1000"]);
+        Assert.Equal(137, docker.Run(["exec", id, .. greedy]).ExitCode);
         Wait.Until(() =>
             docker.Get("events", "--since", "1", "--until", "0s", "-f", "event=oom", "-f", $"container={id}") != "");
         docker.Get("kill", id);
