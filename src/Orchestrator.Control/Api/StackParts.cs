@@ -14,9 +14,18 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
     // Each change rewrites the whole stack, so two at once would refuse or undo each other.
     private readonly SemaphoreSlim[] _locks = [.. Enumerable.Range(0, Locks).Select(_ => new SemaphoreSlim(1))];
 
-    public Task<ApplyStackResponse> ApplyAsync(ApplyStackPartRequest request, Caller caller, CancellationToken stop) =>
-        ChangeAsync(request.Spec?.Name ?? "", async state => await stacks.CommitAsync(
-            await ResolveAsync(state, request, caller, stop), request.RequestId, caller, stop), stop);
+    public async Task<ApplyStackResponse> ApplyAsync(
+        ApplyStackPartRequest request, Caller caller, CancellationToken stop)
+    {
+        // The first try holds no lock, because a registry that hangs would block all other changes.
+        var early = await ResolveAsync(await ReadAsync(stop), request, caller, stop);
+        return await ChangeAsync(early.Part.Spec.Name, async state =>
+        {
+            var resolved = early.Fits(state) ? early : await ResolveAsync(state, request, caller, stop);
+            return await stacks.CommitAsync(
+                Merge(store.State, resolved, request, caller), request.RequestId, caller, stop);
+        }, stop);
+    }
 
     public Task<RemoveStackResponse> RemoveAsync(
         RemoveStackPartRequest request, Caller caller, CancellationToken stop) =>
@@ -30,24 +39,33 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         }, stop);
 
     /// <summary>Resolves only the sent objects, so that the other services keep their images and secrets.</summary>
-    private async Task<ResolvedStack> ResolveAsync(
+    private async Task<ResolvedPart> ResolveAsync(
         ClusterState state, ApplyStackPartRequest request, Caller caller, CancellationToken stop)
     {
         var sent = Accept(request);
+        StackMerge.KeepUnlistedSecrets(state, sent);
         // Ports are chosen in the whole stack, because the part does not show those of the other services.
         var merged = StackMerge.Add(state, sent);
         var ports = FreePorts.Choose(merged, state);
         var part = await resolver.ResolveAsync(
             StackMerge.Extract(merged, sent), null, ImageHints.None, caller, stop, isPart: true);
-        if (RevisionOf(part.State, sent.Name) != RevisionOf(state, sent.Name))
-            throw Refusals.Precondition($"update out of sequence: stack {sent.Name} has changed meanwhile; try again");
-        CheckServices(request, part.State);
+        return new(
+            part with { Warnings = [.. ports, .. part.Warnings], Parts = StackMerge.NamesOf(sent) },
+            RevisionOf(state, sent.Name));
+    }
+
+    private ResolvedStack Merge(ClusterState state, ResolvedPart resolved, ApplyStackPartRequest request, Caller caller)
+    {
+        var spec = resolved.Part.Spec;
+        if (!resolved.Fits(state))
+            throw Refusals.Precondition($"update out of sequence: stack {spec.Name} has changed meanwhile; try again");
+        CheckServices(request, state);
         if (request.KeepsVersions)
-            StackMerge.KeepVersions(part.State, part.Spec);
-        var whole = StackMerge.Add(part.State, part.Spec);
-        resolver.Confine(caller, part.State).Check(whole);
-        StackResolver.Validate(whole, part.State);
-        return part with { Spec = whole, Warnings = [.. ports, .. part.Warnings], Parts = StackMerge.NamesOf(sent) };
+            StackMerge.KeepVersions(state, spec);
+        var whole = StackMerge.Add(state, spec);
+        resolver.Confine(caller, state).Check(whole);
+        StackResolver.Validate(whole, state);
+        return resolved.Part with { Spec = whole, State = state };
     }
 
     private static ulong RevisionOf(ClusterState state, string stack) =>
@@ -74,17 +92,28 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
 
     private async Task<T> ChangeAsync<T>(string stack, Func<ClusterState, Task<T>> change, CancellationToken stop)
     {
-        proposals.NeedLevel(FormatLevel.Third, "changing a part of a stack");
         var turn = _locks[(uint)StringComparer.Ordinal.GetHashCode(stack) % Locks];
         await turn.WaitAsync(stop);
         try
         {
-            await store.ReadBarrierAsync(stop);
-            return await change(store.State);
+            return await change(await ReadAsync(stop));
         }
         finally
         {
             turn.Release();
         }
+    }
+
+    private async Task<ClusterState> ReadAsync(CancellationToken stop)
+    {
+        proposals.NeedLevel(FormatLevel.Third, "changing a part of a stack");
+        await store.ReadBarrierAsync(stop);
+        return store.State;
+    }
+
+    /// <param name="Revision">The revision of the stack from which the part has its ports and secrets.</param>
+    private sealed record ResolvedPart(ResolvedStack Part, ulong Revision)
+    {
+        public bool Fits(ClusterState state) => RevisionOf(state, Part.Spec.Name) == Revision;
     }
 }

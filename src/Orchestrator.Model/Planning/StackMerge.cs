@@ -52,6 +52,19 @@ public static class StackMerge
                 KeepVersions(service, present.Spec.Container);
     }
 
+    /// <summary>Lets services keep the stack's own secrets to which a rollback has returned. Clients send these as
+    /// external ones, because the stack no longer lists them.</summary>
+    public static void KeepUnlistedSecrets(ClusterState state, StackSpec part)
+    {
+        var listed = state.Stacks.GetValueOrDefault(part.Name)?.Spec.Secrets ?? [];
+        var unlisted = part.Services.Select(s => state.Services.GetValueOrDefault(ServiceIds.Of(part.Name, s.Name)))
+            .OfType<Service>().SelectMany(service => SecretsOf(state, service.Spec))
+            .Where(own => own.ExternalName.Length == 0).ExceptBy(listed.Select(NameOf), NameOf);
+        foreach (var own in unlisted.Where(own => !IsInCluster(state, own)))
+            if (part.Secrets.FirstOrDefault(s => NameOf(s) == NameOf(own) && s.ExternalName == own.Name) is { } sent)
+                (sent.ExternalName, sent.Version, sent.Template) = ("", own.Version, own.Template);
+    }
+
     /// <summary>Lists the objects for whose sake a part is sent, such as "service web". The networks and secrets beside
     /// a service only belong to it, because other services repeat them.</summary>
     public static IReadOnlyList<string> NamesOf(StackSpec part) => part.Services.Count > 0
@@ -76,6 +89,9 @@ public static class StackMerge
         container.ImageDigest = present.ImageDigest;
         UnnamedVolumes.Resolve(service, present.UnnamedVolumes.Except(UnnamedVolumes.Targets(service)).ToList());
     }
+
+    private static bool IsInCluster(ClusterState state, SecretSpec wanted) =>
+        state.Secrets.Values.Any(secret => secret.Newest && (secret.Kind, secret.Name) == (wanted.Kind, wanted.Name));
 
     private static bool Uses(IEnumerable<ServiceSpec> services, NetworkSpec network) =>
         services.Any(service => service.Networks.Any(attachment => attachment.Network == network.Name));

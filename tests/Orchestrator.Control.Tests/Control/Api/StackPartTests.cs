@@ -97,17 +97,54 @@ public sealed class StackPartTests
     }
 
     [Fact]
+    public async Task A_registry_that_hangs_does_not_block_other_parts()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await using var hanging = await FakeRegistry.StartAsync();
+        hanging.Refusal = 0;
+        using var stuck = await cluster.Owner.OpenAsync(
+            Apply, Part(Service(cluster, "stuck").Replace(cluster.Image, hanging.Image)));
+        await Wait.UntilAsync(() => !hanging.Requests.IsEmpty);
+
+        await cluster.Owner.AskAsync(Apply, Part(Service(cluster, "web")));
+
+        Assert.Equal(["shop/web"], cluster.State.Services.Keys);
+        Assert.False(stuck.ResponseHeadersAsync.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_service_can_be_changed_after_its_rollback_to_a_removed_secret()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await RollBackToRemovedSecretAsync(cluster);
+        var version = VersionOfKey(cluster);
+        // Docker's clients name a secret that the stack does not list like one of the cluster.
+        var service = Service(cluster, "web", Mount, "'labels':{'a':'b'},");
+
+        await cluster.Owner.AskAsync(
+            Apply, Part($"{service},'secrets':[{{'name':'key','externalName':'key'}}]") + ",'keepsVersions':true");
+
+        Assert.Equal((version, "b"), (VersionOfKey(cluster), cluster.State.Services["shop/web"].Spec.Labels["a"]));
+        Assert.Equal("", Assert.Single(cluster.State.Stacks["shop"].Spec.Secrets).ExternalName);
+    }
+
+    [Fact]
     public async Task A_rollback_to_a_removed_secret_does_not_block_other_parts()
     {
         await using var cluster = await TeamCluster.StartAsync();
-        await DeployAsync(cluster, cluster.Owner);
-        await cluster.Owner.AskAsync(Apply, Part(Service(cluster, "web")));
-        await cluster.Owner.AskAsync(Remove, "'stack':'shop','secret':'key'");
-        await cluster.Owner.AskAsync("Api/SteerRollout", "'service':'web','verb':'ROLLOUT_UNDO'");
+        await RollBackToRemovedSecretAsync(cluster);
 
         await cluster.Owner.AskAsync(Apply, Part(Service(cluster, "db")));
 
         Assert.Equal(VersionOfKey(cluster), Assert.Single(cluster.State.Stacks["shop"].Spec.Secrets).Version);
+    }
+
+    private static async Task RollBackToRemovedSecretAsync(TeamCluster cluster)
+    {
+        await DeployAsync(cluster, cluster.Owner);
+        await cluster.Owner.AskAsync(Apply, Part(Service(cluster, "web")));
+        await cluster.Owner.AskAsync(Remove, "'stack':'shop','secret':'key'");
+        await cluster.Owner.AskAsync("Api/SteerRollout", "'service':'web','verb':'ROLLOUT_UNDO'");
     }
 
     private static async Task DeployAsync(TeamCluster cluster, JsonCaller user)
