@@ -12,6 +12,7 @@ image=10.99.0.254:5000/busybox:1 files=$dir/agent1/shop patience=60
 
 orc() { lab orc "$@"; }
 docker() { lab run agent1 timeout -s KILL 100 docker "$@"; }
+orc_on_agent() { ORC_ENGINE=$dir/agent1/run/engine.sock lab run agent1 "${ORC_BIN:-$root/out/bin}/orc" "$@"; }
 deploy() { docker stack deploy -c "$files/compose.yaml" shop; }
 page() { lab run client curl -sfm 2 "http://10.99.0.$1:8080/page"; }
 plan() { cp -r "$files" "$dir/laptop/" && orc plan -f "$dir/laptop/shop/compose.yaml"; }
@@ -104,6 +105,24 @@ keep_what_orc_has_made() {
   docker stack rm shop
 }
 
+show_events_of_objects() {
+  orc config create motd "$dir/laptop/shop/page"
+  await "new config" says "config create .*name=motd" events -f config=motd
+  docker config rm motd
+  await "removal" says "config remove .*motd" orc_on_agent events --since 1h --until 0s -f type=config
+  says "config update .*name=shop_page" events -f scope=swarm
+  says "network remove .*name=shop_back" events -f type=network -f scope=swarm
+}
+
+update_after_rollback_to_removed_secret() {
+  docker service update -d --secret-rm shop_key shop_db
+  docker service update -d --secret-rm shop_key shop_web
+  docker secret rm shop_key
+  docker service rollback -d shop_db
+  docker service update -d --env-add A=1 shop_db
+  says shop_key docker service inspect -f '{{json .Spec.TaskTemplate.ContainerSpec.Secrets}}' shop_db
+}
+
 follow_events_of_a_new_leader() {
   local leader
   leader=$(docker node ls --format '{{.Hostname}} {{.ManagerStatus}}' | awk '$2 == "Leader" { print $1 }')
@@ -130,7 +149,9 @@ write_stack
 deploy_as_deployer
 redeploy_and_roll_back
 follow_events_of_a_new_leader
+update_after_rollback_to_removed_secret
 deploy_after_removals
 keep_what_orc_has_made
+show_events_of_objects
 use_root_permit
 says '^\[\]$' orc stack ls -o json

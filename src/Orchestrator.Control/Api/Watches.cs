@@ -4,6 +4,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Users;
 using Orchestrator.Model.Verdicts;
 
 namespace Orchestrator.Control.Api;
@@ -37,7 +38,7 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
         Nothing _, IServerStreamWriter<ClusterUpdate> responses, Caller caller, CancellationToken cancellation)
     {
         using var stop = await BeginAsync(cancellation);
-        var updates = new ClusterUpdates();
+        var updates = new ClusterUpdates(caller.Rights.Has(Right.Secrets, Rights.Cluster));
         for (var state = store.State; ; state = await NextAsync(state, s_clusterPause, stop.Token))
             if (updates.Next(caller.See(state)) is { } update)
                 await responses.WriteAsync(update, stop.Token);

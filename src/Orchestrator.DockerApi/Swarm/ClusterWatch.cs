@@ -4,8 +4,8 @@ using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Swarm;
 
-/// <summary>Adds the changes of services and nodes to this machine's events, for as long as there is a token. It does
-/// not wait for a listener, because clients also ask for the events of the past.</summary>
+/// <summary>Adds the changes of the cluster to this machine's events, for as long as there is a token. It does not wait
+/// for a listener, because clients also ask for the events of the past.</summary>
 /// <param name="connect">Returns null while there is no token.</param>
 /// <param name="moveOn">Makes the next call try another server.</param>
 internal sealed class ClusterWatch(Func<CallInvoker?> connect, Action moveOn, EventFeed events) : IAsyncDisposable

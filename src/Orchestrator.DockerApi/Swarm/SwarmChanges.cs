@@ -1,9 +1,10 @@
 using Orchestrator.Local;
 using Orchestrator.Model;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.DockerApi.Swarm;
 
-/// <summary>Turns the updates of the cluster into Swarm's events for services and nodes.</summary>
+/// <summary>Turns the updates of the cluster into Swarm's events.</summary>
 internal sealed class SwarmChanges
 {
     private Dictionary<string, Shown>? _known;
@@ -12,19 +13,32 @@ internal sealed class SwarmChanges
     public List<LocalEvent> Follow(ClusterUpdate update, bool isWhole)
     {
         var now = isWhole ? [] : new Dictionary<string, Shown>(_known ?? []);
-        var services = update.Services.Select(status => status.Service).Where(service => service.Run is null).ToList();
-        foreach (var shown in services.Select(Show).Concat(update.Nodes.Select(Show)))
+        foreach (var shown in ListChanged(update))
             now[shown.Id] = shown;
-        // A service has ended for Docker as soon as its removal begins.
-        foreach (var id in services.Where(service => service.Removing).Select(s => s.Id).Concat(update.RemovedServices))
-            now.Remove(SwarmNames.IdOf("service", id));
-        foreach (var id in update.RemovedNodes)
-            now.Remove(SwarmNames.IdOf("node", id));
+        foreach (var id in ListRemoved(update))
+            now.Remove(id);
         var before = _known ?? now;
         _known = now;
         return [.. before.Keys.Union(now.Keys)
             .SelectMany(id => Compare(before.GetValueOrDefault(id), now.GetValueOrDefault(id)))];
     }
+
+    private static IEnumerable<Shown> ListChanged(ClusterUpdate update) =>
+    [
+        .. update.Networks.Select(Show), .. update.Secrets.Select(Show),
+        .. update.Services.Select(status => status.Service).Where(service => service.Run is null).Select(Show),
+        .. update.Nodes.Select(Show),
+    ];
+
+    // A service has ended for Docker as soon as its removal begins.
+    private static IEnumerable<string> ListRemoved(ClusterUpdate update) =>
+    [
+        .. update.Services.Where(status => status.Service.Removing).Select(status => status.Service.Id)
+            .Concat(update.RemovedServices).Select(id => SwarmNames.IdOf("service", id)),
+        .. update.RemovedNodes.Select(id => SwarmNames.IdOf("node", id)),
+        .. update.RemovedNetworks.Select(id => SwarmNames.IdOf("network", id)),
+        .. update.RemovedSecrets.Select(secret => Show(secret).Id),
+    ];
 
     private static LocalEvent[] Compare(Shown? old, Shown? now) => (old, now) switch
     {
@@ -42,8 +56,23 @@ internal sealed class SwarmChanges
         })
         .Where(fact => fact.Item2.Length > 0);
 
-    private static LocalEvent Create(Shown shown, string action) =>
-        new() { Type = shown.Type, Action = action, Id = shown.Id, Attributes = { ["name"] = shown.Name } };
+    private static LocalEvent Create(Shown shown, string action)
+    {
+        var told = new LocalEvent { Type = shown.Type, Action = action, Id = shown.Id };
+        told.Attributes["name"] = shown.Name;
+        if (shown.Type == "network")
+            told.Attributes["type"] = "overlay";
+        return told;
+    }
+
+    private static Shown Show(Network network) =>
+        new("network", SwarmNames.IdOf("network", network.Id), network.Id, 0, []);
+
+    private static Shown Show(Secret secret)
+    {
+        var (kind, name) = (SecretRules.Name(secret.Kind), SwarmSecret.NameOf(secret.Stack, secret.Name));
+        return new(kind, SwarmNames.IdOf(kind, name), name, secret.GetHashCode(), []);
+    }
 
     private static Shown Show(Service service) => new(
         "service", ClusterCalls.IdOf(service), ClusterCalls.NameOf(service),

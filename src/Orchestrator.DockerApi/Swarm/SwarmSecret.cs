@@ -13,7 +13,9 @@ internal sealed record SwarmSecret(
 {
     private const int VersionDigits = 7;
 
-    public string Name => Stack.Length == 0 ? Key : $"{Stack}_{Key}";
+    public string Name => NameOf(Stack, Key);
+
+    public static string NameOf(string stack, string key) => stack.Length == 0 ? key : $"{stack}_{key}";
 
     public static SwarmSecret Of(Secret secret) =>
         new("", secret.Name, secret.Revision, secret.CreatedMs, secret.Labels);

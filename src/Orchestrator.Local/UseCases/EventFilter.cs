@@ -5,15 +5,16 @@ namespace Orchestrator.Local.UseCases;
 /// <summary>Chooses events, as `docker events --filter` does.</summary>
 internal sealed class EventFilter
 {
-    private static readonly string[] s_named = ["container", "network", "service", "node"];
+    private static readonly string[] s_named = ["container", "network", "service", "node", "secret", "config"];
     private readonly LocalFilters _filters;
 
     /// <param name="filters">Filters such as "container=web", "event=die" or "type=volume".</param>
     /// <exception cref="LocalRefusal">A filter is unknown.</exception>
-    public EventFilter(IEnumerable<string> filters) => _filters = new LocalFilters(
-        filters, "container", "event", "type", "label", "image", "volume", "network", "service", "node", "scope");
+    public EventFilter(IEnumerable<string> filters) =>
+        _filters = new LocalFilters(filters, [.. s_named, "event", "type", "label", "image", "volume", "scope"]);
 
-    public static string ScopeOf(LocalEvent told) => told.Type is "service" or "node" ? "swarm" : "local";
+    public static string ScopeOf(LocalEvent told) => told.Type is "service" or "node" or "secret" or "config"
+        || (told.Type == "network" && told.Attributes.GetValueOrDefault("type") == "overlay") ? "swarm" : "local";
 
     public bool Matches(LocalEvent told) =>
         _filters.Any("type", t => told.Type == t)

@@ -1,4 +1,5 @@
 using Orchestrator.DockerApi.Swarm;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Xunit;
 
@@ -31,6 +32,28 @@ public sealed class SwarmChangesTests
         var told = Follow(new() { Nodes = { new Node(node) { Status = NodeStatus.NodeDown } } }, isWhole: true);
 
         Assert.Equal(["node update name=one state.new=down state.old=ready", "service remove name=shop_db"], told);
+    }
+
+    [Fact]
+    public void Secrets_configs_and_networks_have_events_with_the_scope_of_the_swarm()
+    {
+        var key = new Secret { Stack = "shop", Name = "key", Version = "1" };
+        var page = new Secret { Kind = SecretKind.Config, Name = "page" };
+        var back = new Network { Id = "back" };
+        Follow(new(), isWhole: true);
+
+        var made = _changes.Follow(new() { Secrets = { key, page }, Networks = { back } }, isWhole: false);
+
+        Assert.Equal(
+            ["network create back swarm", "secret create shop_key swarm", "config create page swarm"],
+            made.Select(told => $"{told.Type} {told.Action} {told.Attributes["name"]} {EventFilter.ScopeOf(told)}"));
+        Assert.Equal("secret", Assert.Single(made, new EventFilter(["secret=shop_key"]).Matches).Type);
+        Assert.Equal(
+            ["secret update name=shop_key"],
+            Follow(new() { Secrets = { new Secret(key) { Version = "2" } }, Networks = { back } }));
+        Assert.Equal(
+            ["config remove name=page", "network remove name=back type=overlay"],
+            Follow(new() { RemovedSecrets = { page }, RemovedNetworks = { "back" } }));
     }
 
     private List<string> Follow(ClusterUpdate update, bool isWhole = false) =>

@@ -12,7 +12,10 @@ internal static class EventsCommand
     {
         var since = LogOptionSet.Time("--since", "include events since a time, or since a duration ago");
         var until = LogOptionSet.Time("--until", "stop at this time");
-        var filters = Flag.Many("--filter", "NAME=VALUE", "filter: container, event, type, image, volume, label", "-f");
+        var filters = Flag.Many(
+            "--filter", "NAME=VALUE",
+            "filter: type, event, scope, label, container, image, volume, network, service, node, secret, config",
+            "-f");
         return shell.On(
             new Command("events", "Show events of containers, volumes and images of this machine")
             { since, until, filters }, async (session, parse, cancellation) =>
