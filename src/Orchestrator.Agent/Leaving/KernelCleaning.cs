@@ -54,7 +54,7 @@ internal sealed class KernelCleaning(AgentOptions options)
         }
         builds.Remove();
         var directories = all.Directories.Where(Directory.Exists).ToList();
-        foreach (var name in directories.SelectMany(Directory.GetDirectories).Select(Path.GetFileName).Distinct())
+        foreach (var name in directories.SelectMany(Cgroup.ListChildren).Select(Path.GetFileName).Distinct())
             Group(name!).Remove();
         // Keep cgroups that an administrator created, because they may have limits.
         foreach (var directory in directories.Where(Cgroup.WasMadeOnTheWay))

@@ -51,8 +51,8 @@ public sealed class Cgroup(CgroupLayout layout, string path)
 
     public void KillAll()
     {
-        if (layout.Unified is { } unified && File.Exists(unified.Directory(Path) + "/cgroup.kill"))
-            File.WriteAllText(unified.Directory(Path) + "/cgroup.kill", "1");
+        if (layout.Unified is { } unified)
+            KillAtOnce(unified.Directory(Path) + "/cgroup.kill");
         SignalAll(Signals.Kill);
     }
 
@@ -63,8 +63,7 @@ public sealed class Cgroup(CgroupLayout layout, string path)
             Send(pid, signal);
     }
 
-    public IReadOnlySet<int> Processes() => Directories.Where(Directory.Exists)
-        .SelectMany(d => Directory.EnumerateDirectories(d, "*", SearchOption.AllDirectories).Prepend(d))
+    public IReadOnlySet<int> Processes() => Directories.SelectMany(ListTree)
         .SelectMany(d => ReadLines(d + "/cgroup.procs")).Select(l => int.Parse(l, CultureInfo.InvariantCulture)).ToHashSet();
 
     /// <summary>
@@ -87,6 +86,35 @@ public sealed class Cgroup(CgroupLayout layout, string path)
         ReadOnlySpan<byte> text = buffer[..FileSystem.ReadBeginning(file, buffer)];
         var at = text.IndexOf("oom_kill "u8);
         return at >= 0 && Utf8Parser.TryParse(text[(at + 9)..], out long kills, out _) ? kills : 0;
+    }
+
+    /// <summary>Returns nothing for a missing directory, because the keeper removes its cgroups at any time.</summary>
+    public static string[] ListChildren(string directory)
+    {
+        try
+        {
+            return Directory.GetDirectories(directory);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private static IEnumerable<string> ListTree(string directory) =>
+        ListChildren(directory).SelectMany(ListTree).Prepend(directory);
+
+    // The kernel removes the file with its cgroup. Signals follow in any case, so a failure leaves no process behind.
+    private static void KillAtOnce(string file)
+    {
+        try
+        {
+            if (File.Exists(file))
+                File.WriteAllText(file, "1");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+        }
     }
 
     private void Create(CgroupHierarchy hierarchy)
@@ -200,7 +228,7 @@ public sealed class Cgroup(CgroupLayout layout, string path)
     {
         if (TryRemove(directory))
             return true;
-        foreach (var child in Directory.EnumerateDirectories(directory))
+        foreach (var child in ListChildren(directory))
             RemoveTree(child);
         return TryRemove(directory);
     }
