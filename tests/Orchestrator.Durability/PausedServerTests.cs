@@ -74,7 +74,8 @@ public sealed class PausedServerTests(ITestOutputHelper output)
             var hung = await group.LeaderAsync(cancellation: TestContext.Current.CancellationToken);
             await hung.PauseAsync();
             var watch = Stopwatch.StartNew();
-            await group.LeaderAsync(hung, TestContext.Current.CancellationToken).WaitAsync(TimeSpan.FromSeconds(15), TestContext.Current.CancellationToken);
+            await group.LeaderAsync(hung, TestContext.Current.CancellationToken)
+                .WaitAsync(TimeSpan.FromSeconds(15), TestContext.Current.CancellationToken);
             output.WriteLine($"a new leader after {watch.ElapsedMilliseconds} ms");
             await WriteAsync(group, (2 * round) + 2);
             await hung.ResumeAsync();
