@@ -4,7 +4,7 @@ all:
     ansible_user: root
     # Where `make package` has put the packages, on your machine.
     packages: ../../out/packages
-    version: 0.3.0
+    version: 0.4.0
   children:
     servers:
       hosts:

@@ -24,8 +24,13 @@ public static class FormatLevel
     /// </summary>
     public const int Third = 3;
 
+    /// <summary>
+    /// The fourth level. It adds the identity of data, the announced stops of nodes, and the host names of slots.
+    /// </summary>
+    public const int Fourth = 4;
+
     /// <summary>The highest level that this release knows.</summary>
-    public const int Newest = Third;
+    public const int Newest = Fourth;
 
     /// <summary>Returns the format level of a cluster. If the state has no record of the cluster, the first server is
     /// just founding it. Then it begins at the newest level of that server.</summary>
