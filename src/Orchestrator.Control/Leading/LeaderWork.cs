@@ -48,7 +48,7 @@ internal sealed class LeaderWork
         };
         _autoscaling = new AutoscalingLoop(store, proposals, Uses, clock, logger);
         _registry = new RegistryLoop(store, proposals, Sessions.Images, clock);
-        _standbys = new StandbyLoop(store, proposals, Sessions, clock, logger);
+        _standbys = new StandbyLoop(store, proposals, Sessions, Transfers, clock, logger);
         _backups = new BackupLoop(store, proposals, key, clock, loggers.CreateLogger("backups"));
         VolumeBackups = new VolumeBackupLoop(
             store, proposals, Streams, new(store, new(proposer, this, Actors.Leader), Streams), key, clock,
@@ -59,6 +59,7 @@ internal sealed class LeaderWork
 
     public Sessions Sessions { get; }
     public AgentStreams Streams { get; }
+    public RunningTransfers Transfers { get; } = new();
     public ReplicaUses Uses { get; }
     public Heartbeats Heartbeats { get; }
     public CertificateOrders Certificates { get; }

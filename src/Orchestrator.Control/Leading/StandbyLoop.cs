@@ -8,10 +8,16 @@ namespace Orchestrator.Control.Leading;
 
 /// <summary>Chooses standbys, promotes them, and sends the nodes their orders.</summary>
 internal sealed class StandbyLoop(
-    ReplicatedStore store, LeaderProposals proposals, Sessions sessions, TimeProvider time, ILogger logger)
+    ReplicatedStore store, LeaderProposals proposals, Sessions sessions, RunningTransfers transfers, TimeProvider time,
+    ILogger logger)
 {
     // Services stand still during a handover, and each of its steps waits for the next round.
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200), s_hurried = s_pause / 10;
+
+    // Each change of the offset sends new orders to all nodes.
+    private const long ClockToleranceMs = 100;
+
+    private long? _clockOffsetMs;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -22,9 +28,11 @@ internal sealed class StandbyLoop(
         {
             // The reports are read first, because a node's report must not be newer than the state that judges it.
             var facts = sessions.Standbys();
+            var running = transfers.Arrivals;
+            FollowClock(facts);
             if (!ReferenceEquals(state, store.State))
                 groups = StandbyGroups.Of(state = store.State);
-            Order(new(state, groups, facts));
+            Order(new NodeOrders(state, groups, facts), new UnusedArrivals(state, running, facts));
             var operations = new StandbyPlan(groups, facts).Next(state);
             var applied = await Task.WhenAll(operations.Select(operation => ProposeAsync(operation, cancellation)));
             var isUrgent = applied.Contains(true) || groups.Any(group => group.Held == StandbyGroup.HandingOver);
@@ -32,11 +40,21 @@ internal sealed class StandbyLoop(
         }
     }
 
-    private void Order(NodeOrders all)
+    private void FollowClock(StandbyFacts facts)
+    {
+        var offsetMs = time.GetUtcNow().ToUnixTimeMilliseconds() - facts.ClusterMs;
+        if (facts.ClusterMs != 0 && (_clockOffsetMs is not { } told || Math.Abs(offsetMs - told) > ClockToleranceMs))
+            _clockOffsetMs = offsetMs;
+    }
+
+    private void Order(NodeOrders all, UnusedArrivals unused)
     {
         foreach (var session in all.NodeIds.Select(sessions.Find).OfType<AgentSession>())
         {
             var orders = all.For(session.NodeId);
+            orders.UnusedArrivals.Add(unused.On(session.NodeId));
+            if (_clockOffsetMs is { } offsetMs)
+                orders.ClockOffsetMs = offsetMs;
             foreach (var followed in orders.Followed)
                 followed.Owner = sessions.Images.TunnelTo(followed.PeerId, session.NodeId);
             session.Order(orders);

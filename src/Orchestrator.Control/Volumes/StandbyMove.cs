@@ -47,12 +47,12 @@ internal sealed class StandbyMove(
         await progress.EndAsync($"is on {to.Hostname}{others}", new(), "", cancellation);
     }
 
-    private static string? Obstacle(StandbyGroup group, Node to, bool stop) =>
+    private string? Obstacle(StandbyGroup group, Node to, bool stop) =>
         !group.IsOwnerReady ? $"{group.OwnerName} is down; see `orc volume failover {group.Volumes[0].Name}`"
         : group.Held.Length > 0 ? $"it {group.Held}"
         : !stop && group.Users.FirstOrDefault() is { } user
             ? $"{StableIdentity.NameOf(user)} uses it; add --stop to stop its replicas for the last changes"
-        : StandbyPlaces.Obstacle(group, to) ?? StandbyPlaces.Tie(group);
+        : StandbyPlaces.Obstacle(group, facts(), to) ?? StandbyPlaces.Tie(group);
 
     private Task AssignAsync(StandbyGroup group, string nodeId, bool moves) => changes.ProposeAsync(
         group.Change(new() { Assign = new() { Policy = group.Policy, NodeId = nodeId, Moves = moves } }));

@@ -58,7 +58,7 @@ internal sealed class VolumeFailover(ReplicatedStore store, Proposals proposals,
     private static FailoverVolumeResponse Describe(StandbyGroup group, StandbyFacts facts, Node node, PooledVolume copy)
     {
         string?[] warnings =
-            [StandbyPlaces.Obstacle(group, node), StandbyPlaces.Tie(group), StandbyPlan.Unfenced(group)];
+            [StandbyPlaces.Obstacle(group, facts, node), StandbyPlaces.Tie(group), StandbyPlan.Unfenced(group)];
         return new()
         {
             Volumes = { group.Volumes.Select(volume => volume.Name) }, From = group.OwnerName, To = node.Hostname,

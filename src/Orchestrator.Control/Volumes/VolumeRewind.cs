@@ -22,6 +22,8 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         await store.ReadBarrierAsync(stop.Token);
         var (parts, progress) = (await PlanAsync(request, caller, stop.Token), new TransferProgress(responses));
+        using var transfer = work.Transfers.Begin(store.State);
+        parts = parts.ConvertAll(part => part with { Arrival = transfer.NewArrival() });
         var streams = new VolumeStreams(work.Streams);
         try
         {
@@ -136,6 +138,6 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
 
     private sealed record Part(string Volume, KeptSnapshot Snapshot, Node Source, RestorePlace Place)
     {
-        public string Arrival { get; } = Guid.NewGuid().ToString("N");
+        public string Arrival { get; init; } = "";
     }
 }

@@ -50,7 +50,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
                 $"volume {volume.Name} cannot be moved, because its node {from.Hostname} is down; wait for the node, "
                 + $"or restore a backup with `orc volume restore {volume.Name} FILE --node {to.Hostname}`");
         await progress.BeginAsync($"copies from {from.Hostname} to {to.Hostname}", stop.Token);
-        var (streams, arrival) = (new VolumeStreams(work.Streams), Guid.NewGuid().ToString("N"));
+        using var transfer = work.Transfers.Begin(store.State);
+        var (streams, arrival) = (new VolumeStreams(work.Streams), transfer.NewArrival());
         // With --stop, replicas may write to the volume while most of it is copied, and are stopped only at the end.
         // Without --stop, no replica may use the volume during the whole move, so it is blocked now.
         var hold = request.Stop ? null : await HoldMovedAsync();
@@ -120,7 +121,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         await using var hold = place.Replaces is { } old
             ? await HoldAsync(changes, place.Volume, old, "is being restored", start.Stop, stop.Token) : null;
         var streams = new VolumeStreams(work.Streams);
-        var arrival = Guid.NewGuid().ToString("N");
+        using var transfer = work.Transfers.Begin(store.State);
+        var arrival = transfer.NewArrival();
         var sum = await DeclinedOnFailureAsync(work, place.Node, place.Volume, arrival, async () =>
         {
             var written = await ReceiveAsync(streams, place, arrival, tar, progress, stop.Token);

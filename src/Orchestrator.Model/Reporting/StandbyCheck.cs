@@ -3,12 +3,14 @@ namespace Orchestrator.Model.Reporting;
 /// <summary>Limits what a node may report about its snapshots.</summary>
 public static class StandbyCheck
 {
-    public const int VolumesMost = 1000, UnsentMost = 3;
+    public const int VolumesMost = 1000, UnsentMost = 3, ArrivalsMost = 100;
 
-    private const int BytesMost = 4096;
+    private const int BytesMost = 4096, NameMost = 255;
 
     public static StandbyReport Check(StandbyReport report) => new()
     {
+        Obstacle = ShortText.Line(report.Obstacle, ShortText.MessageMost),
+        Arrivals = { report.Arrivals.Take(ArrivalsMost).Where(name => name.Length <= NameMost && IsName(name)) },
         Volumes =
         {
             report.Volumes.Take(VolumesMost).DistinctBy(volume => volume.Name)

@@ -58,10 +58,10 @@ public static class StandbyHealth
             return own;
         if (group.Standby is not { } standby)
             return "no other node can be its standby" + string.Concat(group.State.Nodes.Values
-                .Where(node => node.Id != owner.Id).Select(node => StandbyPlaces.Obstacle(group, node)).OfType<string>()
-                .Take(3).Select(reason => $"; {reason}"));
-        return StandbyPlaces.Obstacle(group, standby) ?? Reported(group, facts, standby) ?? StandbyPlaces.Tie(group)
-            ?? StandbyPlan.Unfenced(group) ?? Lagging(group, facts, standby)
+                .Where(node => node.Id != owner.Id).Select(node => StandbyPlaces.Obstacle(group, facts, node))
+                .OfType<string>().Take(3).Select(reason => $"; {reason}"));
+        return StandbyPlaces.Obstacle(group, facts, standby) ?? Reported(group, facts, standby)
+            ?? StandbyPlaces.Tie(group) ?? StandbyPlan.Unfenced(group) ?? Lagging(group, facts, standby)
             ?? (group.MustLeave ? StandbyPlan.HandoverObstacle(group, facts) : null);
     }
 

@@ -12,10 +12,12 @@ public static class StandbyPlaces
     private const long PatienceMs = 120_000;
 
     /// <summary>Returns the reason why the node cannot take over the group now, or null if it can.</summary>
-    public static string? Obstacle(StandbyGroup group, Node node) =>
+    public static string? Obstacle(StandbyGroup group, StandbyFacts facts, Node node) =>
         node.Status != NodeStatus.NodeReady ? $"{node.Hostname} is down"
         : node.Availability != Availability.Active ? $"{node.Hostname} is drained"
         : StandbyRules.Obstacle(node) is { } missing ? missing
+        : facts.Reports.GetValueOrDefault(node.Id)?.Obstacle is { Length: > 0 } reported
+            ? $"{node.Hostname} cannot start containers: {reported}"
         : group.Volumes.FirstOrDefault(volume => volume.On(node.Id) is { LeftBehind: false }) is { } other
             ? $"{node.Hostname} has volume {other.Name} already"
         : Misfit(group, node) ?? group.Members.Where(m => !NodeRules.Allows(m.Service, node, group.State.Cluster))
@@ -33,23 +35,24 @@ public static class StandbyPlaces
     internal static string Choose(StandbyGroup group, StandbyFacts facts)
     {
         if (facts.On(group.Record.NodeId, group).Any(copy => copy.IsStuck)
-            && facts.ProblemOn(group.OwnerId, group) is null && NextInTurn(group) is { } next)
+            && facts.ProblemOn(group.OwnerId, group) is null && NextInTurn(group, facts) is { } next)
             return next.Id;
         if (group.Standby is { } present && (present.Status == NodeStatus.NodeReady
-            ? Obstacle(group, present) is null : !group.MustLeave && facts.SilenceOf(present.Id).Ms < PatienceMs))
+            ? Obstacle(group, facts, present) is null
+            : !group.MustLeave && facts.SilenceOf(present.Id).Ms < PatienceMs))
             return present.Id;
         // A node that has snapshots of the volumes needs only the changes since then.
         var best = group.State.Ranking.Select(rank => group.State.Nodes[rank.NodeId])
             .OrderByDescending(node => facts.On(node.Id, group).Count())
             .ThenBy(node => facts.Reports.GetValueOrDefault(node.Id)?.Volumes.Count ?? 0)
-            .FirstOrDefault(node => Obstacle(group, node) is null);
+            .FirstOrDefault(node => Obstacle(group, facts, node) is null);
         return (best ?? group.Standby)?.Id ?? "";
     }
 
     // The order of the ids keeps two failing nodes from passing the work to each other.
-    private static Node? NextInTurn(StandbyGroup group) => group.State.Nodes.Values
+    private static Node? NextInTurn(StandbyGroup group, StandbyFacts facts) => group.State.Nodes.Values
         .OrderBy(node => string.CompareOrdinal(node.Id, group.Record.NodeId) <= 0)
-        .FirstOrDefault(node => Obstacle(group, node) is null);
+        .FirstOrDefault(node => Obstacle(group, facts, node) is null);
 
     private static string? Misfit(StandbyGroup group, Node node)
     {

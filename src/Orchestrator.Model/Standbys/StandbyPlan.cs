@@ -23,7 +23,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     /// <summary>Returns the reason why the standby is not promoted without a person, or null if it is.</summary>
     public static string? FailoverObstacle(StandbyGroup group, StandbyFacts facts) =>
         group.Standby is not { } standby ? "it has no standby"
-        : (StandbyPlaces.Obstacle(group, standby) ?? StandbyPlaces.Tie(group)) is { } obstacle ? obstacle
+        : (StandbyPlaces.Obstacle(group, facts, standby) ?? StandbyPlaces.Tie(group)) is { } obstacle ? obstacle
         : facts.CopyOn(standby.Id, group) is not { } copy ? $"{standby.Hostname} has no complete copy"
         : group.Policy is not { MaxLossMs: > 0 and var allowedMs } ? "x-orc-standby has no max_loss"
         : Unfenced(group) is { } unfenced ? unfenced
@@ -38,7 +38,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     /// <summary>Returns the reason why the replicas cannot stop for a handover yet, or null if they can.</summary>
     public static string? HandoverObstacle(StandbyGroup group, StandbyFacts facts) =>
         group.Standby is not { } standby ? "it has no standby"
-        : (StandbyPlaces.Obstacle(group, standby) ?? StandbyPlaces.Tie(group)
+        : (StandbyPlaces.Obstacle(group, facts, standby) ?? StandbyPlaces.Tie(group)
             ?? facts.ProblemOn(standby.Id, group)) is { } obstacle ? obstacle
         : facts.CopyOn(standby.Id, group) is not { } copy
             || facts.LagMs(copy) > (group.Record.Moves ? HandoverMs : HandoverLagMs)
@@ -114,8 +114,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             ? null : new() { Assign = new() { Policy = group.Policy, NodeId = nodeId, Moves = moves } };
     }
 
-    private static bool CanTakeOver(StandbyGroup group) =>
-        group.Standby is { } standby && StandbyPlaces.Obstacle(group, standby) is null;
+    private bool CanTakeOver(StandbyGroup group) =>
+        group.Standby is { } standby && StandbyPlaces.Obstacle(group, facts, standby) is null;
 
     private ChangeStandby? BeginHold(StandbyGroup group) =>
         NeedsConversion(group) ? Hold(StandbyGroup.Converting)
