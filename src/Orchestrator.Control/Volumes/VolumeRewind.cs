@@ -47,6 +47,10 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
     {
         var names = NamesOf(request, caller);
         var found = await Task.WhenAll(names.Select(name => catalog.FindAsync(name, cancellation)));
+        var nowMs = proposals.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        if (request.Snapshot.Length == 0 && found[0].Exists(f => SnapshotChoice.IsAhead(f.Snapshot, nowMs)))
+            throw Refusals.Precondition($"volume {names[0]} has snapshots from a clock that was ahead, so their times "
+                + $"are wrong; choose one from `orc volume history {names[0]}`, and give its name to --at");
         // A volume that was added to the group later has nothing to go back to, and stays as it is.
         var atMs = found[0].Find(f => f.Snapshot.Name == request.Snapshot).Snapshot?.AtMs ?? request.AtMs;
         var old = names.Zip(found).Where((v, i) => i == 0 || CreatedMs(v.First) <= atMs).ToList();

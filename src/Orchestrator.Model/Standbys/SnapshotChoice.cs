@@ -6,6 +6,13 @@ public static class SnapshotChoice
     // A node makes the snapshots for a failover or a restore in turn, while no container uses the volumes.
     private const long TogetherMs = 10_000;
 
+    private const long AheadMs = 10_000;
+
+    /// <summary>Returns whether a snapshot is dated in the future, so that a choice by time would go back too far.
+    /// </summary>
+    public static bool IsAhead(KeptSnapshot snapshot, long nowMs) =>
+        snapshot.Kind.Length == 0 && snapshot.AtMs > nowMs + AheadMs;
+
     /// <summary>Returns a snapshot for each volume, or null if they have no common one.</summary>
     /// <param name="request">Names a time, or a snapshot of the first volume.</param>
     /// <param name="volumes">The snapshots of each volume, the oldest first.</param>
