@@ -68,6 +68,10 @@ public sealed class ClusterState
     /// <summary>The last applies by the name of their stack.</summary>
     public ImmutableSortedDictionary<string, StackHistory> Histories { get; internal init; } = ById<StackHistory>();
 
+    /// <summary>The host names that slots have kept from an earlier release, by keys such as "shop/db.1".</summary>
+    internal ImmutableSortedDictionary<string, string> KeptHostnames { get; init; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
     internal ImmutableSortedDictionary<string, ServiceReplicas> ByService { get; init; } = ById<ServiceReplicas>();
 
     internal ImmutableSortedDictionary<string, NodeReplicas> ByNode { get; init; } = ById<NodeReplicas>();

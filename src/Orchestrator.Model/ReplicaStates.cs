@@ -58,5 +58,6 @@ public static class ReplicaStates
         BegunMs = replica.BegunMs,
         Preparation = replica.Preparation,
         LostAs = replica.LostAs,
+        SlotHostname = replica.SlotHostname,
     };
 }

@@ -256,7 +256,8 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         ServiceId = replica.ServiceId,
         Slot = replica.Slot,
         Desired = DesiredOf(replica),
-        Spec = SpecTemplates.Fill(StableIdentity.SpecOf(replica.Spec, replica.Slot), ValuesOf(state, replica)),
+        Spec = SpecTemplates.Fill(StableIdentity.SpecOf(replica.Spec, replica.Slot), ValuesOf(state, replica))
+            .WithHostname(replica.SlotHostname),
         ServiceRemoved = IsRemoved(state, replica),
         GivenUp = IsGivenUp(replica),
         ImageIsMade = MadeImages.Has(state, replica.Spec.Container?.ImageDigest ?? ""),

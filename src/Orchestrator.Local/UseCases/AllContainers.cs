@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Local.UseCases;
@@ -20,8 +21,14 @@ internal sealed class AllContainers(LocalTable table, ContainerNames names)
         return [.. Entries(stack).Select(e => e.Show()).Where(filter.Matches).OrderByDescending(c => c.CreatedMs)];
     }
 
-    public LocalContainer Find(string name, string? stack = null) =>
-        NameSearch.Find(Entries(stack), name.TrimStart('/'), e => e.Id, e => e.Name, "container").Show();
+    public LocalContainer Find(string name, string? stack = null)
+    {
+        var (entries, text) = (Entries(stack), name.TrimStart('/'));
+        // Programs find their own container by their host name. That of a slot may be the id of an earlier replica.
+        var found = SlotHostnames.HasForm(text) && !entries.Exists(e => e.Name == text)
+            ? entries.Find(e => e.RunsAs == text) : null;
+        return (found ?? NameSearch.Find(entries, text, e => e.Id, e => e.Name, "container")).Show();
+    }
 
     public bool IsReplica(string id) => !table.Owns(id) && names.Replicas.Any(replica => replica.Id == id);
 
@@ -44,8 +51,15 @@ internal sealed class AllContainers(LocalTable table, ContainerNames names)
         .. table.All.Where(_ => stack is null)
         .Select(r => new Entry(r.Id, r.Name, () => LocalView.Of(r, table.Around))),
         .. names.Replicas.Where(r => r.Container is not null && (stack is null || r.Assignment.Stack == stack))
-            .Select(r => new Entry(r.Id, r.Name, () => ReplicaView.Of(r, table.Around))),
+            .Select(r => new Entry(r.Id, r.Name, () => ReplicaView.Of(r, table.Around))
+            {
+                RunsAs = r.Running is null ? "" : r.Assignment.Spec.Container.Hostname,
+            }),
     ];
 
-    private sealed record Entry(string Id, string Name, Func<LocalContainer> Show);
+    private sealed record Entry(string Id, string Name, Func<LocalContainer> Show)
+    {
+        /// <summary>The host name in the spec of a running replica.</summary>
+        public string RunsAs { get; init; } = "";
+    }
 }

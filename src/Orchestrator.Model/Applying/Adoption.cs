@@ -2,6 +2,7 @@ using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Templating;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Applying;
 
@@ -48,7 +49,8 @@ internal static class Adoption
         var observed = WithOwnAddresses(draft, node, held.Observed);
         var isRegular = observed.Addresses.Count == held.Observed.Addresses.Count
             && NodeRules.Allows(service, node, draft.Cluster);
-        var version = isRegular ? VersionOf(service, node, held) : null;
+        var hostname = HostnameChanges.FoundIn(draft, service.Id, held.Slot, held.Spec);
+        var version = isRegular ? VersionOf(service, node, held, hostname) : null;
         var replica = new Replica
         {
             Id = held.ReplicaId, ServiceId = service.Id, Stack = service.Stack, Service = service.Name,
@@ -56,8 +58,11 @@ internal static class Adoption
             SpecRevision = version?.Revision ?? UnknownRevision,
             Observed = observed, CreatedMs = draft.NowMs, BegunMs = draft.NowMs, CreatedRevision = draft.Revision,
             RunningMs = observed.State == ReplicaState.Running ? draft.NowMs : 0,
+            SlotHostname = version?.Spec.Container?.Hostname is "" ? hostname : "",
         };
         draft.Put(replica);
+        if (draft.Level >= FormatLevel.Fourth)
+            HostnameChanges.RecordPresent(draft, service, replica);
         VolumeChanges.Placed(draft, replica);
         VolumeChanges.Observed(draft, replica);
         NetworkShares.Placed(draft, replica);
@@ -101,12 +106,14 @@ internal static class Adoption
     }
 
     /// <summary>Returns the version of the service that matches the replica's spec, or null if none does.</summary>
-    private static (ServiceSpec Spec, ulong Revision)? VersionOf(Service service, Node node, FoundReplica held)
+    private static (ServiceSpec Spec, ulong Revision)? VersionOf(
+        Service service, Node node, FoundReplica held, string hostname)
     {
         var versions = service.History.Reverse().Select(v => (v.Spec, v.SpecRevision))
             .Prepend((service.Spec, service.SpecRevision));
         foreach (var version in versions)
-            if (!SpecDifference.ReplacesReplicas(Filled(version.Item1, service, node, held), held.Spec))
+            if (!SpecDifference.ReplacesReplicas(
+                Filled(version.Item1.WithHostname(hostname), service, node, held), held.Spec))
                 return version;
         return null;
     }

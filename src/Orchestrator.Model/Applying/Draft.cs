@@ -62,6 +62,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
 
     public ImmutableSortedDictionary<string, StackHistory> Histories { get; set; } = from.Histories;
 
+    public ImmutableSortedDictionary<string, string> KeptHostnames { get; set; } = from.KeptHostnames;
+
     public IEnumerable<Stack> Stacks => _stacks.Values;
 
     public IEnumerable<Service> Services => _services.Values;
@@ -310,6 +312,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         Audit = Audit,
         Alerts = Alerts,
         Histories = Histories,
+        KeptHostnames = KeptHostnames,
         BrokenLaws = _laws.Broken(this),
     };
 

@@ -29,6 +29,7 @@ internal static class ReplicaChanges
         if (wanted.Preparation is { } preparation)
             replica.Preparation = Preparations.At(draft, preparation);
         (replica.RunningMs, replica.NotReadyMs, replica.Rebalancing) = (0, 0, false);
+        replica.SlotHostname = replica.IsPlaced() ? HostnameChanges.NameFor(draft, replica) : "";
         draft.Put(replica);
         if (replica.IsPlaced())
             NotePlace(draft, replica);
@@ -45,6 +46,7 @@ internal static class ReplicaChanges
             return Refuse.Conflict($"replica {replica.Id}: it is placed or ended already; a replica is placed once");
         var next = replica.Copy();
         next.NodeId = node.Id;
+        next.SlotHostname = HostnameChanges.NameFor(draft, next);
         (next.Message, next.Reason) = ("", ReplicaReason.None);
         next.Observed = new Observed { State = ReplicaState.Assigned };
         draft.Put(next);

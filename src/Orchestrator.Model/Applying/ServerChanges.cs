@@ -35,6 +35,8 @@ internal static class ServerChanges
             VolumeChanges.NoteSlots(draft);
         if (draft.Level < FormatLevel.Third && level >= FormatLevel.Third)
             PathChanges.RecordAll(draft);
+        if (draft.Level < FormatLevel.Fourth && level >= FormatLevel.Fourth)
+            HostnameChanges.RecordAll(draft);
         return null;
     }
 

@@ -27,6 +27,7 @@ internal static class Snapshots
         snapshot.Alerts = state.Alerts.CalculateSize() > 0 ? state.Alerts : null;
         snapshot.Audit.AddRange(state.Audit.Records);
         snapshot.Histories.AddRange(state.Histories.Values);
+        snapshot.KeptHostnames.Add(state.KeptHostnames);
         return snapshot;
     }
 
@@ -46,6 +47,7 @@ internal static class Snapshots
             Accounts = AccountRecords.From(snapshot.Accounts),
             Alerts = snapshot.Alerts ?? new(),
             Audit = AuditTrail.From(snapshot.Audit),
+            KeptHostnames = ClusterState.Empty.KeptHostnames.AddRange(snapshot.KeptHostnames),
             Answered = snapshot.Answered.Aggregate(Answers.None, (answers, a) => answers.Add(a.RequestId, a.Result.Clone())),
         };
         var draft = new Draft(state, snapshot.Revision, snapshot.Term, 0);

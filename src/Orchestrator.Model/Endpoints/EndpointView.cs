@@ -127,7 +127,7 @@ public static class EndpointView
             ? new TemplateValues(
                 replica.Stack, replica.Service, spec, replica.Slot, replica.Id,
                 state.Nodes.GetValueOrDefault(replica.NodeId)).Fill(hostname) ?? ""
-            : "",
+            : replica.SlotHostname,
     };
 
     // Probes are left out, because their users have said exactly when a replica may get traffic.
