@@ -370,7 +370,10 @@ internal sealed class ReplicaRunner : IDisposable
         _monitored = true;
         var health = new ReplicaHealth(
             container, plan, (kind, check) => _machine.ProbeOf(Assignment, kind, check),
-            (kind, health, output) => NoteHealth(plan, kind, health, output), _time);
+            (kind, health, output) => NoteHealth(plan, kind, health, output), _time)
+        {
+            Spares = new FirstHealthWait(Assignment.Spec, () => Observed, Observe, _time).Spares,
+        };
         _ = MonitorAsync(health, cancellationToken);
     }
 

@@ -21,6 +21,10 @@ internal sealed class HealthMonitor(IContainer container, HealthCheck check, IHe
     /// <summary>Called after each probe, with the number of failures in a row.</summary>
     public Action<Model.HealthProbeResult, int>? Probed { get; set; }
 
+    /// <summary>Called with the output of the probe before the container becomes unhealthy. If it returns true, the
+    /// container keeps its health, and its failures are counted anew.</summary>
+    public Func<string, bool>? Spares { get; init; }
+
     /// <param name="known">The last health that was found before the agent restarted, or None.</param>
     /// <param name="report">Called at every change of health, with the output of the last probe.</param>
     /// <param name="cancellationToken">Ends the monitoring.</param>
@@ -47,6 +51,8 @@ internal sealed class HealthMonitor(IContainer container, HealthCheck check, IHe
             var next = progress.After(passed, check, Age);
             if (!container.Ended.IsCompleted)
                 Probed?.Invoke(Describe(startedMs, output), next.FailuresInRow);
+            if (next.Health == Model.Health.Unhealthy && !container.Ended.IsCompleted && Spares?.Invoke(output) == true)
+                next = next with { Health = progress.Health, FailuresInRow = 0 };
             if (next.Health != progress.Health && !container.Ended.IsCompleted)
                 report(next.Health, passed ? "" : output);
             progress = next;

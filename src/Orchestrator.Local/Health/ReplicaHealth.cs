@@ -17,6 +17,10 @@ internal sealed class ReplicaHealth(
 {
     private readonly Lock _lock = new();
 
+    /// <summary>Called with the probe's output before a startup or liveness probe ends the container. If it returns
+    /// true, the probe goes on instead. Calls never overlap with each other or with reports.</summary>
+    public Func<string, bool>? Spares { get; init; }
+
     /// <param name="known">The last health that was found before the agent restarted, or the initial one.</param>
     /// <param name="cancellationToken">Ends the probes.</param>
     /// <returns>Completes when the container has ended.</returns>
@@ -37,8 +41,17 @@ internal sealed class ReplicaHealth(
     private async Task AskAsync(ProbeKind kind, HealthCheck check, Model.Health known, long sinceMs, CancellationToken cancellationToken)
     {
         using var probe = probeOf(kind, check);
-        var monitor = new HealthMonitor(container, check, probe) { SinceMs = sinceMs, Time = time };
+        var monitor = new HealthMonitor(container, check, probe)
+        {
+            SinceMs = sinceMs, Time = time, Spares = kind == ProbeKind.Readiness ? null : IsSpared,
+        };
         await monitor.RunAsync(known, (health, output) => Report(kind, health, output), cancellationToken, once: kind == ProbeKind.Startup);
+    }
+
+    private bool IsSpared(string output)
+    {
+        lock (_lock)
+            return Spares?.Invoke(output) == true;
     }
 
     private void Report(ProbeKind kind, Model.Health health, string output)

@@ -20,6 +20,8 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
     /// <summary>The reported state after the end of the replica.</summary>
     public Task<Observed> Final => _final.Task;
 
+    public Func<ProbeKind, IHealthProbe> Probes { get; init; } = _ => throw Unexpected();
+
     public NodeLease Lease { get; } = new(() => 0, _ => { });
 
     public ILogger Logger => NullLogger.Instance;
@@ -69,7 +71,7 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
             _final.TrySetResult(observed);
     }
 
-    public ProbePlan? ProbesOf(ContainerSpec spec) => null;
+    public ProbePlan? ProbesOf(ContainerSpec spec) => ProbePlan.Of(spec, null);
 
     public bool HasProcesses(string replicaId) => false;
 
@@ -81,7 +83,11 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
 
     public Task AwaitStartAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
 
-    public Task<ContainerExit> StopAsync(TimeSpan grace, CancellationToken cancellationToken = default) => Ended;
+    public Task<ContainerExit> StopAsync(TimeSpan grace, CancellationToken cancellationToken = default)
+    {
+        End();
+        return Ended;
+    }
 
     public Task<IDisposable> TakeTurnAsync(CancellationToken cancellationToken) => throw Unexpected();
 
@@ -91,7 +97,7 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
     public Task StartAsync(Assignment replica, ContainerLease? lease, CancellationToken cancellationToken) =>
         throw Unexpected();
 
-    public IHealthProbe ProbeOf(Assignment replica, ProbeKind kind, HealthCheck check) => throw Unexpected();
+    public IHealthProbe ProbeOf(Assignment replica, ProbeKind kind, HealthCheck check) => Probes(kind);
 
     public Task DrainAsync(Assignment replica, Func<bool> isUrgent, CancellationToken cancellationToken) =>
         throw Unexpected();
