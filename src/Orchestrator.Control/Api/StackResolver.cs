@@ -33,6 +33,7 @@ internal sealed class StackResolver(
         var contents = StackSecrets.Seal(spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart);
         warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
         warnings.AddRange(StandbyRules.Warnings(spec, state));
+        warnings.AddRange(ImportWarnings.Of(state, spec));
         var confinement = Confine(caller, state);
         var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
         confinement.Check(spec);

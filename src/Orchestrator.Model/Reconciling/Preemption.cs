@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -92,7 +93,7 @@ internal sealed class Preemption(
 
     private bool MayStop(Replica replica, Placing placing) => PriorityOf(replica) <= placing.Spec.Priority - Margin
         && !IsNew(replica) && !IsInReplacement(replica) && !rolledBack.Contains(replica.ServiceId)
-        && !IsNeeded(replica, placing);
+        && !IsNeeded(replica, placing) && !replica.MayBeImporting();
 
     /// <summary>Returns whether the last change created the replica. Such a replica is not stopped yet, because
     /// otherwise the cluster could create and stop it again and again.</summary>

@@ -60,6 +60,8 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
                 $"{ReplicaText.OneLine(canary.Message)}; to continue the rollout, run "
                     + $"`orc rollout promote {service.Id}`",
                 null);
+        if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
+            return late with { Good = good };
         if (good >= status.Asked && !service.HasNoTraffic())
             return IsWatched(service)
                 ? new ServiceProgress(service.Name, good, status.Asked, Outcome.Working,
