@@ -11,6 +11,7 @@
 #   lab.sh stop DIR HOST                 end its orcd by SIGTERM
 #   lab.sh power-off DIR HOST            lose orcd, containers and network at once
 #   lab.sh blackout DIR                  lose the power of all hosts at once; only their disks remain
+#   lab.sh reset DIR HOST                do the same to one host
 #   lab.sh new-servers DIR FLAGS...      make three more hosts, and start a cluster on them; the first gets the flags
 #   lab.sh cut DIR HOST | heal DIR HOST  disconnect its network, and connect it again
 #   lab.sh orc DIR ARGS...               run the CLI outside the hosts
@@ -294,13 +295,15 @@ blackout() {
       find /sys/fs/cgroup -path "*/$(prefix)-$host/*" -name cgroup.procs -exec cat {} + 2>/dev/null || true
     done
   } | sort -u | xargs -r kill -9 2>/dev/null || true
-  for host in $(hosts); do
-    clean_host "$host"
-    # The kernel removes the host's end of the cable only some time after the network namespace.
-    within client ip link del "p-$host" 2>/dev/null || true
-    rm -rf "${dir:?}/$host/run"
-    make_host "$host"
-  done
+  for host in $(hosts); do reset_host "$host"; done
+}
+
+reset_host() { # HOST
+  clean_host "$1"
+  # The kernel removes the host's end of the cable only some time after the network namespace.
+  within client ip link del "p-$1" 2>/dev/null || true
+  rm -rf "${dir:?}/$1/run" "$(pidfile "$1")"
+  make_host "$1"
 }
 
 save_logs() { # TARGET
@@ -341,6 +344,7 @@ case $verb in
   stop) kill_orcd "$1" TERM ;;
   power-off) power_off "$1" ;;
   blackout) blackout ;;
+  reset) reset_host "$1" ;;
   new-servers) new_servers "$@" ;;
   forward) forward "$1" ;;
   cut) cut_cable "$1" ;;
