@@ -34,7 +34,7 @@ tool: ## orc as a .NET tool, in out/packages: dotnet tool install -g Orchestrato
 test: ## The gate for each change, as root: lint, unit tests, fixed seeds, stored data, kills and a real cluster
 	@scripts/test.sh
 
-test-slow: ## Slow parts: PART="shipped cluster store search peers release", or those for the changes SINCE=COMMIT
+test-slow: ## Slow parts: PART="shipped cluster store search data peers release", or those for the changes SINCE=COMMIT
 	@scripts/test.sh slow $(PART)
 
 test-all: ## The gate and all slow parts
@@ -51,6 +51,10 @@ sim: ## The control plane on virtual time, by chance: SEEDS=1000 new ones, those
 	@dotnet build tests/Orchestrator.Simulation -c $(CONFIGURATION) -v quiet -nologo
 	@. scripts/sdk.sh; tests/Orchestrator.Simulation/bin/$(CONFIGURATION)/net10.0/Orchestrator.Simulation sim \
 	  $(if $(SEED),--seed $(SEED),--seeds $(or $(SEEDS),1000) $(if $(FIRST),--first $(FIRST)))
+
+.PHONY: search-data
+search-data: ## Faults and commands by chance on a real cluster, which must lose no data: MINUTES=10 FIRST=N, or SEED=7
+	@ORC_DATA_MINUTES=$(MINUTES) ORC_DATA_FIRST=$(FIRST) ORC_DATA_SEED=$(SEED) scripts/search-data.sh
 
 chaos: ## Ten minutes of random kills and cuts on six hosts under load, then everything must be as asked: SECONDS=600
 	@scripts/chaos.sh $(or $(SECONDS),600)

@@ -12,6 +12,7 @@ parts_of() { # FILE
     README.md | docs/* | manifests/*) echo cluster ;;
     *.md | bench/* | scripts/bench-* | tests/Lint/*) ;;
     src/*.csproj) echo shipped release ;;
+    src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;
     src/Protos/* | src/Daemon/*) echo shipped cluster release ;;
     src/Cli/Upgrading/* | src/Control/Upgrading/* | src/Upgrading/* | deploy/* | tests/cgroup-v2/*) echo release ;;
     src/Cli/Setup/* | src/Cli/Commands/SetupCommands.cs | src/Setup/*) echo release ;;
@@ -28,9 +29,9 @@ parts_of() { # FILE
     src/Runtime/* | src/Keeping/* | src/Linux/*) echo shipped peers release ;;
     tests/StoreHost/*) echo store ;;
     *Tests.cs) marks_in "$1" ;;
-    tests/Testing/*) echo shipped cluster store search peers release ;;
+    tests/Testing/*) echo shipped cluster store search data peers release ;;
     tests/*/* | integration/*/*.cs) marks_in "$(cut -d/ -f1,2 <<<"$1")" ;;
-    *) echo shipped cluster store search peers release ;;
+    *) echo shipped cluster store search data peers release ;;
   esac
 }
 

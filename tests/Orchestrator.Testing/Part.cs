@@ -7,6 +7,7 @@ public enum Part
     Cluster,
     Store,
     Search,
+    Data,
     Peers,
     Release,
 }

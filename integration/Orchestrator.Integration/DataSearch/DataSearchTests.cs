@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using Xunit;
+
+namespace Orchestrator.Integration.DataSearch;
+
+/// <summary>
+/// Searches for sequences of faults and commands that lose data. ORC_DATA_MINUTES says how long new seeds begin, and
+/// ORC_DATA_FIRST is the first of them. ORC_DATA_SEED runs a single seed and prints its trace.
+/// </summary>
+[Collection(nameof(DataSearchTests))]
+[CollectionDefinition(nameof(DataSearchTests), DisableParallelization = true)]
+[Slow(Part.Data)]
+public sealed class DataSearchTests
+{
+    private const int MinutesDefault = 10;
+    private static readonly TimeSpan s_seedLimit = TimeSpan.FromMinutes(20);
+
+    [Fact]
+    public async Task No_sequence_of_faults_and_commands_loses_an_acknowledged_record()
+    {
+        Lab.NeedsRoot();
+        (await TestCommands.RunAsync(Lab.Tool("images.sh"), ["busybox"])).Succeeded();
+        var only = Number("ORC_DATA_SEED");
+        var seed = only ?? Number("ORC_DATA_FIRST") ?? (Random.Shared.Next(1, 1_000_000) * 1000);
+        var duration = TimeSpan.FromMinutes(Number("ORC_DATA_MINUTES") ?? MinutesDefault);
+        var (clock, failed) = (Stopwatch.StartNew(), new List<int>());
+        do
+        {
+            if (!await PassesAsync(seed, printsTrace: only is not null))
+                failed.Add(seed);
+            seed++;
+        }
+        while (only is null && clock.Elapsed < duration);
+        Assert.True(failed.Count == 0, $"make search-data SEED=N repeats a failed seed: {string.Join(", ", failed)}");
+    }
+
+    private static async Task<bool> PassesAsync(int seed, bool printsTrace)
+    {
+        var (story, clock, trace) = (Story.Of(seed), Stopwatch.StartNew(), new ConcurrentQueue<string>());
+        await using var lab = new Lab { ServerCount = 1, WorkerCount = story.Workers, Timers = Lab.ShippedTimers };
+        var run = new StoryRun(lab, story, text =>
+        {
+            var line = FormattableString.Invariant($"{DateTime.UtcNow:HH:mm:ss.f} {text}");
+            trace.Enqueue(line);
+            if (printsTrace)
+                Console.WriteLine(line);
+        });
+        TestCommands.SetLimit(s_seedLimit);
+        var error = await Record.ExceptionAsync(run.RunAsync);
+        var took = $"seed {seed}, {(int)clock.Elapsed.TotalSeconds} s";
+        if (error is null)
+        {
+            Console.WriteLine($"{took}: passed");
+            return true;
+        }
+        TestCommands.KillAll();
+        var logs = Directory.CreateDirectory(Path.Combine(SourceTree.Root, $"out/test-results/data-{seed}")).FullName;
+        await File.WriteAllLinesAsync(Path.Combine(logs, "trace.txt"), [.. trace, error.ToString()]);
+        await run.SaveLogsAsync(logs);
+        var reason = error is FindingException ? error.Message : $"the lab has failed: {error.Message}";
+        Console.WriteLine($"{took}: FAILED in step {run.StepNumber}: {reason.ReplaceLineEndings(" ")} (see {logs})");
+        return false;
+    }
+
+    private static int? Number(string variable) => Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text
+        ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+}

@@ -1,0 +1,107 @@
+namespace Orchestrator.Integration.DataSearch;
+
+/// <summary>Plays a story in a new lab, and judges the records after each step.</summary>
+internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
+{
+    private const int CopySeconds = 150;
+
+    private readonly World _world = new(lab, story, trace);
+    private readonly Judge _judge = new();
+    private readonly Dictionary<DataKind, Placement> _healthy = [];
+    private long _copiedMs;
+
+    /// <summary>The number of the present step. The first apply is step 0.</summary>
+    public int StepNumber { get; private set; }
+
+    /// <exception cref="FindingException">The programs have broken a law.</exception>
+    public async Task RunAsync()
+    {
+        trace($"{story.Workers} workers with {string.Join(" and ", story.Kinds)}");
+        await lab.CreateAsync();
+        await _world.Journal.CreateAsync(_world.Machines.Workers);
+        if (story.FilledWorker is { } worker)
+            _world.Journal.Fill(worker, _world.Project.VolumeOf(DataKind.Directory));
+        await PlayAsync(new Step([], Outage.Short, Saves: false, Dice: 0));
+        foreach (var step in story.Steps)
+        {
+            trace($"== step {++StepNumber}: {step}");
+            if (step.Saves)
+                await _world.Backups.SaveAsync();
+            // Nobody can tell an older disk from the right one, unless the standby has a newer copy.
+            if (step.Saves && story.Has(Act.OlderDisk))
+                await AwaitCopyAsync(Journal.NowMs + 1000);
+            await PlayAsync(step);
+        }
+    }
+
+    /// <summary>Keeps the logs of the programs and the journal.</summary>
+    public async Task SaveLogsAsync(string directory)
+    {
+        await lab.ScriptAsync("save-logs", directory);
+        var volumes = await _world.Orc.AskAsync("volume", "ls");
+        await File.WriteAllTextAsync(Path.Combine(directory, "volumes.txt"), volumes.Output + volumes.Error);
+        if (File.Exists(_world.Journal.FilePath))
+            File.Copy(_world.Journal.FilePath, Path.Combine(directory, "journal.txt"), overwrite: true);
+    }
+
+    private async Task PlayAsync(Step step)
+    {
+        var excuses = new Excuses();
+        var person = new Operator(_world, step, excuses, _healthy, _copiedMs);
+        try
+        {
+            await new Incidents(_world, step, excuses, person, _healthy).RunAsync();
+            if (step.Outage == Outage.Decided)
+                await person.DecideAsync();
+            await person.RepairAsync();
+            foreach (var data in story.Kinds)
+                await person.RecoverAsync(data);
+            Enforce(_judge.Check(_world.Journal.Take(), excuses));
+            await AwaitCopyAsync(Journal.NowMs);
+            foreach (var data in story.Kinds)
+                await CheckFilesAsync(data, person, excuses);
+        }
+        catch (FindingException)
+        {
+            // A loss is often the cause of a later wait, and it matters more.
+            Enforce(_judge.Check(_world.Journal.Take(), excuses));
+            throw;
+        }
+    }
+
+    private async Task AwaitCopyAsync(long ofMs)
+    {
+        var data = story.Kinds.Single(Project.HasStandby);
+        if (!await Client.WithinAsync(CopySeconds, () => _world.HasCopyAsync(data, ofMs)))
+            throw new FindingException(
+                $"{data} gets no copy: {Client.Summary(await _world.Orc.AskAsync("volume", "ls"))}");
+        _copiedMs = ofMs;
+    }
+
+    /// <summary>Reads the files through the running replica, because they could change without a new start.</summary>
+    private async Task CheckFilesAsync(DataKind data, Operator person, Excuses excuses)
+    {
+        var isRead = await Client.WithinAsync(CopySeconds, async () =>
+        {
+            Enforce(_judge.Check(_world.Journal.Take(), excuses));
+            var read = await _world.Orc.AskAsync(
+                "exec", $"{Project.Stack}/{_world.Project.ServiceOf(data)}", "cat", "/journal/node", "/data/records");
+            if (read.ExitCode != 0 || read.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not
+                [var node, .. var records] || await _world.PlacementAsync(data) is not { } placement)
+            {
+                await person.RecoverAsync(data);
+                return false;
+            }
+            Enforce(_judge.CheckFiles(data, node, records, excuses));
+            _healthy[data] = placement;
+            return true;
+        });
+        Enforce(isRead ? null : $"{data} is written, but its records cannot be read, or it is not listed");
+    }
+
+    private static void Enforce(string? brokenLaw)
+    {
+        if (brokenLaw is not null)
+            throw new FindingException(brokenLaw);
+    }
+}
