@@ -16,7 +16,9 @@ if [ -x "$made/bin/orc-runtime" ]; then echo "$made/bin"; exit; fi
 
 rm -rf "$made"
 mkdir -p "$made/source"
-git archive "$commit" src Directory.Build.props Directory.Packages.props global.json | tar -C "$made/source" -x
+# The dashboard needs the scripts and the files of npm, which the first releases do not have.
+needed=(src scripts Directory.{Build,Packages}.props {global,package,package-lock,tsconfig}.json)
+git ls-tree --name-only "$commit" "${needed[@]}" | xargs git archive "$commit" | tar -C "$made/source" -x
 cd "$made/source"
 export RunAnalyzers=false EnforceCodeStyleInBuild=false
 {

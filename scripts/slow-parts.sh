@@ -1,6 +1,6 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
-parts=(shipped cluster store search peers release)
-declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [peers]=480 [release]=1080)
+parts=(shipped cluster store search data peers release)
+declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=480 [release]=1080)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -13,6 +13,7 @@ marked() { # PART
 part_shipped() { short integration/Orchestrator.Integration; marked shipped; }
 part_cluster() { marked cluster; }
 part_store() { marked store; }
+part_data() { marked data; }
 part_peers() { ORC_LAUNCHES=${ORC_LAUNCHES:-300} marked peers; }
 part_release() { marked release; emulated_machines; }
 
@@ -46,7 +47,8 @@ fetch_for_parts() {
       cluster) scripts/setup.sh peers && scripts/images.sh debian postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server nginx postgres &&
-        scripts/release.sh 90d4c25 >/dev/null && scripts/release.sh cd175a1b --single-files >/dev/null ;;
+        scripts/release.sh 90d4c25 >/dev/null && scripts/release.sh cd175a1b --single-files >/dev/null &&
+        scripts/release.sh 80023c7f --single-files >/dev/null ;;
     esac || return
   done
 }

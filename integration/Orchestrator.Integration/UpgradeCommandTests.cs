@@ -13,7 +13,7 @@ namespace Orchestrator.Integration;
 public sealed class UpgradeCommandTests : IAsyncLifetime
 {
     private const int Port = 8141;
-    private const string LastRelease = "cd175a1b";
+    private const string SecondRelease = "cd175a1b", LastRelease = "80023c7f";
 
     // An upgrade must keep nodes up although their agents restart, which only the timers that ship can show.
     private readonly Lab _lab = new() { WorkerCount = 4, OwnPrograms = true, Timers = Lab.ShippedTimers };
@@ -57,12 +57,9 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_last_release_is_upgraded_without_a_restart_and_its_directories_become_volumes()
+    public async Task The_second_release_is_upgraded_without_a_restart_and_its_directories_become_volumes()
     {
-        Lab.NeedsRoot();
-        _lab.Programs = (await TestCommands.RunAsync(Lab.Tool("release.sh"), [LastRelease, "--single-files"]))
-            .Succeeded().Trim();
-        await _lab.InitializeAsync();
+        await StartReleaseAsync(SecondRelease);
         (await _lab.ApplyAsync($$"""
             name: upgraded
             services:
@@ -82,6 +79,47 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
             (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Output == "row\n");
     }
 
+    [Fact]
+    public async Task The_last_release_is_upgraded_without_a_restart_and_its_data_gets_an_identity()
+    {
+        await StartReleaseAsync(LastRelease);
+        var config = Directory.CreateDirectory(Path.Combine(_lab.Laptop, "config")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(config, "settings"), "sent\n");
+        (await _lab.ApplyAsync(Data)).Succeeded();
+        (await _lab.OrcAsync("exec", "upgraded/db", "sh", "-c", "echo row >/data/table")).Succeeded();
+        (await _lab.OrcAsync("exec", "upgraded/app", "sh", "-c", "echo own | tee /data/a >/config/b")).Succeeded();
+        await Wait.UntilAsync("the first copy", async () =>
+            (await _lab.OrcListAsync("volume", "ls")).Any(volume => volume!["standby"]?["lagMs"] is not null));
+        var before = await StartedAsync();
+
+        (await UpgradeAsync(await PackAsync("next", File.ReadAllBytes), "3m")).Succeeded();
+
+        // Only the orc of this release shows identities.
+        _lab.Programs = null;
+        await Wait.UntilAsync("the identities", async () => (await _lab.OrcListAsync("volume", "ls"))
+            .Where(volume => volume!["copy"]!["identity"]?["id"]?.ToString() is { Length: > 0 })
+            .Select(volume => Lab.Text(volume!, "name")).ToHashSet()
+            .SetEquals([config, "upgraded_copied", "upgraded_plain"]));
+        (await _lab.ApplyAsync(Data)).Succeeded();
+        Assert.Equal(before, await StartedAsync());
+        Assert.Equal("row\n", (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Succeeded());
+        var files = await _lab.OrcAsync("exec", "upgraded/app", "cat", "/data/a", "/config/b", "/config/settings");
+        Assert.Equal("own\nown\nsent\n", files.Succeeded());
+    }
+
+    private static string Data => $$"""
+        name: upgraded
+        services:
+          db: {image: "{{Lab.Registry}}/busybox:1", command: [sleep, "9999"], volumes: ["copied:/data"]}
+          app:
+            image: {{Lab.Registry}}/busybox:1
+            command: [sleep, "9999"]
+            volumes: ["plain:/data", "./config:/config"]
+        volumes:
+          copied: {x-orc-standby: true}
+          plain: {}
+        """;
+
     private static string Web => $$"""
         name: upgraded
         services:
@@ -92,6 +130,14 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
             ports: ["{{Port}}:8000"]
             deploy: { replicas: 8 }
         """;
+
+    private async Task StartReleaseAsync(string commit)
+    {
+        Lab.NeedsRoot();
+        _lab.Programs = (await TestCommands.RunAsync(Lab.Tool("release.sh"), [commit, "--single-files"]))
+            .Succeeded().Trim();
+        await _lab.InitializeAsync();
+    }
 
     private async Task<CommandResult> UpgradeAsync(string archive, string timeout, params string[] more)
     {
