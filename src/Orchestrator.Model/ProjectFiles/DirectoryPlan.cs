@@ -1,0 +1,85 @@
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.ProjectFiles;
+
+/// <summary>Decides which entries of a writable directory a new version replaces, adds and removes. It chooses none
+/// that somebody else has written.</summary>
+/// <param name="sent">The entries that the cluster has put there.</param>
+/// <param name="contentOf">Returns the content of an entry on the disk, as in <see cref="ListedFile"/>.</param>
+/// <param name="entriesOf">Returns the paths of the entries in a directory on the disk.</param>
+/// <param name="mounted">The inner directories that services mount to write there.</param>
+public sealed class DirectoryPlan(
+    IReadOnlyDictionary<string, ListedFile> sent, Func<string, string> contentOf,
+    Func<string, IEnumerable<string>> entriesOf, IReadOnlyList<string> mounted)
+{
+    public const string Directory = "directory";
+
+    private readonly List<string> _beganEmpty =
+        [.. mounted.Where(directory => !sent.Keys.Any(name => IsBelow(name, directory)))];
+
+    /// <summary>Returns an entry that was sent and has another content now. Owners, modes and times do not count,
+    /// because many images change them at each start.</summary>
+    public string? FindChanged() =>
+        sent.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => contentOf(name) != sent[name].Content);
+
+    /// <summary>Returns the entries to write, with directories before their content. An empty one is removed.</summary>
+    /// <param name="offered">The entries of the new version.</param>
+    /// <param name="parts">Limits the edits to these inner paths. The empty path is the whole directory.</param>
+    public SortedDictionary<string, ListedFile> Edits(
+        IReadOnlyDictionary<string, ListedFile> offered, IReadOnlyList<string> parts)
+    {
+        var edits = new SortedDictionary<string, ListedFile>(StringComparer.Ordinal);
+        foreach (var name in sent.Keys.Union(offered.Keys, StringComparer.Ordinal))
+        {
+            var (old, next) = (sent.GetValueOrDefault(name), offered.GetValueOrDefault(name) ?? new ListedFile());
+            var isInPart = parts.Any(part =>
+                part.Length == 0 || DataPaths.IsWithin(name, part) || (old is null && IsBelow(part, name)));
+            if (!isInPart || next.Equals(old) || _beganEmpty.Exists(directory => DataPaths.IsWithin(name, directory)))
+                continue;
+            // An equal entry of a container stays that container's, so that no later version removes it.
+            if (old is not null || contentOf(name) != next.Content)
+                edits[name] = next;
+        }
+        return edits;
+    }
+
+    /// <summary>Returns the reason why the edits would destroy something, or null if they can be made.</summary>
+    public string? FindObstacle(IReadOnlyDictionary<string, ListedFile> edits)
+    {
+        foreach (var (name, next) in edits)
+        {
+            if (!sent.TryGetValue(name, out var old) && contentOf(name).Length > 0)
+                return $"a container has made its own {name}";
+            if (old?.Content == Directory && next.Content is not ("" or Directory) && IsInUse(name))
+                return $"a container has files in {name}";
+        }
+        return null;
+    }
+
+    /// <summary>Returns the inner directories that get none of the offered files, because they began empty.</summary>
+    public IEnumerable<string> Skipped(IReadOnlyDictionary<string, ListedFile> offered) =>
+        _beganEmpty.Where(directory => offered.Keys.Any(name => IsBelow(name, directory)));
+
+    public bool IsMounted(string name) => mounted.Contains(name, StringComparer.Ordinal);
+
+    /// <summary>Returns a line for each edit. Hidden files come last, because `.git` would fill a short list.</summary>
+    public IEnumerable<string> Describe(IReadOnlyDictionary<string, ListedFile> edits) =>
+        from edit in edits
+        let old = sent.GetValueOrDefault(edit.Key)
+        let isDirectory = (edit.Value.Content.Length > 0 ? edit.Value : old)?.Content == Directory
+        orderby edit.Key.StartsWith('.')
+        select $"{VerbOf(old, edit.Value)} {edit.Key}{(isDirectory ? "/" : "")}";
+
+    private static string VerbOf(ListedFile? old, ListedFile next) => (old, next.Content) switch
+    {
+        (null, _) => "new",
+        (_, "") => "removed",
+        _ => "changed",
+    };
+
+    private static bool IsBelow(string name, string directory) =>
+        name.Length > directory.Length && DataPaths.IsWithin(name, directory);
+
+    private bool IsInUse(string directory) => IsMounted(directory) || entriesOf(directory)
+        .Any(name => !sent.TryGetValue(name, out var entry) || (entry.Content == Directory && IsInUse(name)));
+}
