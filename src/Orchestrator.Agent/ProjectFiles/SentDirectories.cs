@@ -1,0 +1,163 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Google.Protobuf;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Oci.Archives;
+
+namespace Orchestrator.Agent.ProjectFiles;
+
+/// <summary>Records which files the cluster has put into writable directories, and brings these to new versions.
+/// A directory without a record is never changed.</summary>
+/// <param name="records">The directory for the records.</param>
+/// <param name="mounted">Knows the directories in which services write.</param>
+internal sealed class SentDirectories(string records, PathStore mounted)
+{
+    private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
+
+    /// <summary>Records the files with which a directory is about to be filled.</summary>
+    public void NoteFilling(string path, string version, byte[] archive)
+    {
+        using var tree = SharedTree.Open(path);
+        lock (LockOf(path))
+            Save(path, new SentDirectory { Inode = tree.Inode, Version = version, Files = { ListingOf(archive) } });
+    }
+
+    /// <summary>Makes the record of a directory that has all files of a version, because it was filled by an earlier
+    /// release, or was moved here.</summary>
+    public void Recognize(string path, string version, byte[] archive)
+    {
+        using var tree = SharedTree.Open(path);
+        var record = new SentDirectory { Inode = tree.Inode, Version = version, Files = { ListingOf(archive) } };
+        lock (LockOf(path))
+            if (record.Files.Values.Any(entry => entry.Content != ArchiveListing.Directory)
+                && PlanOf(path, tree, record).FindChanged() is null)
+                Save(path, record);
+    }
+
+    /// <summary>Returns null if the directory has no record.</summary>
+    /// <param name="offered">The files of a client, if the edits are wanted.</param>
+    public DirectoryFacts? Examine(string path, FileListing? offered) => With(path, (tree, record) =>
+    {
+        var plan = PlanOf(path, tree, record);
+        var facts = new DirectoryFacts { Version = VersionOf(record, path), Changed = plan.FindChanged() ?? "" };
+        if (offered is null || facts.Changed.Length > 0)
+            return facts;
+        var edits = plan.Edits(offered.Files, [""]);
+        (facts.Obstacle, facts.EditCount) = (plan.FindObstacle(edits) ?? "", edits.Count);
+        facts.Edits.Add(plan.Describe(edits).Take(FileLimits.EditsShown));
+        facts.Skipped.Add(plan.Skipped(offered.Files));
+        return facts;
+    });
+
+    public bool HasRecord(string path) => Load(path) is not null;
+
+    /// <summary>Returns whether <see cref="Update"/> may change something, so that the archive is needed.</summary>
+    public bool IsDue(string path, IReadOnlyList<string> sources, string version) =>
+        Load(path) is { } known && (known.Staging.Length > 0 || sources.Any(s => VersionOf(known, s) != version))
+        && Examine(path, null) is { Changed: "" };
+
+    /// <summary>Brings the parts of a directory that a replica mounts to a version, unless that would destroy
+    /// something.</summary>
+    public void Update(string path, IReadOnlyList<string> sources, string version, byte[] archive) =>
+        With(path, (tree, record) =>
+        {
+            var plan = PlanOf(path, tree, record);
+            var edits = plan.Edits(ListingOf(archive), [.. sources.Select(source => Within(path, source))]);
+            if (plan.FindChanged() is not null || plan.FindObstacle(edits) is not null
+                || edits.Keys.Any(tree.IsOpenForWriting))
+                return record;
+            // After a crash, the directory has neither the old version nor the new one.
+            SetVersion(path, record, sources, "");
+            var update = new DirectoryUpdate(tree, record, () => Save(path, record));
+            if (edits.Count == 0 || Edit(update, plan, edits, archive))
+                SetVersion(path, record, sources, version);
+            return record;
+        });
+
+    private static bool Edit(
+        DirectoryUpdate update, DirectoryPlan plan, IReadOnlyDictionary<string, ListedFile> edits, byte[] archive)
+    {
+        using var tar = new MemoryStream(archive);
+        bool isSwapped;
+        try
+        {
+            update.Stage(tar, edits);
+            isSwapped = update.Swap(plan.IsMounted).All(isDone => isDone);
+        }
+        catch (IOException)
+        {
+            update.End();
+            throw;
+        }
+        return update.End() && isSwapped;
+    }
+
+    private static Dictionary<string, ListedFile> ListingOf(byte[] archive)
+    {
+        using var tar = new MemoryStream(archive);
+        return ArchiveListing.Of(tar).ToDictionary(
+            entry => entry.Name, entry => new ListedFile { Content = entry.Content, Mode = entry.Mode },
+            StringComparer.Ordinal);
+    }
+
+    private static string VersionOf(SentDirectory record, string source) =>
+        record.Versions.GetValueOrDefault(source, record.Version);
+
+    private static string Within(string path, string source) => source[path.Length..].TrimStart('/');
+
+    private void SetVersion(string path, SentDirectory record, IReadOnlyList<string> sources, string version)
+    {
+        foreach (var source in sources)
+            record.Versions[source] = version;
+        Save(path, record);
+    }
+
+    private DirectoryPlan PlanOf(string path, SharedTree tree, SentDirectory record) => new(
+        record.Files, tree.ContentOf, tree.EntriesOf,
+        [
+            .. mounted.All.Where(inner => inner.Path != path && DataPaths.IsWithin(inner.Path, path))
+                .Select(inner => Within(path, inner.Path)),
+        ]);
+
+    private T? With<T>(string path, Func<SharedTree, SentDirectory, T> use) where T : class
+    {
+        lock (LockOf(path))
+        {
+            if (Load(path) is not { } record || !Directory.Exists(path))
+                return null;
+            using var tree = SharedTree.Open(path);
+            if (tree.Inode != record.Inode)
+                return null;
+            new DirectoryUpdate(tree, record, () => Save(path, record)).End();
+            return use(tree, record);
+        }
+    }
+
+    private Lock LockOf(string path) => _locks.GetOrAdd(path, _ => new Lock());
+
+    private SentDirectory? Load(string path)
+    {
+        try
+        {
+            return File.Exists(FileOf(path)) ? SentDirectory.Parser.ParseFrom(File.ReadAllBytes(FileOf(path))) : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    private void Save(string path, SentDirectory record)
+    {
+        DurableFile.MakeDirectory(records);
+        DurableFile.Write(FileOf(path), record.ToByteArray());
+    }
+
+    private string FileOf(string path) =>
+        Path.Combine(records, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path))) + ".files");
+}

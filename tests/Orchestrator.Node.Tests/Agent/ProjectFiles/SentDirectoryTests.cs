@@ -1,0 +1,268 @@
+using System.Formats.Tar;
+using System.Text;
+using Orchestrator.Agent.ProjectFiles;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Oci.Archives;
+using Xunit;
+using FileSystem = Orchestrator.Linux.FileSystem;
+
+namespace Orchestrator.Tests.Agent.ProjectFiles;
+
+/// <summary>A writable directory follows its versions, and keeps all that containers have written.</summary>
+/// <remarks>A tree is a text: "d/" is a directory, "a=1" a file with its content, and "l>a" a link.</remarks>
+public sealed class SentDirectoryTests : IDisposable
+{
+    private const string First = "a=1 b=1 d/ d/c=1 e/ e/f=1 g=1 l>a", Second = "a=2 d/ d/c=1 d/n=2 e=2 g/ g/h=2 l>e";
+
+    private readonly string _top = Directory.CreateTempSubdirectory("orc-sent-").FullName;
+
+    private string Config => $"{_top}/config";
+
+    private PathStore Mounted => new($"{_top}/mounted");
+
+    // Each use reads the records again, as a restarted agent does.
+    private SentDirectories Directories => new($"{_top}/records", Mounted);
+
+    private string RecordFile => Directory.GetFiles($"{_top}/records").Single();
+
+    public void Dispose() => FileTree.Delete(_top);
+
+    [Fact]
+    public void Changed_new_and_removed_files_arrive_and_can_be_taken_back()
+    {
+        Fill(First);
+        Write("d/own=x own=x");
+
+        var facts = Directories.Examine(Config, ListingOf(Second))!;
+        Update(Second);
+        Assert.Equal(Sorted($"{Second} d/own=x own=x"), Tree());
+        Update(First);
+
+        Assert.Equal(Sorted($"{First} d/own=x own=x"), Tree());
+        Assert.Equal(["changed a", "removed b", "new d/n", "changed e"], facts.Edits.Take(4));
+        Assert.False(Directories.IsDue(Config, [Config], First));
+    }
+
+    [Theory]
+    [InlineData("d/c", "d/c=x")]
+    [InlineData("b", "")]
+    [InlineData("b", "b>a")]
+    [InlineData("d", "d>../outside")]
+    [InlineData("", "d/n=x")]
+    [InlineData("", "d/n>../../outside/c")]
+    [InlineData("", "e/own=x")]
+    public void Nothing_is_touched_if_a_container_has_changed_a_file_or_is_in_the_way(string removed, string written)
+    {
+        Fill(First);
+        File.WriteAllText($"{Directory.CreateDirectory($"{_top}/outside").FullName}/c", "1");
+        if (removed.Length > 0)
+            Remove(removed);
+        Write(written);
+        var before = Tree();
+
+        Update(Second);
+
+        Assert.Equal(before, Tree());
+        Assert.Equal("1", File.ReadAllText(Assert.Single(Directory.GetFiles($"{_top}/outside"))));
+        var facts = Directories.Examine(Config, ListingOf(Second))!;
+        Assert.Equal((removed, removed.Length == 0), (facts.Changed, facts.Obstacle.Length > 0));
+    }
+
+    [Fact]
+    public void Files_of_containers_outlast_their_directory_and_equal_files_of_the_project()
+    {
+        Fill("a=1 d/ d/c=1");
+        Write("d/own=x same=x");
+
+        Update("a=1 same=x");
+        Update("a=2");
+
+        Assert.Equal("a=2 d/ d/own=x same=x", Tree());
+    }
+
+    [Fact]
+    public void A_new_mode_or_time_is_no_change_and_the_mode_stays()
+    {
+        Fill("a=1");
+        File.SetUnixFileMode($"{Config}/a", UnixFileMode.UserRead);
+        File.SetLastWriteTimeUtc($"{Config}/a", DateTime.UnixEpoch);
+
+        Update("a=2");
+
+        Assert.Equal(("a=2", UnixFileMode.UserRead), (Tree(), File.GetUnixFileMode($"{Config}/a")));
+    }
+
+    [Fact]
+    public void A_file_that_is_open_for_writing_is_not_replaced()
+    {
+        Fill("a=1");
+        using (File.OpenHandle($"{Config}/a", access: FileAccess.Write))
+            Update("a=2");
+        Assert.Equal("a=1", Tree());
+
+        Update("a=2");
+
+        Assert.Equal("a=2", Tree());
+    }
+
+    [Fact]
+    public void An_inner_mount_updates_only_its_part_and_one_that_began_empty_gets_nothing()
+    {
+        Fill("a=1 d/ d/c=1 db/");
+        Mounted.Note($"{Config}/db");
+        const string next = "a=2 d/ d/c=2 db/ db/row=2";
+
+        Directories.Update(Config, [$"{Config}/d"], next, Pack(next));
+        Assert.Equal("a=1 d/ d/c=2 db/", Tree());
+        Update(next);
+
+        Assert.Equal("a=2 d/ d/c=2 db/", Tree());
+        Assert.Equal(["db"], Directories.Examine(Config, ListingOf(next))!.Skipped);
+    }
+
+    [Theory]
+    [InlineData("a=1 own=x", "a=2 own=x")]
+    [InlineData("a=x", "a=x")]
+    public void A_directory_without_a_record_follows_only_if_it_has_the_files_that_were_sent(string has, string result)
+    {
+        Write(has);
+        Update("a=2");
+        Assert.Equal(has, Tree());
+
+        Directories.Recognize(Config, "a=1", Pack("a=1"));
+        Update("a=2");
+
+        Assert.Equal(result, Tree());
+    }
+
+    [Fact]
+    public void A_link_in_place_of_the_directory_is_not_followed()
+    {
+        Fill("");
+        Directory.Move(Config, $"{_top}/old");
+        Directory.CreateSymbolicLink(Config, Directory.CreateDirectory($"{_top}/outside").FullName);
+
+        Update("a=2");
+
+        Assert.Empty(Directory.GetFileSystemEntries($"{_top}/outside"));
+    }
+
+    [Theory]
+    [InlineData(First)]
+    [InlineData(Second)]
+    public void Each_version_is_reached_after_a_crash_at_any_step(string next)
+    {
+        for (var steps = 0; steps < 12; steps++)
+        {
+            FileTree.Delete(Config);
+            Fill(First);
+            CrashAfter(steps);
+            Write("d/own=x");
+
+            Update(next);
+
+            Assert.Equal(Sorted($"{next} d/own=x"), Tree());
+        }
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_write_that_reaches_a_replaced_or_removed_file_brings_it_back(string name)
+    {
+        Fill(First);
+        using (var late = File.OpenHandle($"{Config}/{name}", access: FileAccess.Write))
+        {
+            CrashAfter(int.MaxValue);
+            RandomAccess.Write(late, "x"u8, 0);
+        }
+
+        Update(Second);
+
+        Assert.Equal("x", File.ReadAllText($"{Config}/{name}"));
+        Assert.Equal(name, Directories.Examine(Config, null)!.Changed);
+    }
+
+    private static string[] Parts(string tree) => tree.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private static string Sorted(string tree) => string.Join(' ', Parts(tree).Order(StringComparer.Ordinal));
+
+    private static FileListing ListingOf(string tree)
+    {
+        var listing = new FileListing();
+        foreach (var (name, content, mode) in ArchiveListing.Of(new MemoryStream(Pack(tree))))
+            listing.Files[name] = new ListedFile { Content = content, Mode = mode };
+        return listing;
+    }
+
+    private static byte[] Pack(string tree)
+    {
+        using var tar = new MemoryStream();
+        var user = FileSystem.Status("/proc/self/.")!.Value;
+        using (var writer = new System.Formats.Tar.TarWriter(tar, leaveOpen: true))
+            foreach (var entry in Parts(tree).Select(EntryOf))
+            {
+                (entry.Uid, entry.Gid) = ((int)user.Uid, (int)user.Gid);
+                writer.WriteEntry(entry);
+            }
+        return tar.ToArray();
+    }
+
+    private static UstarTarEntry EntryOf(string part) => part.Split('=', '>') switch
+    {
+        [var name, var target] when part.Contains('>') => new(TarEntryType.SymbolicLink, name) { LinkName = target },
+        [var name, var text] =>
+            new(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(Encoding.UTF8.GetBytes(text)) },
+        _ => new(TarEntryType.Directory, part),
+    };
+
+    private void Fill(string tree)
+    {
+        Write(tree);
+        Directories.NoteFilling(Config, tree, Pack(tree));
+    }
+
+    private void Update(string tree) => Directories.Update(Config, [Config], tree, Pack(tree));
+
+    private void CrashAfter(int steps)
+    {
+        var record = SentDirectory.Parser.ParseFrom(File.ReadAllBytes(RecordFile));
+        using var tree = SharedTree.Open(Config);
+        var edits = new DirectoryPlan(record.Files, tree.ContentOf, tree.EntriesOf, [])
+            .Edits(ListingOf(Second).Files, [""]);
+        var update = new DirectoryUpdate(
+            tree, record, () => File.WriteAllBytes(RecordFile, Google.Protobuf.MessageExtensions.ToByteArray(record)));
+        update.Stage(new MemoryStream(Pack(Second)), edits);
+        Assert.All(update.Swap(_ => false).Take(steps).ToList(), Assert.True);
+    }
+
+    private void Remove(string name)
+    {
+        FileTree.Delete($"{Config}/{name}");
+        File.Delete($"{Config}/{name}");
+    }
+
+    private void Write(string tree)
+    {
+        Directory.CreateDirectory(Config);
+        foreach (var part in Parts(tree))
+            if (part.Split('>') is [var link, var target])
+                File.CreateSymbolicLink($"{Config}/{link}", target);
+            else if (part.Split('=') is [var file, var text])
+                File.WriteAllText($"{Config}/{file}", text);
+            else
+                Directory.CreateDirectory($"{Config}/{part}");
+    }
+
+    private string Tree() => Sorted(string.Join(' ', Walk(new DirectoryInfo(Config), "")));
+
+    private static IEnumerable<string> Walk(DirectoryInfo directory, string prefix) =>
+        directory.GetFileSystemInfos().SelectMany(entry => entry switch
+        {
+            { LinkTarget: { } target } => [$"{prefix}{entry.Name}>{target}"],
+            DirectoryInfo inner => Walk(inner, $"{prefix}{entry.Name}/").Prepend($"{prefix}{entry.Name}/"),
+            _ => [$"{prefix}{entry.Name}={File.ReadAllText(entry.FullName)}"],
+        });
+}
