@@ -32,6 +32,7 @@ internal static class StackChanges
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
             return obstacle;
         Unclaimed.Claim(draft, spec.Name);
+        PathFindings.Put(draft, put);
         return null;
     }
 

@@ -11,9 +11,11 @@ public static class PlacementPreview
 
     /// <summary>Returns lines for each service that would get new replicas at once. Examples are "would go to worker-1
     /// (2), worker-2" and "1 would wait: no node: 2 drained".</summary>
-    public static IReadOnlyDictionary<string, IReadOnlyList<string>> Of(ClusterState state, StackSpec spec)
+    public static IReadOnlyDictionary<string, IReadOnlyList<string>> Of(
+        ClusterState state, StackSpec spec, IEnumerable<FoundPath>? found = null)
     {
-        var change = new Change { Operations = { new Operation { PutStack = new() { Spec = spec } } } };
+        var put = new PutStack { Spec = spec, FoundPaths = { found ?? [] } };
+        var change = new Change { Operations = { new Operation { PutStack = put } } };
         var next = state.Apply(change, state.Revision + 1, state.Term).State;
         // The preview must show only replicas that would start at once. With a time of 0, scheduled runs and restarts
         // after a back-off are not due yet.

@@ -1,0 +1,26 @@
+namespace Orchestrator.Model.ProjectFiles;
+
+/// <summary>The answers of the nodes to the question what they have at the paths of a stack.</summary>
+/// <param name="ByNodeId">Lacks the nodes that have not answered.</param>
+public sealed record NodeAnswers(IReadOnlyDictionary<string, ExaminePathsResponse> ByNodeId)
+{
+    private const int NamesMost = 3;
+
+    public bool HasAnswered(Node node) => ByNodeId.ContainsKey(node.Id);
+
+    public NodePath FindingOf(Node node, string path) =>
+        ByNodeId.GetValueOrDefault(node.Id)?.Paths.GetValueOrDefault(path) ?? NodePath.PathAbsent;
+
+    /// <summary>Returns null if the node has not answered, or has an agent of an earlier release.</summary>
+    public PathFacts? FactsOf(Node node, string path) =>
+        ByNodeId.GetValueOrDefault(node.Id)?.Facts.GetValueOrDefault(path);
+
+    internal static string Names(IEnumerable<string> hostnames)
+    {
+        var names = hostnames.Order(StringComparer.Ordinal).ToList();
+        return string.Join(", ", names.Take(NamesMost))
+            + (names.Count > NamesMost ? $" and {names.Count - NamesMost} more nodes" : "");
+    }
+
+    internal static string Names(IEnumerable<Node> nodes) => Names(nodes.Select(node => node.Hostname));
+}
