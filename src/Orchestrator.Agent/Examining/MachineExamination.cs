@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Agent.Endpoints;
+using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
@@ -40,6 +41,8 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         Privileged = Environment.IsPrivilegedProcess,
         Parts = { Environment.IsPrivilegedProcess ? Parts() : [] },
         Disks = { Disks() },
+        DataInMemory = PathKinds.IsInMemory(Mounts.Containing(FileSystem.RealPath(Existing(dataDirectory))))
+            ? dataDirectory : "",
         OpenFilesMax = FileDescriptors.ReadLimit(),
         InUse = isInUse,
         Forwards = Sysctl.Read("net/ipv4/ip_forward") == "1",

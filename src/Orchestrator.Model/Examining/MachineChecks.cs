@@ -15,7 +15,7 @@ public static class MachineChecks
         List<Finding> findings =
         [
             .. Privilege(facts), .. Kernel(facts), .. Disks(facts.Disks), .. OpenFiles(facts), .. Forwarding(facts), .. ReversePaths(facts), .. Firewall(facts), .. Names(facts),
-            .. Nameless(facts, asksGateway: true), .. Nameless(facts, asksGateway: false),
+            .. Nameless(facts, asksGateway: true), .. Nameless(facts, asksGateway: false), .. DataInMemory(facts),
         ];
         foreach (var finding in findings)
             finding.Machine = machine;
@@ -51,6 +51,11 @@ public static class MachineChecks
                     + "files");
         }
     }
+
+    private static IEnumerable<Finding> DataInMemory(MachineFacts facts) => facts.DataInMemory.Length == 0 ? [] :
+        [Finding("disk",
+            $"the data directory {facts.DataInMemory} is in memory, so a reboot deletes all volumes of this machine",
+            "stop orcd, copy the directory to a disk with cp -a, and mount that disk at its path")];
 
     private static IEnumerable<Finding> Privilege(MachineFacts facts) => facts.Privileged ? [] :
         [Finding("privilege",

@@ -21,6 +21,7 @@ public static class FactsCheck
     private static void Check(MachineFacts machine)
     {
         machine.ForwardingOffIn = Short(machine.ForwardingOffIn);
+        machine.DataInMemory = Short(machine.DataInMemory);
         Replace(machine.Parts, machine.Parts.Select(p => new KernelPart { Name = Short(p.Name), Error = Short(p.Error) }));
         Replace(machine.NameServers, machine.NameServers.Select(s => new NameServerFacts { Address = Short(s.Address), Error = Short(s.Error) }));
         Replace(machine.Interfaces, machine.Interfaces.Select(i => new InterfaceFacts { Name = Short(i.Name), Strict = i.Strict }));

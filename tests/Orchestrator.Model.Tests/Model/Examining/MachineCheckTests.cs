@@ -28,6 +28,7 @@ public sealed class MachineCheckTests
         Says(f => f.Parts[0].Error = "add vxlan: not supported", "kernel: vxlan", "modprobe vxlan");
         Says(f => f.Disks[0].FreeBytes = 4L << 30, "disk", "orc image prune");
         Says(f => f.Disks[0].FreeFiles = 10, "disk", "df -i");
+        Says(f => f.DataInMemory = "/var/lib/orchestrator", "disk", "mount that disk");
         Says(
             f => f.Disks.Add(new DiskFacts { Path = "/v", Volume = "shop_data", TotalBytes = 1 << 20 }),
             "volume", "file system larger");
