@@ -139,7 +139,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private FileDeliveries DeliveriesOf(ContainerEngine engine, RegistryNode registry) => new(
         Path.Combine(options.RunDirectory, "project-files"),
-        new DeliveredPaths(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths), registry.ReadAsync);
+        new DeliveredPaths(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths),
+        new SentDirectories(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths),
+        registry.ReadAsync);
 
     private ReplicaSurroundings SurroundingsOf(
         ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, FileDeliveries files,

@@ -16,6 +16,8 @@ internal sealed record FileArchive(SentFiles Sent, StoredFiles Stored, Func<Desc
 {
     private const uint ModesWithoutSetId = 0x3ff;
 
+    private byte[]? _archive;
+
     /// <summary>Returns the path of the files within a directory into which they were unpacked.</summary>
     /// <exception cref="ContainerException">The file is a link, which a mount would follow to any file of the node.
     /// </exception>
@@ -30,7 +32,7 @@ internal sealed record FileArchive(SentFiles Sent, StoredFiles Stored, Func<Desc
     /// <exception cref="ContainerException">No node has the archive, or it is damaged.</exception>
     public async Task<string> UnpackAsync(string directory)
     {
-        using var tar = new MemoryStream(Stored.Archive.IsEmpty ? await OpenBlobAsync() : Stored.Archive.ToByteArray());
+        using var tar = new MemoryStream(await ReadAsync());
         using var root = ByteDirectory.Open(directory);
         var options = new UnpackOptions
         {
@@ -42,6 +44,10 @@ internal sealed record FileArchive(SentFiles Sent, StoredFiles Stored, Func<Desc
         new TreeUnpacker(root, options, CancellationToken.None).Unpack(tar);
         return PathIn(directory);
     }
+
+    /// <exception cref="ContainerException">No node has the archive, or it is damaged.</exception>
+    public async Task<byte[]> ReadAsync() =>
+        _archive ??= Stored.Archive.IsEmpty ? await OpenBlobAsync() : Stored.Archive.ToByteArray();
 
     private async Task<byte[]> OpenBlobAsync()
     {

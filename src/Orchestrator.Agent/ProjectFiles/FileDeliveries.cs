@@ -11,8 +11,10 @@ namespace Orchestrator.Agent.ProjectFiles;
 /// of a version share them.</summary>
 /// <param name="memory">The directory at which the tmpfs is mounted on first use.</param>
 /// <param name="paths">Manages the writable files.</param>
+/// <param name="directories">Manages the files in writable directories.</param>
 /// <param name="readBlob">Reads a blob of this or another node.</param>
-internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<Descriptor, Task<byte[]>> readBlob)
+internal sealed class FileDeliveries(
+    string memory, DeliveredPaths paths, SentDirectories directories, Func<Descriptor, Task<byte[]>> readBlob)
     : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
@@ -21,9 +23,7 @@ internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<D
 
     public DeliveredPaths Paths => paths;
 
-    public NodePath Examine(string path, Delivery delivery) => paths.IsOwn(path) ? NodePath.PathOwn
-        : delivery == Delivery.WritableFile && paths.IsRewritten(path) ? NodePath.PathRewritten
-        : DeliveredPaths.IsNew(path) ? NodePath.PathAbsent : NodePath.PathDelivered;
+    public PathSurvey Survey => new(paths, directories, readBlob);
 
     /// <summary>Provides the files of a replica until <see cref="Release"/> is called.</summary>
     /// <param name="replica">The replica.</param>
@@ -43,8 +43,7 @@ internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<D
         {
             foreach (var mount in delivered.Spec.Container.Mounts.Where(m => m.Files is not null))
             {
-                var stored = StoredFiles.Parser.ParseFrom(contents[mount.Files.Version].Content);
-                var archive = new FileArchive(mount.Files, stored, blob => readBlob(blob).WaitAsync(cancellation));
+                var archive = ArchiveOf(mount.Files, contents, cancellation);
                 mount.Source = await Task.Run(() => DeliverAsync(replica, archive), cancellation) ?? mount.Source;
             }
             return delivered;
@@ -53,6 +52,25 @@ internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<D
         {
             _turn.Release();
         }
+    }
+
+    /// <summary>Brings the writable directories of a replica to its version, as far as they are no data.</summary>
+    /// <param name="replica">The replica.</param>
+    /// <param name="contents">The answers of the servers by version.</param>
+    /// <param name="check">Makes sure that the directories are the right ones, and completes their moves.</param>
+    /// <param name="cancellation">Ends the wait for other nodes.</param>
+    /// <exception cref="ContainerException">The files cannot be fetched or written.</exception>
+    public async Task UpdateDirectoriesAsync(
+        Assignment replica, IReadOnlyDictionary<string, SecretContent> contents, Action check,
+        CancellationToken cancellation)
+    {
+        var mounts = replica.Spec.Container.Mounts.Where(mount => mount.Files?.Delivery == Delivery.WritableDirectory);
+        foreach (var ofPath in mounts.GroupBy(mount => mount.Files, mount => DataPaths.Normalize(mount.Source)))
+            await Task.Run(() =>
+            {
+                check();
+                return UpdateAsync(ArchiveOf(ofPath.Key, contents, cancellation), [.. ofPath]);
+            }, cancellation);
     }
 
     /// <summary>Removes the files that no other replica uses, unless they may hold data.</summary>
@@ -90,6 +108,26 @@ internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<D
             _users[replica.ReplicaId] = [.. SentMounts.Of(replica.Spec)];
     }
 
+    private FileArchive ArchiveOf(
+        SentFiles files, IReadOnlyDictionary<string, SecretContent> contents, CancellationToken cancellation) =>
+        new(files, StoredFiles.Parser.ParseFrom(contents[files.Version].Content),
+            blob => readBlob(blob).WaitAsync(cancellation));
+
+    private async Task UpdateAsync(FileArchive archive, List<string> sources)
+    {
+        var (path, version) = (archive.Sent.Path, archive.Sent.Version);
+        try
+        {
+            if (sources.TrueForAll(source => DataPaths.IsWithin(source, path))
+                && directories.IsDue(path, sources, version))
+                directories.Update(path, sources, version, await archive.ReadAsync());
+        }
+        catch (IOException e)
+        {
+            throw new ContainerException($"the edits in {path} cannot be written: {e.Message}", e);
+        }
+    }
+
     /// <returns>The path of a copy, or null if the mount keeps its source.</returns>
     private async Task<string?> DeliverAsync(Assignment replica, FileArchive archive)
     {
@@ -98,7 +136,11 @@ internal sealed class FileDeliveries(string memory, DeliveredPaths paths, Func<D
         {
             var hasHadData = replica.FoundVolumes.Keys.Concat(replica.SharedPaths)
                 .Any(known => DataPaths.IsWithin(known, path));
-            await paths.FillAsync(path, version, hasHadData, archive.UnpackAsync);
+            await paths.FillAsync(path, version, hasHadData, async place =>
+            {
+                await archive.UnpackAsync(place);
+                directories.NoteFilling(path, version, await archive.ReadAsync());
+            });
         }
         else if (archive.Sent.Delivery == Delivery.WritableFile)
             await paths.PlaceAsync(path, version, replica.FoundVolumes.ContainsKey(path), archive.UnpackAsync);

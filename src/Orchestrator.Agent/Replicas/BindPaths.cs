@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
@@ -13,13 +14,6 @@ namespace Orchestrator.Agent.Replicas;
 /// <param name="isAsDelivered">Returns whether a file is still as the cluster has written it.</param>
 internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivered)
 {
-    // Other file systems of FUSE and those of virtual machines are missing, because they often show a local disk.
-    private static readonly string[] s_networkFileSystems =
-    [
-        "nfs", "nfs4", "cifs", "smb3", "ceph", "lustre", "beegfs", "gpfs", "gfs2", "ocfs2", "afs", "fuse.glusterfs",
-        "fuse.ceph-fuse", "fuse.sshfs", "fuse.rclone", "fuse.s3fs", "fuse.juicefs", "fuse.mfs", "fuse.seaweedfs",
-    ];
-
     private readonly ConcurrentDictionary<(string Replica, string Path), (PathKind Kind, long SinceMs)> _seen = [];
 
     /// <summary>The kinds of all writable paths. Only single local files are read again, so this never waits for a
@@ -59,6 +53,12 @@ internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivere
             }
     }
 
+    /// <summary>Returns the single files that were written to since the replica's container was created.</summary>
+    public IEnumerable<string> FindChangedFiles(Assignment replica, long createdMs) =>
+        replica.Spec.Container.Mounts.Where(m => !m.ReadOnly).Select(DataPaths.Of).OfType<string>().Where(path =>
+            IsLocalFile(replica.ReplicaId, path)
+            && KindNow(path, PathKind.PathUnchangedFile, createdMs) == PathKind.PathChangedFile);
+
     public void Forget(string replicaId)
     {
         foreach (var key in _seen.Keys.Where(key => key.Replica == replicaId))
@@ -68,14 +68,13 @@ internal sealed class BindPaths(PathStore store, Func<string, bool> isAsDelivere
     private static PathKind KindOf(string path)
     {
         var real = FileSystem.RealPath(path);
-        return s_networkFileSystems.Contains(Mounts.Containing(real).FileSystem) ? PathKind.PathShared
-            : FileSystem.Status(real)?.Kind switch
-            {
-                FileKind.Directory => PathKind.PathLocal,
-                FileKind.Regular => PathKind.PathUnchangedFile,
-                _ => PathKind.PathShared,
-            };
+        return PathKinds.Of(Mounts.Containing(real), FileSystem.Status(real)?.Kind);
     }
+
+    // An agent that has just started has not seen the path yet, and must not wait for a file server.
+    private bool IsLocalFile(string replicaId, string path) => _seen.TryGetValue((replicaId, path), out var seen)
+        ? seen.Kind == PathKind.PathUnchangedFile
+        : !PathKinds.IsOfNetwork(Mounts.Containing(path)) && File.Exists(path);
 
     private PathKind KindNow(string path, PathKind kind, long sinceMs)
     {

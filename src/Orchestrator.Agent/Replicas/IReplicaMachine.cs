@@ -66,6 +66,9 @@ internal interface IReplicaMachine
     /// <summary>Returns whether processes of an ended container may still write to its volumes.</summary>
     bool HasProcesses(string replicaId);
 
+    /// <summary>Returns the single files that an ended container has mounted and may have written to.</summary>
+    IEnumerable<string> FindChangedFiles(Assignment replica) => [];
+
     /// <summary>Frees all resources of an ended replica except its record and its log.</summary>
     Task ReleaseAsync(Assignment replica);
 

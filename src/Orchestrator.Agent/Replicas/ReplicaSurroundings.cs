@@ -203,6 +203,7 @@ internal sealed class ReplicaSurroundings(
         var contents = await Secrets.FetchAsync(replica, report, cancellationToken);
         var files = Secrets.Make(replica, contents);
         replica = await Files.DeliverAsync(replica, contents, cancellationToken);
+        await Files.UpdateDirectoriesAsync(replica, contents, () => Paths.Check(replica), cancellationToken);
         var owners = await Owners.AwaitAsync(replica, report, cancellationToken);
         var joined = Owners.FindNetworkOwner(replica, owners);
         var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
@@ -305,6 +306,9 @@ internal sealed class ReplicaSurroundings(
             return true;
         }
     }
+
+    public IEnumerable<string> FindChangedFiles(Assignment replica) => Engine.Find(replica.ReplicaId) is { } ended
+        ? Paths.FindChangedFiles(replica, ended.Record.CreatedAtUnixMs) : [];
 
     public async Task ReleaseAsync(Assignment replica)
     {

@@ -13,10 +13,7 @@ internal sealed class NodeFilesEndpoint(FileDeliveries deliveries, RegistryNode 
 {
     // A file server may not answer, and must not block the socket.
     public override Task<ExaminePathsResponse> Examine(ExaminePathsRequest request, ServerCallContext context) =>
-        Task.Run(() => new ExaminePathsResponse
-        {
-            Paths = { request.Paths.ToDictionary(path => path.Key, path => deliveries.Examine(path.Key, path.Value)) },
-        });
+        Task.Run(() => deliveries.Survey.ExamineAsync(request));
 
     public override async Task<StoreBlobResponse> StoreBlob(
         IAsyncStreamReader<StoreBlobRequest> requests, ServerCallContext context)

@@ -73,6 +73,16 @@ public sealed class PathStoreTests : IDisposable
     }
 
     [Fact]
+    public void A_changed_file_is_found_at_the_end_even_by_a_restarted_agent()
+    {
+        var file = Path.Combine(_data, "state");
+        File.WriteAllText(file, "saved");
+
+        Assert.Equal([file], new BindPaths(_store, _ => false).FindChangedFiles(Replica(file, _data), createdMs: 1));
+        Assert.Empty(new BindPaths(_store, _ => true).FindChangedFiles(Replica(file, _data), createdMs: 1));
+    }
+
+    [Fact]
     public void The_empty_mount_point_of_a_shared_path_is_refused()
     {
         var replica = Replica(_data);
