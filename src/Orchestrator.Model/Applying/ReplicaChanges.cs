@@ -122,6 +122,7 @@ internal static class ReplicaChanges
         next.NotReadyMs = !observed.NotReady ? 0 : replica.NotReadyMs > 0 ? replica.NotReadyMs : draft.NowMs;
         draft.Put(next);
         VolumeChanges.Observed(draft, next);
+        PathFindings.Observed(draft, next);
         NetworkShares.Observed(draft, next);
         return null;
     }

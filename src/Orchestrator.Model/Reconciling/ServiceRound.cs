@@ -178,6 +178,12 @@ internal sealed partial class ServiceRound(
             VisitExchange(view, next);
             return;
         }
+        // This successor was created before the node had reported the file. The next one waits for the old replica.
+        if (!next.IsPlaced() && MayChangeFile(view))
+        {
+            view.Shut(next);
+            return;
+        }
         KeepAlone(view, next);
         if (!next.IsPlaced())
             Start(WantedOf(view, next, isNew: false, _groups.Leaving(view)));
@@ -400,7 +406,14 @@ internal sealed partial class ServiceRound(
     // Returns whether two replicas of the slot must never run at once. Replicas of an earlier version are also checked,
     // because a moved or restarted replica may still have that version.
     private bool RunsAlone(SlotView view) => service.Run is not null || service.Spec.IsFenced()
-        || view.Up.Concat(view.Going).Any(r => r.Spec.IsFenced());
+        || view.Up.Concat(view.Going).Any(r => r.Spec.IsFenced()) || MayChangeFile(view);
+
+    // A program may write its single file while it stops, and the file then ties the slot to its node. So the place of
+    // the successor is known only after that. `x-orc-volume-overlap` allows an overlap for updates, but not for moves.
+    private bool MayChangeFile(SlotView view) => view.Up.Concat(view.Going).Any(replica => replica.IsPlaced()
+        && replica.Spec.Container is { Mounts.Count: > 0 } && (!replica.Spec.VolumeOverlap || _moves.MustLeave(replica))
+        && DataPaths.Written(replica.Stack, replica.Spec, replica.Slot).Any(path =>
+            round.State.Volumes.GetValueOrDefault(path)?.On(replica.NodeId)?.Kind == PathKind.PathUnchangedFile));
 
     // Returns whether another slot of the service is moving to another node. If the old replica of a slot must stop
     // before the new one starts, slots move one after the other.

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reporting;
 
@@ -26,7 +27,7 @@ public static class ObservedCheck
     {
         var observed = report.Observed;
         var foreign = observed.Addresses.Where(a => !IsOf(state, nodeId, a.Key, a.Value)).ToList();
-        if (foreign.Count == 0 && observed.Message.Length <= ShortText.MessageMost)
+        if (foreign.Count == 0 && observed.Message.Length <= ShortText.MessageMost && observed.ChangedFiles.Count == 0)
             return report;
         foreach (var (network, address) in foreign.Where(a => state.Networks.ContainsKey(a.Key)))
             remarks.Add($"replica {report.ReplicaId}: {ShortText.Of(address, 50)} is no address of this node on network {network}");
@@ -34,6 +35,10 @@ public static class ObservedCheck
         next.Message = remarks.Within(ShortText.MessageMost, observed.Message, $"the message of replica {report.ReplicaId}");
         foreach (var (network, _) in foreign)
             next.Addresses.Remove(network);
+        next.ChangedFiles.Clear();
+        if (state.FormatLevel >= FormatLevel.Fourth && state.Replicas.TryGetValue(report.ReplicaId, out var replica))
+            next.ChangedFiles.Add(DataPaths.Written(replica.Stack, replica.Spec, replica.Slot)
+                .Intersect(observed.ChangedFiles, StringComparer.Ordinal));
         return new() { ReplicaId = report.ReplicaId, Observed = next };
     }
 
