@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Planning;
 
 namespace Orchestrator.Control.Api;
 
@@ -13,4 +14,14 @@ internal sealed record ResolvedStack(
     public IReadOnlyList<string> Parts { get; init; } = [];
 
     public bool Reverts { get; init; }
+
+    /// <summary>Returns the changes that an apply makes.</summary>
+    public IReadOnlyList<PlannedAction> Plan() =>
+    [
+        .. StackPlan.Compute(State, Spec),
+        .. Files.Edits.Select(edits => new PlannedAction
+        {
+            Verb = PlannedVerb.Update, Kind = "directory", Name = edits.Path, Fields = { edits.Lines },
+        }),
+    ];
 }

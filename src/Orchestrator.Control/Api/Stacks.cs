@@ -13,8 +13,8 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
     {
         var hints = new ImageHints([], request.FromRegistry, request.Unbuilt);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
-        var actions = StackPlan.Compute(stack.State, stack.Spec);
-        var placement = PlacementPreview.Of(stack.State, stack.Spec);
+        var actions = stack.Plan();
+        var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
         foreach (var action in actions.Where(a => a.Kind == "service"))
             action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
         return new()
@@ -75,7 +75,7 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
     public async Task<ApplyStackResponse> CommitAsync(
         ResolvedStack stack, string requestId, Caller caller, CancellationToken cancellation)
     {
-        var actions = StackPlan.Compute(stack.State, stack.Spec);
+        var actions = stack.Plan();
         caller.Actor.Call?.Action += ": " + string.Join(", ", actions.Where(a => a.Verb != PlannedVerb.Unchanged)
             .Select(a => $"{a.Verb.ToString().ToLowerInvariant()} {a.Kind} {a.Name}").DefaultIfEmpty("no changes"));
         var result = await proposals.ProposeAsync(ChangeOf(stack, requestId, caller), caller.Actor, cancellation);
@@ -92,7 +92,7 @@ internal sealed class Stacks(ReplicatedStore store, Proposals proposals, Images 
         {
             Spec = stack.Spec, Secrets = { stack.Contents }, ChecksVolumeNames = true, AppliedBy = caller.Name,
             ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
-            Parts = { stack.Parts }, Reverts = stack.Reverts,
+            Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
         };
         var made = images.RecordMade(stack.Spec.Services, stack.State);
         return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };

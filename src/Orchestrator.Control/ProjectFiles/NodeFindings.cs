@@ -3,11 +3,12 @@ using Grpc.Core;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
 using Orchestrator.Model.Building;
+using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Control.ProjectFiles;
 
-/// <summary>The answers of the nodes to the question which paths of a project they have.</summary>
-internal sealed class NodeFindings
+/// <summary>Asks the nodes what they have at the paths of a stack.</summary>
+internal static class NodeFindings
 {
     private const string Method = "/orchestrator.v1.NodeFiles/Examine";
     private const int NodesAtOnce = 64;
@@ -15,37 +16,40 @@ internal sealed class NodeFindings
     // A node that hangs must not hold up an apply. Each agent examines the paths again when it starts a replica.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
-    private readonly ConcurrentDictionary<string, ExaminePathsResponse> _answers = new(StringComparer.Ordinal);
+    // For writable paths a node reads files, and its silence may stop the apply.
+    private static readonly TimeSpan s_patienceForData = TimeSpan.FromSeconds(10);
 
-    public static async Task<NodeFindings> AskAsync(
-        NodeRelay relay, ClusterState state, ProjectOffer offer, CancellationToken cancellation)
+    /// <param name="paths">The paths about which all nodes are asked.</param>
+    /// <param name="directoriesOf">Returns the further questions for a node.</param>
+    public static async Task<NodeAnswers> AskAsync(
+        NodeRelay relay, ClusterState state, Dictionary<string, Delivery> paths,
+        Func<Node, Dictionary<string, DirectoryQuestion>> directoriesOf, CancellationToken cancellation)
     {
-        var (findings, request) = (new NodeFindings(), new ExaminePathsRequest());
-        foreach (var path in offer.Paths)
-            request.Paths[path.Path] = path.Delivery;
+        var answers = new ConcurrentDictionary<string, ExaminePathsResponse>(StringComparer.Ordinal);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        limit.CancelAfter(paths.Values.Any(way => way >= Delivery.WritableFile) ? s_patienceForData : s_patience);
         await Parallel.ForEachAsync(
-            state.Nodes.Values.Where(node => BuildNodes.FindObstacle(node) is null),
+            state.Nodes.Values.Where(node => paths.Count > 0 && BuildNodes.FindObstacle(node) is null),
             new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellation },
-            (node, _) => findings.AddAsync(relay, node, request, limit.Token));
-        return findings;
+            async (node, _) =>
+            {
+                var request = new ExaminePathsRequest { Paths = { paths }, Directories = { directoriesOf(node) } };
+                if (await AskAsync(relay, node, request, limit.Token) is { } answer)
+                    answers[node.Id] = answer;
+            });
+        return new NodeAnswers(answers);
     }
 
-    /// <summary>Returns the findings for a path by the hostnames of the nodes.</summary>
-    public Dictionary<string, NodePath> Of(string path) =>
-        _answers.ToDictionary(answer => answer.Key, answer => answer.Value.Paths.GetValueOrDefault(path));
-
-    private async ValueTask AddAsync(NodeRelay relay, Node node, ExaminePathsRequest request, CancellationToken limit)
+    private static async Task<ExaminePathsResponse?> AskAsync(
+        NodeRelay relay, Node node, ExaminePathsRequest request, CancellationToken limit)
     {
         try
         {
-            _answers[node.Hostname] =
-                await relay.AskAsync<ExaminePathsResponse>(node, Method, NodeRelay.Only(request), limit);
+            return await relay.AskAsync<ExaminePathsResponse>(node, Method, NodeRelay.Only(request), limit);
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException)
         {
-            // The decision rests on the other nodes.
+            return null;
         }
     }
 }

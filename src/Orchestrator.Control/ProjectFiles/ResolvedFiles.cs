@@ -1,4 +1,6 @@
+using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Control.ProjectFiles;
 
@@ -11,4 +13,22 @@ internal sealed class ResolvedFiles
     public List<string> Warnings { get; } = [];
 
     public ProjectAnswer Answer { get; } = new();
+
+    public void Add(string path, SendingDecision decision)
+    {
+        Warnings.AddRange(decision.Warnings);
+        Answer.Awaited.Add(decision.Awaited);
+        Answer.Missed.MergeFrom(decision.Missed);
+        if (decision.Edits.Count > 0)
+            Answer.Edits.Add(new DirectoryEdits { Path = path, Lines = { decision.Edits } });
+    }
+
+    /// <exception cref="Grpc.Core.RpcException">The user must choose the files with which a service begins.</exception>
+    public void Add(ExistingData data)
+    {
+        if (data.Errors.Count > 0)
+            throw Refusals.Precondition(string.Join('\n', data.Errors));
+        Warnings.AddRange(data.Warnings);
+        Answer.Found.Add(data.Found);
+    }
 }

@@ -21,26 +21,43 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         var resolved = new ResolvedFiles();
         var current = offer is null ? SentMounts.Current(state, spec.Name).ToList() : [];
         SentMounts.Set(spec, source => current.Find(mount => DataPaths.Of(mount) == source)?.Files);
-        if (offer is not { Paths.Count: > 0 })
-            return resolved;
-        Check(offer);
-        var asked = new ProjectOffer { Paths = { offer.Paths.Where(path => mayReadOnNodes(path.Path)) } };
-        if (state.FormatLevel < FormatLevel.Third)
+        var (offered, versions) = (offer ?? new ProjectOffer(), new DirectoryVersions(state, spec.Name, key));
+        Check(offered);
+        var paths = PathsToAsk(spec, offered, state, mayReadOnNodes);
+        var asked = offered.Paths.Where(path => paths.ContainsKey(path.Path)).ToList();
+        var answers = await NodeFindings.AskAsync(
+            relay, state, paths, node => versions.QuestionsFor(node, asked), cancellation);
+        if (state.FormatLevel >= FormatLevel.Third && offered.Paths.Count > 0)
+            Resolve(spec, offered, state, answers, versions, resolved);
+        else if (offered.Paths.Count > 0)
             resolved.Warnings.Add(LevelRules.TooEarly("sending the files beside the compose file"));
-        else
-            Resolve(spec, offer, state, await NodeFindings.AskAsync(relay, state, asked, cancellation), resolved);
-        PrivateFiles.Move(spec, mayReadOnNodes);
+        if (state.FormatLevel >= FormatLevel.Fourth)
+            resolved.Add(ExistingData.Of(state, spec, answers, paths.ContainsKey));
+        resolved.Warnings.AddRange(FleetingPaths.Warnings(state, spec, answers).Distinct(StringComparer.Ordinal));
+        if (offered.Paths.Count > 0)
+            PrivateFiles.Move(spec, mayReadOnNodes);
         return resolved;
     }
 
     /// <summary>Adds the place and the key of a large archive to the content that an agent gets.</summary>
-    public static SecretContent Complete(ClusterState state, SecretContent secret, DataKey key)
+    public static SecretContent Complete(ClusterState state, SecretContent secret, DataKey key) =>
+        new() { Version = secret.Version, Content = Open(state, secret.Version, key)!.ToByteString() };
+
+    /// <summary>Returns the files of a version as an agent needs them, or null if they cannot be decrypted.</summary>
+    public static StoredFiles? Open(ClusterState state, string version, DataKey key)
     {
-        var files = key.OpenFiles(state.Secrets[secret.Version])!;
-        if (files.Archive.IsEmpty && FileBlobs.Find(state, secret.Version) is { } blob)
+        var files = key.OpenFiles(state.Secrets[version]);
+        if (files is { Archive.IsEmpty: true } && FileBlobs.Find(state, version) is { } blob)
             (files.BlobDigest, files.BlobSize) = (blob.Digest, blob.Size);
-        return new() { Version = secret.Version, Content = files.ToByteString() };
+        return files;
     }
+
+    private static Dictionary<string, Delivery> PathsToAsk(
+        StackSpec spec, ProjectOffer offer, ClusterState state, Func<string, bool> mayReadOnNodes) =>
+        offer.Paths.Select(path => (path.Path, path.Delivery))
+            .Concat(ExistingData.PathsOf(spec).Select(path => (Path: path, Delivery: Delivery.WritableDirectory)))
+            .Where(path => state.FormatLevel >= FormatLevel.Third && mayReadOnNodes(path.Path))
+            .DistinctBy(path => path.Path).Take(FileLimits.ExaminedMost).ToDictionary(StringComparer.Ordinal);
 
     private static void Check(ProjectOffer offer)
     {
@@ -50,20 +67,30 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         foreach (var path in offer.Paths)
             if (path.Path != DataPaths.Normalize(path.Path) || path.Path.Split('/').Contains("..")
                 || !Enum.IsDefined(path.Delivery) || path.Sources.Any(source => !DataPaths.IsWithin(source, path.Path))
-                || path.Archive.Length > FileLimits.SmallBytesMost
+                || Math.Max(path.Archive.Length, path.EmptyArchive.Length) > FileLimits.SmallBytesMost
+                || !IsWithinLimits(path)
                 || (!path.Archive.IsEmpty && !path.Digest.Span.SequenceEqual(SHA256.HashData(path.Archive.Span))))
                 throw Refusals.Invalid($"files of {path.Path}: the path, the sources or the archive is invalid");
     }
 
+    private static bool IsWithinLimits(OfferedPath path) => path.SourceDigests.Count <= FileLimits.ExaminedMost
+        && path.SourceDigests.All(p => p.Value.Length == SHA256.HashSizeInBytes && path.Sources.Contains(p.Key))
+        && (path.Listing?.CalculateSize() ?? 0) <= FileLimits.ListingBytesMost;
+
     private void Resolve(
-        StackSpec spec, ProjectOffer offer, ClusterState state, NodeFindings findings, ResolvedFiles resolved)
+        StackSpec spec, ProjectOffer offer, ClusterState state, NodeAnswers answers, DirectoryVersions versions,
+        ResolvedFiles resolved)
     {
+        foreach (var path in offer.Paths)
+            versions.AcceptEmptied(path);
+        string? OfferedVersion(OfferedPath path) => versions.FindEqual(path) ?? VersionOf(state, spec.Name, path);
         var decisions = offer.Paths.Select(path => (Path: path, Decision: new Sending(
-            state, spec.Name, path, VersionOf(state, spec.Name, path), findings.Of(path.Path)).Decide())).ToList();
+            state, spec.Name, path, OfferedVersion(path), answers).Decide())).ToList();
         if (decisions.Select(d => d.Decision.Error).OfType<string>().ToList() is [_, ..] errors)
             throw Refusals.Invalid(string.Join('\n', errors));
-        SentMounts.Set(spec, source => decisions.Find(d => d.Path.Sources.Contains(source)).Decision?.Files);
-        resolved.Warnings.AddRange(decisions.SelectMany(d => d.Decision.Warnings));
+        SentMounts.Set(spec, source => decisions.Where(d => d.Path.Sources.Contains(source))
+            .Select(d => versions.FilesOf(d.Path, source, d.Decision, OfferedVersion(d.Path))).FirstOrDefault());
+        decisions.ForEach(d => resolved.Add(d.Path.Path, d.Decision));
         foreach (var (path, decision) in decisions)
             if (decision.Files is { } files && files.Version == VersionOf(state, spec.Name, path))
                 Store(spec.Name, path, files, state, resolved);
@@ -94,7 +121,10 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
             : new() { Archive = path.Archive, CreatedMs = time.GetUtcNow().ToUnixTimeMilliseconds() };
         content.Digest = path.Digest;
         if (known is null)
+        {
+            content.SourceDigests.Add(path.SourceDigests);
             resolved.Contents.Add(key().SealFiles(stack, files, content));
+        }
         if (content.Archive.IsEmpty && FileBlobs.Find(state, files.Version) is null)
             resolved.Answer.Needed.Add(path.Path);
     }

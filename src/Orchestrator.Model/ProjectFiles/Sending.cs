@@ -1,3 +1,4 @@
+using Orchestrator.Model.Validation;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.ProjectFiles;
@@ -7,34 +8,36 @@ namespace Orchestrator.Model.ProjectFiles;
 /// <param name="stack">The name of the stack.</param>
 /// <param name="offer">The path on the client.</param>
 /// <param name="version">The version of the client's files; null if it sends none.</param>
-/// <param name="nodes">The findings of the nodes that have answered, by their hostnames.</param>
-public sealed class Sending(
-    ClusterState state, string stack, OfferedPath offer, string? version, IReadOnlyDictionary<string, NodePath> nodes)
+/// <param name="answers">The answers of the nodes.</param>
+public sealed class Sending(ClusterState state, string stack, OfferedPath offer, string? version, NodeAnswers answers)
 {
-    private const int NamesMost = 3;
+    internal const string Copy = "the files of this machine are not sent there, but `orc cp` copies them";
+
+    private readonly List<NodePath> _findings =
+        [.. answers.ByNodeId.Values.Select(answer => answer.Paths.GetValueOrDefault(offer.Path))];
 
     private readonly List<MountSpec> _mounts = [.. SentMounts.Current(state, stack)];
 
-    private SentFiles? Current => _mounts.Find(mount => mount.Files?.Path == offer.Path)?.Files;
+    private SentFiles? Current => SentMounts.FilesOf(_mounts, offer.Path);
 
     private SentFiles? Seed => Current is { Delivery: Delivery.WritableDirectory } seed ? seed : null;
 
     private SentFiles? Offered =>
         version is null ? null : new() { Path = offer.Path, Delivery = offer.Delivery, Version = version };
 
-    private bool IsFilled => nodes.Values.Contains(NodePath.PathDelivered)
+    private bool IsFilled => _findings.Contains(NodePath.PathDelivered)
         || state.Volumes.GetValueOrDefault(offer.Path)?.Copies.Any(copy => copy.Filled) == true;
 
     // The client cannot know that a writable path which it lacks was a file.
-    private bool IsFilledOnce => offer.Delivery == Delivery.WritableDirectory
+    private bool IsDirectory => offer.Delivery == Delivery.WritableDirectory
         && (version is not null || Current?.Delivery != Delivery.WritableFile);
 
-    private bool IsOnSomeNode => nodes.Values.Contains(NodePath.PathOwn);
+    private bool IsOnSomeNode => _findings.Contains(NodePath.PathOwn);
 
-    private bool IsOnAllNodes => nodes.Count > 0 && nodes.Values.All(path => path == NodePath.PathOwn);
+    private bool IsOnAllNodes => _findings.Count > 0 && _findings.TrueForAll(path => path == NodePath.PathOwn);
 
     public SendingDecision Decide() => IsOnAllNodes && Current is null ? With(null)
-        : IsFilledOnce ? DecideFilling() : DecideVersion();
+        : IsDirectory ? DecideDirectory() : DecideVersion();
 
     private SendingDecision DecideVersion()
     {
@@ -47,23 +50,44 @@ public sealed class Sending(
     }
 
     // A service that has its data keeps its spec, because a new one would restart it for nothing.
-    private SendingDecision DecideFilling()
+    private SendingDecision DecideDirectory()
     {
-        if (IsFilled && (Seed is not null || _mounts.Exists(mount => DataPaths.Of(mount) == offer.Path)))
-            return With(Seed, version is null || version == Seed?.Version || IsOnSomeNode ? null : NotOverwritten);
+        var follows = state.FormatLevel >= FormatLevel.Fourth;
+        if (IsFilled && Seed is null && _mounts.Exists(mount => DataPaths.Of(mount) == offer.Path))
+            return With(null, version is null || IsOnSomeNode ? null : BeganEmpty(offer.Path));
+        if (IsFilled && Seed is not null && !follows)
+            return With(Seed, version is null || version == Seed.Version || IsOnSomeNode ? null : TooEarly);
+        if (follows && Following.Holders(state, offer).Any())
+            return Placed(new Following(state, offer, Offered, Seed, answers).Decide(NotSent));
         if (offer.Problem.Length > 0)
             return IsFilled || IsOnSomeNode ? With(Seed, NotSent) : Refused(NotSent);
-        return With(Offered ?? Seed, version is null ? null : IsFilled && !IsOnSomeNode ? NotOverwritten : Filling);
+        if (version is null || IsOnSomeNode)
+            return With(Offered ?? Seed);
+        if (IsFilled)
+            return With(Offered, $"{offer.Path} has files on the cluster, which are replaced only if they were sent "
+                + "and no container has changed one");
+        return With(Offered) with { Edits = Seed is null ? FirstFiles() : [] };
     }
+
+    private List<string> FirstFiles()
+    {
+        var plan = new DirectoryPlan(new Dictionary<string, ListedFile>(), _ => "", _ => [], []);
+        var edits = plan.Edits((offer.Listing ?? new FileListing()).Files, [""]);
+        return Following.Shortened(plan.Describe(edits), edits.Count);
+    }
+
+    private SendingDecision Placed(SendingDecision decision) => decision.Error is { } error ? Refused(error)
+        : decision with
+        {
+            Warnings = [.. With(null).Warnings, .. decision.Warnings.Select(text => $"{offer.Place}: {text}")],
+        };
 
     private string NotSent => $"{offer.Path} cannot be sent to the nodes: {offer.Problem}; to use the nodes' own path, "
         + "add `x-orc-send: false`";
 
-    private string Filling => $"services write to {offer.Path}, so a node gets these files once; later changes on this "
-        + "machine arrive only through a mount with :ro";
+    private string TooEarly => LevelRules.TooEarly($"sending the edits in {offer.Path}");
 
-    private string NotOverwritten => $"{offer.Path} already has data on the cluster, which the files of this machine "
-        + "do not overwrite; use a mount with :ro, or `orc cp`";
+    internal static string BeganEmpty(string path) => $"{path} is data on the cluster, because it began empty; {Copy}";
 
     private SendingDecision Refused(string error) => new(null, [], $"{offer.Place}: {error}");
 
@@ -82,8 +106,7 @@ public sealed class Sending(
 
     private string? Describe(NodePath finding, Func<string, string> sentence)
     {
-        var names = nodes.Where(n => n.Value == finding).Select(n => n.Key).Order(StringComparer.Ordinal).ToList();
-        return names.Count == 0 ? null : sentence(string.Join(", ", names.Take(NamesMost))
-            + (names.Count > NamesMost ? $" and {names.Count - NamesMost} more nodes" : ""));
+        var found = state.Nodes.Values.Where(node => answers.FindingOf(node, offer.Path) == finding).ToList();
+        return found.Count == 0 ? null : sentence(NodeAnswers.Names(found));
     }
 }

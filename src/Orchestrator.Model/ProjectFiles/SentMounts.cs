@@ -12,6 +12,11 @@ public static class SentMounts
     public static IEnumerable<MountSpec> Current(ClusterState state, string stack) => state.Services.Values
         .Where(s => s.Stack == stack && s is { Removing: false, Run: null }).SelectMany(s => s.Spec.Container.Mounts);
 
+    /// <summary>Returns the files that mounts have for a path. A mount of a part of it may have an earlier version, so
+    /// the mount of the whole path comes first.</summary>
+    public static SentFiles? FilesOf(IEnumerable<MountSpec> mounts, string path) =>
+        mounts.Where(mount => mount.Files?.Path == path).MinBy(mount => DataPaths.Of(mount) != path)?.Files;
+
     /// <param name="filesOf">Returns the files for the source of a mount, or null.</param>
     public static void Set(StackSpec stack, Func<string, SentFiles?> filesOf)
     {

@@ -56,7 +56,7 @@ public sealed class SendingTests
     }
 
     [Fact]
-    public void A_running_service_keeps_its_spec_when_its_filled_directory_changes_on_the_client()
+    public void A_running_service_keeps_its_spec_when_its_directory_began_empty()
     {
         _cluster.AddNode("a");
         _cluster.Apply(Specs.Service("db").Bind("/p/x"));
@@ -64,7 +64,7 @@ public sealed class SendingTests
         var decision = Decide(Delivery.WritableDirectory, "v2", NodePath.PathDelivered);
 
         Assert.Equal((null, null), (decision.Files, decision.Error));
-        Assert.Contains("do not overwrite", Assert.Single(decision.Warnings), StringComparison.Ordinal);
+        Assert.Contains("because it began empty", Assert.Single(decision.Warnings), StringComparison.Ordinal);
     }
 
     private static ServiceSpec Service(string mounts) => mounts.Split(' ').Aggregate(
@@ -77,7 +77,12 @@ public sealed class SendingTests
             Path = "/p/x", Delivery = delivery, Place = "compose.yaml:3", Problem = version is null ? "it is huge" : "",
         };
         var stack = _cluster.State.Stacks.Keys.FirstOrDefault() ?? "shop";
-        var findings = nodes.Index().ToDictionary(node => $"n{node.Index}", node => node.Item);
-        return new Sending(_cluster.State, stack, offer, version, findings).Decide();
+        var answers = new Dictionary<string, ExaminePathsResponse>();
+        foreach (var (index, finding) in nodes.Index())
+        {
+            _cluster.AddNode($"n{index}");
+            answers[$"n{index}"] = new ExaminePathsResponse { Paths = { [offer.Path] = finding } };
+        }
+        return new Sending(_cluster.State, stack, offer, version, new NodeAnswers(answers)).Decide();
     }
 }

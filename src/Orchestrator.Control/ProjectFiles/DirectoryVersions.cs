@@ -1,0 +1,64 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.ProjectFiles;
+
+/// <summary>Compares the writable directories that a client offers with the versions that a stack has now.</summary>
+internal sealed class DirectoryVersions(ClusterState state, string stack, Func<DataKey> key)
+{
+    private readonly List<MountSpec> _mounts = [.. SentMounts.Current(state, stack)];
+
+    /// <summary>Makes an emptied directory a version like any other. One that was never sent needs none.</summary>
+    public void AcceptEmptied(OfferedPath path)
+    {
+        if (!path.EmptyArchive.IsEmpty && CurrentOf(path) is not null && state.FormatLevel >= FormatLevel.Fourth)
+            (path.Archive, path.Digest) =
+                (path.EmptyArchive, ByteString.CopyFrom(SHA256.HashData(path.EmptyArchive.Span)));
+    }
+
+    /// <summary>Returns the present version if the offer differs from it at most by the owners of files. A version
+    /// whose archive is lost does not count, because this client cannot send it again.</summary>
+    public string? FindEqual(OfferedPath path) =>
+        CurrentOf(path) is { } current && IsEqual(path, path.Path, current) == true
+        && Open(current.Version) is not { Archive.IsEmpty: true, BlobDigest: "" } ? current.Version : null;
+
+    /// <summary>Returns the files for one source of a directory. Its services keep their version unless their part has
+    /// changed, so that an edit of the code does not restart the database beside it.</summary>
+    /// <param name="offered">The version of the client's files.</param>
+    public SentFiles? FilesOf(OfferedPath path, string source, SendingDecision decision, string? offered)
+    {
+        var own = _mounts.Find(mount => DataPaths.Of(mount) == source && mount.Files?.Path == path.Path)?.Files;
+        if (source == path.Path || decision.Files is not { Delivery: Delivery.WritableDirectory } files
+            || own is not { Delivery: Delivery.WritableDirectory })
+            return decision.Files;
+        var stays = files.Version != offered || decision.Skipped.Contains(source, StringComparer.Ordinal)
+            || (IsEqual(path, source, own) ?? files.Equals(CurrentOf(path)));
+        return stays ? own : files;
+    }
+
+    /// <summary>Returns the questions for a node. They name files, so only a node that has them is asked.</summary>
+    public Dictionary<string, DirectoryQuestion> QuestionsFor(Node node, IEnumerable<OfferedPath> paths) => paths
+        .Where(path => path.Delivery == Delivery.WritableDirectory
+            && Following.Holders(state, path).Any(holder => holder.Id == node.Id))
+        .ToDictionary(path => path.Path, QuestionFor, StringComparer.Ordinal);
+
+    private DirectoryQuestion QuestionFor(OfferedPath path)
+    {
+        var version = CurrentOf(path)?.Version ?? "";
+        return new DirectoryQuestion { Offered = path.Listing, Version = version, Files = Open(version) };
+    }
+
+    private SentFiles? CurrentOf(OfferedPath path) =>
+        SentMounts.FilesOf(_mounts, path.Path) is { Delivery: Delivery.WritableDirectory } files ? files : null;
+
+    /// <returns>Null if an earlier release has made the offer or the version.</returns>
+    private bool? IsEqual(OfferedPath path, string source, SentFiles files) =>
+        path.SourceDigests.TryGetValue(source, out var digest)
+        && Open(files.Version)?.SourceDigests.GetValueOrDefault(source) is { } known ? digest == known : null;
+
+    private StoredFiles? Open(string version) =>
+        state.Secrets.ContainsKey(version) ? StackFiles.Open(state, version, key()) : null;
+}

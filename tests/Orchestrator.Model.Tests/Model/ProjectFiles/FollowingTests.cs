@@ -1,0 +1,113 @@
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.ProjectFiles;
+
+/// <summary>An edit in a writable directory arrives, or the user learns why it does not.</summary>
+public sealed class FollowingTests
+{
+    private const string Config = "/p/config";
+
+    private readonly Answering _nodes = new();
+    private readonly OfferedPath _offer = new()
+    {
+        Path = Config, Delivery = Delivery.WritableDirectory, Place = "compose.yaml:3", Sources = { Config },
+        Listing = new FileListing(),
+    };
+
+    private readonly string _node;
+
+    public FollowingTests()
+    {
+        var web = Specs.Service("web").Bind(Config);
+        web.Container.Mounts[0].Files = new SentFiles { Path = Config, Delivery = _offer.Delivery, Version = "v1" };
+        var put = Specs.Put(Specs.Stack("shop", web));
+        put.PutStack.Secrets.Add(new Secret
+        {
+            Kind = SecretKind.ProjectFiles, Stack = "shop", Name = Config, Version = "v1", KeyId = "key",
+            Sealed = Google.Protobuf.ByteString.CopyFromUtf8("sealed"),
+        });
+        _nodes.Cluster.Do(put);
+        _nodes.Cluster.Settle();
+        _node = _nodes.NodeOf("web");
+    }
+
+    [Fact]
+    public void An_edit_makes_a_new_version_and_the_plan_shows_its_files()
+    {
+        Say(new DirectoryFacts { Version = "v1", Edits = { "changed a.conf" }, EditCount = 1 });
+
+        var decision = Decide("v2");
+
+        Assert.Equal("v2", decision.Files?.Version);
+        Assert.Equal(["changed a.conf"], decision.Edits);
+        Assert.Equal([$"{Config} on {_node}"], decision.Awaited);
+        Assert.Empty(decision.Warnings);
+    }
+
+    [Theory]
+    [InlineData("v1")]
+    [InlineData("v2")]
+    public void Equal_files_keep_the_version(string offered)
+    {
+        Say(new DirectoryFacts { Version = "v1" });
+
+        var decision = Decide(offered);
+
+        Assert.Equal(("v1", 0, 0), (decision.Files?.Version, decision.Warnings.Count, decision.Awaited.Count));
+    }
+
+    [Fact]
+    public void A_directory_with_a_changed_file_or_without_a_record_is_data()
+    {
+        Say(new DirectoryFacts { Version = "v1", Changed = "a.conf" });
+        var changed = Decide("v2");
+        Say(null);
+        var (unknown, unedited) = (Decide("v2"), Decide("v1"));
+
+        Assert.All([changed, unknown, unedited], decision => Assert.Equal("v1", decision.Files?.Version));
+        Assert.Contains("because a.conf was changed there", Assert.Single(changed.Warnings), StringComparison.Ordinal);
+        Assert.Contains($"is data on {_node}", Assert.Single(unknown.Warnings), StringComparison.Ordinal);
+        Assert.Empty(unedited.Warnings);
+    }
+
+    [Fact]
+    public void An_edit_that_cannot_be_sent_is_refused()
+    {
+        _nodes.Say(_node, Config, NodePath.PathDelivered, null);
+        Assert.Contains("too old", Decide("v2").Error, StringComparison.Ordinal);
+        Say(new DirectoryFacts { Version = "v1", Obstacle = "a container has made its own b", EditCount = 1 });
+        Assert.Contains("has made its own b", Decide("v2").Error, StringComparison.Ordinal);
+        _nodes.Silence(_node);
+        Assert.Contains("does not answer", Decide("v2").Error, StringComparison.Ordinal);
+        Assert.Null(Decide("v1").Error);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("a.conf", false)]
+    public void Unreadable_files_are_an_error_unless_the_directory_is_data(string changed, bool isRefused)
+    {
+        Say(new DirectoryFacts { Version = "v1", Changed = changed });
+        _offer.Problem = "it is huge";
+
+        Assert.Equal(isRefused, Decide(null).Error is not null);
+    }
+
+    [Theory]
+    [InlineData("a.conf", "was changed there")]
+    [InlineData("", "have not arrived")]
+    public void A_replica_that_runs_without_its_version_is_named(string changed, string reason)
+    {
+        Say(new DirectoryFacts { Version = "v0", Changed = changed, EditCount = 1 });
+
+        Assert.Contains(reason, Decide("v1").Missed[$"{Config} on {_node}"], StringComparison.Ordinal);
+    }
+
+    private void Say(DirectoryFacts? facts) =>
+        _nodes.Say(_node, Config, NodePath.PathDelivered, new PathFacts { Directory = facts });
+
+    private SendingDecision Decide(string? version) =>
+        new Sending(_nodes.Cluster.State, "shop", _offer, version, _nodes.Answers).Decide();
+}
