@@ -8,7 +8,7 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
     private string Project => Path.Combine(lab.Laptop, Name);
 
     [Fact]
-    public async Task Files_roll_out_and_return_and_a_writable_directory_is_filled_once()
+    public async Task Files_roll_out_and_return_and_a_directory_with_data_stays()
     {
         var large = string.Concat(Enumerable.Repeat($"key of {Name}\n", 100_000));
         await WriteAsync(
@@ -25,7 +25,7 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
         (await lab.OrcAsync("rollout", "undo", $"{Name}/web", "--wait")).Succeeded();
 
         Assert.Contains($"files of {Project}/www: changed", plan.Succeeded(), StringComparison.Ordinal);
-        Assert.Contains("/data already has data on the cluster", plan.Error, StringComparison.Ordinal);
+        Assert.Matches("/data is data on .*, because seed was changed there", plan.Error);
         Assert.Equal("twopagerow\n", updated);
         Assert.Equal($"one{large}row\n", await InsideAsync("cat /app.conf /www/*/* /data/seed; test ! -e /www/new"));
         string[] disks = [.. Lab.Servers.Concat(Lab.Agents).Select(host => $"{lab.Directory}/{host}/data")];
@@ -44,6 +44,38 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
         applied.Succeeded();
         Assert.Contains($"{Project}/word that exists on agent2;", applied.Error, StringComparison.Ordinal);
         Assert.Equal(["laptop", "laptop", "node"], (await ReadEverywhereAsync("/word")).Order());
+    }
+
+    [Fact, Slow(Part.Cluster)]
+    public async Task A_writable_directory_follows_until_a_file_is_changed_at_the_stop()
+    {
+        const string script = "trap \"test -e /conf/save && echo x >/conf/a; exit\" TERM; sleep 9999 & wait";
+        await WriteAsync($"[./conf:/conf], entrypoint: [sh, -c, '{script}']", ("conf/a", "one"), ("conf/gone", "old"));
+        (await ApplyAsync()).Succeeded();
+        await InsideAsync("printf own >/conf/own");
+        await OnLaptopAsync("printf two >conf/a; printf new >conf/b; rm conf/gone");
+
+        var applied = (await ApplyAsync()).Succeeded();
+        Assert.Matches(@"changed a\s+new b\s+removed gone", applied);
+        Assert.Equal("twonewown", await InsideAsync("cat /conf/*; touch /conf/save"));
+        await OnLaptopAsync("printf three >conf/a");
+        var failed = await ApplyAsync();
+
+        Assert.NotEqual(0, failed.ExitCode);
+        Assert.Contains("because a was changed there", failed.Error, StringComparison.Ordinal);
+        Assert.Equal("x\n", await InsideAsync("cat /conf/a"));
+    }
+
+    [Fact, Slow(Part.Cluster)]
+    public async Task A_service_runs_on_the_node_that_has_its_data()
+    {
+        await WriteAsync("[./data:/data]", ("data/row", "laptop"));
+        var script = $"mkdir -p {Project}/data; printf node >{Project}/data/row";
+        (await lab.ScriptAsync("run", "agent2", "sh", "-c", script)).Succeeded();
+
+        (await ApplyAsync()).Succeeded();
+
+        Assert.Equal("node", await InsideAsync("cat /data/row"));
     }
 
     [Fact, Slow(Part.Cluster)]

@@ -41,7 +41,12 @@ internal static class ApplyCommand
             var project = new OfferedProject(files);
             var answer = await project.ApplyAsync(session, request, cancellation);
             answer.Warnings.Add(project.WarningsFor(answer.Files));
-            return await waiting.WaitAsync(session, parse, spec.Name, Print(session, spec.Name, answer), cancellation);
+            var sent = answer.Files;
+            var code = await waiting.WaitAsync(
+                session, parse, spec.Name, Print(session, spec.Name, answer), cancellation);
+            if (code == ExitCode.Done && waiting.Waits(parse) && sent is { Awaited.Count: > 0 })
+                await OfferedProject.CheckArrivalAsync(session, request, sent, cancellation);
+            return code;
         });
     }
 

@@ -28,10 +28,11 @@ internal sealed class WaitOptions(bool waitsByDefault)
         });
     }
 
+    public bool Waits(ParseResult parse) => waitsByDefault ? !parse.GetValue(_detach) : parse.GetValue(_wait);
+
     public Task<int> WaitAsync(Session session, ParseResult parse, string stack, AppliedChange change, CancellationToken cancellation)
     {
-        var waits = waitsByDefault ? !parse.GetValue(_detach) : parse.GetValue(_wait);
-        return waits
+        return Waits(parse)
             ? new StackWait(session, stack, change, parse.GetResult(_timeout) is { Implicit: false } ? parse.GetValue(_timeout) : null, parse.GetValue(_settle)).RunAsync(cancellation)
             : Task.FromResult(ExitCode.Done);
     }

@@ -42,6 +42,24 @@ internal sealed class OfferedProject
         }
     }
 
+    /// <summary>Asks the nodes whether the edits have arrived. A program may have changed a file while it stopped, and
+    /// its node has then left the directory alone.</summary>
+    /// <exception cref="RefusedException">A service runs with other files.</exception>
+    public static async Task CheckArrivalAsync(
+        Session session, ApplyStackRequest applied, ProjectAnswer answer, CancellationToken cancellation)
+    {
+        var request = new PlanStackRequest
+        {
+            Spec = applied.Spec, Files = applied.Files, FromRegistry = { applied.FromRegistry },
+            // The images do not matter here, so they need not exist in a registry.
+            Unbuilt = { applied.Spec.Services.Select(service => service.Name) },
+        };
+        var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
+        var missed = answer.Awaited.Select(name => plan.Files?.Missed.GetValueOrDefault(name)).OfType<string>();
+        if (missed.Any())
+            throw new RefusedException(string.Join('\n', missed.Select(Text.OneLine)));
+    }
+
     /// <summary>Returns a warning for each path if the servers are of a release that takes no files.</summary>
     public IEnumerable<string> WarningsFor(ProjectAnswer? answer) => answer is not null ? []
         : Offer.Paths.Select(path =>
@@ -57,6 +75,8 @@ internal sealed class OfferedProject
         {
             if (HasFiles(path.Local, offered.Delivery))
                 Add(offered, ProjectArchive.Pack(path.Local, path.Project));
+            else if (Directory.Exists(path.Local))
+                AddEmpty(offered, path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -83,11 +103,30 @@ internal sealed class OfferedProject
         if (_archives.Values.Sum(other => (long)other.Length) + archive.Length > FileLimits.StackBytesMost)
             throw new IOException($"the stack's files have more than {Amount.Bytes(FileLimits.StackBytesMost)}");
         _archives[offered.Path] = archive;
+        if (offered.Delivery == Delivery.WritableDirectory)
+            AddListing(offered, archive);
         offered.Digest = ByteString.CopyFrom(SHA256.HashData(archive));
         if (archive.Length <= FileLimits.SmallBytesMost
             && Offer.Paths.Sum(other => other.Archive.Length) + archive.Length <= FileLimits.AllSmallBytesMost)
             offered.Archive = UnsafeByteOperations.UnsafeWrap(archive);
     }
+
+    private void AddEmpty(OfferedPath offered, ProjectPath path)
+    {
+        try
+        {
+            var archive = ProjectArchive.Pack(path.Local, path.Project);
+            offered.EmptyArchive = UnsafeByteOperations.UnsafeWrap(archive);
+            AddListing(offered, archive);
+        }
+        catch (IOException)
+        {
+            // A link to an empty directory elsewhere has nothing to send, so it is no problem.
+        }
+    }
+
+    private void AddListing(OfferedPath offered, byte[] archive) => DirectoryListing.Add(
+        offered, archive, FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0));
 
     private async Task UploadAsync(Session session, string path, CancellationToken cancellation)
     {

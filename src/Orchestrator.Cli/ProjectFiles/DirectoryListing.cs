@@ -1,0 +1,30 @@
+using System.Security.Cryptography;
+using System.Text;
+using Google.Protobuf;
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Oci.Archives;
+
+namespace Orchestrator.Cli.ProjectFiles;
+
+/// <summary>Describes the files of a writable directory, so that the cluster can tell which of them differ.</summary>
+internal static class DirectoryListing
+{
+    /// <param name="bytesLeft">The room that the request has left for a list of files.</param>
+    public static void Add(OfferedPath offered, byte[] archive, int bytesLeft)
+    {
+        using var tar = new MemoryStream(archive);
+        var (entries, listing) = (ArchiveListing.Of(tar).ToList(), new FileListing());
+        foreach (var (name, content, mode) in entries)
+            listing.Files[name] = new ListedFile { Content = content, Mode = mode };
+        if (listing.CalculateSize() <= bytesLeft)
+            offered.Listing = listing;
+        foreach (var source in offered.Sources)
+        {
+            var lines = entries.Where(entry => DataPaths.IsWithin($"{offered.Path}/{entry.Name}", source))
+                .Select(entry => FormattableString.Invariant($"{entry.Name}\0{entry.Content}\0{entry.Mode}\0"));
+            offered.SourceDigests[source] =
+                ByteString.CopyFrom(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(lines))));
+        }
+    }
+}
