@@ -108,6 +108,8 @@ internal sealed record BundleConfig(
     {
         if (Options.Privileged || Options.SeccompUnconfined)
             return null;
+        if (Options.SeccompProfile.Length == 0 && Options.Mounts.Any(mount => mount is VolumeMount { InPool: true }))
+            return SubvolumeBan.AddTo(DefaultProfile.Seccomp(capabilities));
         if (Options.SeccompProfile.Length == 0)
             return DefaultProfile.Seccomp(capabilities);
         try
