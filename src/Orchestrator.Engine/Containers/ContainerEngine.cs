@@ -28,10 +28,13 @@ public sealed class ContainerEngine : IDisposable
         _state = new RuntimeState(options);
         _keeper = new KeeperClient(options, _runtime, Reconcile, Note);
         Volumes = new(options.Volumes, options.PoolBytes) { HasEnded = id => Find(id)?.State == ContainerState.Ended };
+        StartRoom = new StartRoom(options);
         IdleGroup = new IdleGroup(_cgroups, "/" + options.IdleCgroupParent);
     }
 
     public VolumeStore Volumes { get; }
+
+    public StartRoom StartRoom { get; }
 
     public ICollection<Container> Containers => _containers.Values;
 
