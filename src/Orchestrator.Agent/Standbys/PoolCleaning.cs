@@ -43,7 +43,7 @@ internal sealed class PoolCleaning(StandbyParts parts)
             return;
         HashSet<string> bases = [.. owned.SelectMany(group => group.Bases)];
         if (DeleteOldest(bases) == 0 && isTight && orders.Spare.Keys.Except(orders.Unknown).Sum(DeleteSpare) == 0
-            && parts.Volumes.Pool.IsNearlyFull)
+            && parts.Volumes.Pool.FreeBytes < parts.Volumes.Pool.ReserveBytes)
             foreach (var group in owned)
                 GiveUpBases(group);
         parts.Volumes.Pool.Sync();

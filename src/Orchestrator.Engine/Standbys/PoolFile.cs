@@ -8,14 +8,29 @@ internal sealed class PoolFile(string directory)
 {
     private const long Mebibyte = 1 << 20, LeastBytes = 256 * Mebibyte, SpareBytes = 512 * Mebibyte;
 
+    private const long ZfsMagic = 0x2FC12FC1;
+
     private readonly string _file = directory + ".img";
+    private volatile bool _canReserve;
 
     public bool Exists => File.Exists(_file);
 
     public long Bytes => Exists ? new FileInfo(_file).Length : 0;
 
-    public static string? FindObstacle() => File.Exists("/dev/loop-control") && PoolTool.Find("losetup") is not null
-        ? null : "it has no loop devices, or no losetup";
+    /// <summary>Returns the reason why the blocks of the file are not reserved, or null.</summary>
+    public string? Warning => Exists ? WarningFor(_file, FileSystem.Space(_file).MagicType) : null;
+
+    public string? FindObstacle()
+    {
+        if (!File.Exists("/dev/loop-control") || PoolTool.Find("losetup") is null)
+            return "it has no loop devices, or no losetup";
+        return Exists || CanReserve() ? null
+            : $"its disk cannot reserve room (fallocate); mount a btrfs at {directory}, and restart the agent";
+    }
+
+    public static string? WarningFor(string file, long magicType) => magicType != ZfsMagic ? null
+        : $"{file} is on ZFS, which reserves no room for it, so a full disk stops the services with a standby; "
+            + "give its dataset a reservation, or use a zvol with btrfs as the pool";
 
     public void Create(long bytes)
     {
@@ -60,7 +75,42 @@ internal sealed class PoolFile(string directory)
     /// <summary>Reserves the blocks again that fstrim has given back.</summary>
     public void Reserve() => DurableFile.Allocate(_file, Bytes);
 
+    /// <summary>Reserves the blocks only if the disk keeps room for containers, which could not start otherwise.
+    /// </summary>
+    /// <returns>The room that the disk lacks, or 0.</returns>
+    public long TryReserve()
+    {
+        var holes = Bytes - (long)(FileSystem.Status(_file)?.AllocatedBytes ?? 0);
+        var lacking = holes + LeastBytes / 4 - (long)FileSystem.Space(_file).FreeBytes;
+        if (holes > 0 && lacking > 0)
+            return lacking;
+        Reserve();
+        return 0;
+    }
+
     public void Delete() => DurableFile.Delete(_file);
+
+    private bool CanReserve()
+    {
+        if (_canReserve)
+            return true;
+        var probe = _file + ".probe";
+        try
+        {
+            DurableFile.Allocate(probe, 1);
+            return _canReserve = true;
+        }
+        catch (LinuxException e)
+        {
+            // A full disk is no lasting obstacle.
+            return e.Errno != Errno.EOPNOTSUPP;
+        }
+        finally
+        {
+            if (File.Exists(probe))
+                File.Delete(probe);
+        }
+    }
 
     private static void BypassCache(string device)
     {

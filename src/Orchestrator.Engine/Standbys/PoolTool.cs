@@ -5,7 +5,7 @@ namespace Orchestrator.Engine.Standbys;
 /// <summary>A running program of btrfs-progs, util-linux or coreutils. Disposing it kills the program.</summary>
 internal sealed class PoolTool : IDisposable
 {
-    private const int ErrorMost = 300;
+    private const int ErrorMost = 200;
     private static readonly string[] s_places = ["/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
     private readonly Process _process;
@@ -15,7 +15,7 @@ internal sealed class PoolTool : IDisposable
     /// <exception cref="IOException">The program cannot be started.</exception>
     public PoolTool(string name, params string[] arguments)
     {
-        _name = name;
+        _name = name == "btrfs" ? $"btrfs {arguments[0]}" : name;
         var start = new ProcessStartInfo(Find(name) ?? name, arguments)
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
@@ -71,7 +71,11 @@ internal sealed class PoolTool : IDisposable
         using var errors = _process.StandardError;
         var last = "";
         while (await errors.ReadLineAsync() is { } line)
-            last = line.Length == 0 ? last : line[..Math.Min(line.Length, ErrorMost)];
+            last = line.Length == 0 ? last : Shorten(line);
         return last;
     }
+
+    // The cause comes after the path, which can be very long.
+    private static string Shorten(string line) =>
+        line.Length <= ErrorMost ? line : $"{line[..(ErrorMost / 2)]}...{line[^(ErrorMost / 2)..]}";
 }

@@ -9,10 +9,12 @@ namespace Orchestrator.Engine.Standbys;
 public sealed class VolumePool(string directory, long fixedBytes = 0)
 {
     private const long Gibibyte = 1 << 30;
+    private const string ReadOnly = "the pool has turned read-only after a failed write";
 
     private readonly PoolFile _file = new(directory);
     private readonly Lock _lock = new();
     private bool _wasOpened;
+    private volatile string? _readOnlyProblem;
 
     public string LiveDirectory => Path.Combine(directory, "live");
 
@@ -32,18 +34,23 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
     /// <summary>True if old snapshots must go.</summary>
     public bool IsTight => FreeBytes < 2 * ReserveBytes;
 
-    /// <summary>True if no snapshot is made or received.</summary>
-    public bool IsNearlyFull => FreeBytes < ReserveBytes;
+    /// <summary>The room that volumes and snapshots can have together.</summary>
+    public long UsableBytes => TotalBytes - ReserveBytes;
 
-    // Only the volumes of running services may use this room.
-    private long ReserveBytes => Math.Min(TotalBytes / 8, 10 * Gibibyte);
+    /// <summary>True if btrfs takes no writes any more, because one has failed.</summary>
+    public bool IsReadOnly => IsOpen && Mounts.Containing(FileSystem.RealPath(directory)).IsReadOnly;
+
+    public string? Warning => _file.Warning;
+
+    /// <summary>Only the volumes of running services may use this room.</summary>
+    public long ReserveBytes => Math.Min(TotalBytes / 8, 10 * Gibibyte);
 
     /// <summary>Returns the reason why this machine cannot have a pool, or null if it can.</summary>
     public string? FindObstacle() =>
         !HasKernelSupport() ? "its kernel has no btrfs"
         : PoolTool.Find("btrfs") is null ? "install btrfs-progs there, and restart the agent"
         : Btrfs.Contains(directory) || Btrfs.Contains(Path.GetDirectoryName(directory)!) ? null
-        : PoolFile.FindObstacle();
+        : _file.FindObstacle();
 
     /// <summary>Mounts the pool, and creates it if there is none.</summary>
     /// <exception cref="IOException">The machine lacks support or room.</exception>
@@ -71,6 +78,26 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
         }
     }
 
+    /// <exception cref="IOException">The pool is read-only.</exception>
+    public void CheckWritable()
+    {
+        if (IsReadOnly)
+            throw new IOException(_readOnlyProblem ?? $"{ReadOnly}, and is mounted again");
+    }
+
+    /// <summary>Mounts a read-only pool again. No container may use it.</summary>
+    /// <exception cref="IOException">The pool stays read-only or unmounted.</exception>
+    public void MountAgain()
+    {
+        lock (_lock)
+        {
+            _readOnlyProblem = IsReadOnly ? TryUnmount() : null;
+            if (_readOnlyProblem is null)
+                Open();
+            CheckWritable();
+        }
+    }
+
     public void EnsureSubvolume(string path)
     {
         lock (_lock)
@@ -90,8 +117,12 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
         catch (LinuxException)
         {
             // It may be gone already, or a container may have made subvolumes in it.
-            if (Path.Exists(path))
-                PoolTool.Run("rm", "-rf", "--", path);
+            if (!Path.Exists(path))
+                return;
+            // rm cannot delete those that are read-only.
+            foreach (var inner in Btrfs.Contains(path) ? Btrfs.SubvolumesIn(path).Where(p => p.Length > 0) : [])
+                DeleteSubvolume(Path.Combine(path, inner));
+            PoolTool.Run("rm", "-rf", "--", path);
         }
     }
 
@@ -107,23 +138,34 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
         }
     }
 
-    /// <exception cref="IOException">The data would take room that running services may need.</exception>
+    /// <exception cref="PoolFullException">The data would take room that running services may need.</exception>
     public void CheckRoom(long neededBytes = 0)
     {
         Grow(neededBytes);
         if (FreeBytes - neededBytes < ReserveBytes)
-            throw new IOException(FormattableString.Invariant($"the pool of {TotalBytes >> 20} MiB is too full; ")
+            throw new PoolFullException(FormattableString.Invariant($"the pool of {TotalBytes >> 20} MiB is too full; ")
                 + (fixedBytes > 0 ? "raise --pool-size" : "make room on its disk"));
     }
 
     public void Sync() => Btrfs.Sync(directory);
+
+    /// <summary>Waits until the kernel has freed the room of the deleted subvolumes, or the time is over.</summary>
+    public async Task AwaitFreedAsync(TimeSpan patience, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(patience);
+        Sync();
+        using var waiting = new PoolTool("btrfs", "subvolume", "sync", directory);
+        await waiting.AwaitSuccessAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Sync();
+    }
 
     /// <summary>Keeps the blocks of the file reserved, or deletes the file if the pool is empty.</summary>
     public void TendFile()
     {
         lock (_lock)
         {
-            if (!_file.Exists || !IsOpen)
+            if (!_file.Exists || !IsOpen || IsReadOnly)
                 return;
             if (new[] { LiveDirectory, HistoryDirectory }.SelectMany(Directory.EnumerateFileSystemEntries).Any())
                 _file.Reserve();
@@ -137,6 +179,17 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
         lock (_lock)
             if (_file.Exists && IsOpen)
                 Mounts.Unmount(directory);
+    }
+
+    // Without its blocks, the pool would turn read-only again at the next write.
+    private string? TryUnmount()
+    {
+        if (!_file.Exists)
+            return $"{ReadOnly}; see dmesg, and mount the file system of {directory} again";
+        if (_file.TryReserve() is > 0 and var lacking)
+            return FormattableString.Invariant($"{ReadOnly}; free {(lacking >> 20) + 1} MiB on its disk");
+        Mounts.Unmount(directory);
+        return null;
     }
 
     // The module is only looked up, because most machines never need it loaded.
