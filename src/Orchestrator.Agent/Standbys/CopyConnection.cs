@@ -3,6 +3,8 @@ using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
+using Orchestrator.Model;
+using Orchestrator.Model.Reporting;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Standbys;
@@ -11,7 +13,7 @@ namespace Orchestrator.Agent.Standbys;
 /// show their node's certificate.</summary>
 internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposable
 {
-    private const int PieceBytes = 256 << 10, FrameMost = 4 << 20, HeadBytes = sizeof(int);
+    private const int PieceBytes = 256 << 10, FrameMost = 4 << 20, HeadBytes = sizeof(int), FailureMark = -1;
 
     // btrfs sends nothing while it compares large trees.
     private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(2), s_handshake = TimeSpan.FromSeconds(10);
@@ -52,6 +54,17 @@ internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposa
 
     /// <summary>Tells that the stream is complete. The receiver keeps nothing without this mark.</summary>
     public Task EndStreamAsync(CancellationToken stop) => WriteFrameAsync(new byte[HeadBytes], stop);
+
+    /// <summary>Ends the stream with the reason why it is not complete.</summary>
+    public async Task FailStreamAsync(string error, CancellationToken stop)
+    {
+        using var limit = Limit(s_silence, stop);
+        await stream.WriteAsync(BitConverter.GetBytes(FailureMark), limit.Token);
+        await WriteAsync(new CopyAnswer { Error = error }, stop);
+    }
+
+    public static IOException Refusal(CopyAnswer answer) =>
+        new($"the owner sends no copy: {ShortText.Line(answer.Error, ShortText.MessageMost)}");
 
     /// <summary>Each piece is valid until the next one is read.</summary>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadStreamAsync(
@@ -96,10 +109,24 @@ internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposa
     private async Task<ReadOnlyMemory<byte>> ReadFrameAsync(CancellationToken stop)
     {
         using var limit = Limit(s_silence, stop);
-        await stream.ReadExactlyAsync(Buffer(HeadBytes), limit.Token);
-        if (BinaryPrimitives.ReadInt32LittleEndian(_buffer) is not (>= 0 and <= FrameMost and var length))
+        var length = await ReadLengthAsync(limit.Token);
+        if (length != FailureMark)
+            return await ReadBodyAsync(length, limit.Token);
+        var answer = await ReadBodyAsync(await ReadLengthAsync(limit.Token), limit.Token);
+        throw Refusal(CopyAnswer.Parser.ParseFrom(answer.Span));
+    }
+
+    private async Task<int> ReadLengthAsync(CancellationToken stop)
+    {
+        await stream.ReadExactlyAsync(Buffer(HeadBytes), stop);
+        return BinaryPrimitives.ReadInt32LittleEndian(_buffer);
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ReadBodyAsync(int length, CancellationToken stop)
+    {
+        if (length is < 0 or > FrameMost)
             throw new IOException("the other node has sent a frame that is too large");
-        await stream.ReadExactlyAsync(Buffer(length), limit.Token);
+        await stream.ReadExactlyAsync(Buffer(length), stop);
         return Buffer(length);
     }
 

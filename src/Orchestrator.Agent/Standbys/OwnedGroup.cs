@@ -1,3 +1,4 @@
+using Orchestrator.Engine.Standbys;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
@@ -14,6 +15,7 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
     private string? _last;
     private long _takenMs = long.MinValue;
     private Action? _abort;
+    private volatile string? _sendProblem;
 
     /// <summary>The snapshots from which the next transfer can send only the changes.</summary>
     public IReadOnlyList<string> Bases { get; private set; } = [];
@@ -34,27 +36,44 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
         _abort = standby.Dispose;
         await standby.WriteAsync(new CopyAnswer { Snapshot = snapshot }, Ended);
         foreach (var volume in request.Volumes.Where(volume => !volume.Snapshots.Contains(snapshot)))
-        {
-            var parent = ParentOf(volume);
-            using var parentPin = Parts.Snapshots.Pin(parent ?? "");
-            await Parts.Snapshots.SendAsync(
-                volume.Name, snapshot, parent, stream => standby.WriteStreamAsync(stream, Ended), Ended);
-            await standby.EndStreamAsync(Ended);
-        }
-        _abort = null;
+            await SendAsync(standby, request, volume, snapshot);
+        (_abort, _sendProblem) = (null, null);
     }
 
     // The history goes on while no standby asks for snapshots.
     protected override Task RunAsync() => RepeatAsync(async () =>
     {
         var isDue = Parts.Time.NowMs() >= _takenMs + Math.Max(AloneMs, Order.EveryMs + RetryMs);
-        Note(await StandbyParts.TryAsync(async () =>
+        var problem = await StandbyParts.TryAsync(async () =>
         {
-            await (isDue ? TakeAsync() : Task.CompletedTask);
+            Parts.Volumes.Pool.CheckWritable();
+            await (isDue || _taking.IsFaulted ? TakeAsync() : Task.CompletedTask);
             Parts.Volumes.Pool.CheckRoom();
-        }));
+        });
+        Note(problem ?? _sendProblem);
         return RetryMs;
     });
+
+    // The owner reports the failure, too, because another standby would not help.
+    private async Task SendAsync(CopyConnection standby, CopyRequest request, KnownSnapshots volume, string snapshot)
+    {
+        var parent = ParentOf(volume);
+        using var pin = Parts.Snapshots.Pin(parent ?? "");
+        try
+        {
+            await Parts.Snapshots.SendAsync(
+                volume.Name, snapshot, parent, SendFormats.For(request.ReadsHoles),
+                stream => standby.WriteStreamAsync(stream, Ended), Ended);
+        }
+        catch (PoolToolException e)
+        {
+            var problem = _sendProblem = $"volume {volume.Name} cannot be sent: {e.Message}";
+            if (request.ReadsFailures)
+                await standby.FailStreamAsync(problem, Ended);
+            throw;
+        }
+        await standby.EndStreamAsync(Ended);
+    }
 
     private string? FindUser(CopyRequest request) => !request.Unused ? null
         : Names.SelectMany(name => VolumeUsers.Of(Parts.Engine, name))
@@ -88,5 +107,6 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
                 + (Parts.Volumes.ObstacleOf(volume.Name) is { } obstacle ? $"; the last attempt failed: {obstacle}"
                     : ""));
         Parts.Volumes.Pool.Open();
+        Parts.Volumes.Pool.CheckWritable();
     }
 }

@@ -15,8 +15,8 @@ public sealed partial record PoolSnapshot(string Name, long AtMs, string Kind)
 
     private const string TimeFormat = "yyyyMMdd-HHmmss.fff";
 
-    public static string NewName(string kind = "") =>
-        DateTimeOffset.UtcNow.ToString(TimeFormat, CultureInfo.InvariantCulture) + "-"
+    public static string NewName(long atMs, string kind = "") =>
+        DateTimeOffset.FromUnixTimeMilliseconds(atMs).ToString(TimeFormat, CultureInfo.InvariantCulture) + "-"
         + (kind.Length > 0 ? kind : RandomNumberGenerator.GetHexString(4, lowercase: true));
 
     public static PoolSnapshot? Parse(string name) => NamePattern().Match(name) is { Success: true } match

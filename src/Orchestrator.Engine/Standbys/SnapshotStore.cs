@@ -4,7 +4,7 @@ namespace Orchestrator.Engine.Standbys;
 
 /// <summary>The snapshots in the pool. Those of each volume are in a subvolume of their own, which confines
 /// <c>btrfs receive</c>.</summary>
-public sealed class SnapshotStore(VolumePool pool, CopyLedger copies)
+public sealed partial class SnapshotStore(VolumePool pool, CopyLedger copies, SnapshotClock clock)
 {
     // btrfs marks a received snapshot as complete before its data is on the disk, so we need a mark of our own.
     private const string Partial = ".partial";
@@ -30,6 +30,13 @@ public sealed class SnapshotStore(VolumePool pool, CopyLedger copies)
     public bool Has(string volume, string snapshot) => PoolSnapshot.Parse(snapshot) is not null
         && Directory.Exists(PathOf(volume, snapshot)) && !File.Exists(PathOf(volume, snapshot) + Partial);
 
+    /// <summary>Returns a name with the cluster's time, which comes after all snapshots of the volumes.</summary>
+    public string NewName(IReadOnlyList<string> volumes, string kind = "")
+    {
+        var newestMs = volumes.SelectMany(List).Select(snapshot => snapshot.AtMs).DefaultIfEmpty().Max();
+        return PoolSnapshot.NewName(clock.Next(volumes[0], newestMs), kind);
+    }
+
     public void Take(string volume, string source, string snapshot)
     {
         pool.EnsureSubvolume(DirectoryOf(volume));
@@ -41,7 +48,7 @@ public sealed class SnapshotStore(VolumePool pool, CopyLedger copies)
     {
         lock (_lock)
             _pinned.Add(snapshot);
-        return new Pinned(this, snapshot);
+        return new Release(this, () => _pinned.Remove(snapshot));
     }
 
     /// <returns>False if the snapshot is in use, or is the last good copy of a standby.</returns>
@@ -80,72 +87,26 @@ public sealed class SnapshotStore(VolumePool pool, CopyLedger copies)
 
     /// <summary>Passes the changes from the parent to the snapshot to <paramref name="read"/>.</summary>
     public async Task SendAsync(
-        string volume, string snapshot, string? parent, Func<Stream, Task> read, CancellationToken cancellation)
+        string volume, string snapshot, string? parent, SendFormat format, Func<Stream, Task> read,
+        CancellationToken cancellation)
     {
         string[] from = parent is null ? [] : ["-p", PathOf(volume, parent)];
-        using var send = new PoolTool("btrfs", ["send", "-q", .. from, PathOf(volume, snapshot)]);
-        await read(send.Output);
+        string[] version = format == SendFormat.Second ? ["--proto", "2"] : [];
+        using var send = new PoolTool("btrfs", ["send", "-q", .. version, .. from, PathOf(volume, snapshot)]);
+        await (format == SendFormat.Filtered ? HoleFilter.ApplyAsync(send.Output, read, cancellation)
+            : read(send.Output));
         await send.AwaitSuccessAsync(cancellation);
-    }
-
-    /// <summary>Receives a snapshot, which is on the disk afterwards. A failure leaves nothing behind.</summary>
-    public async Task ReceiveAsync(
-        string volume, string snapshot, IAsyncEnumerable<ReadOnlyMemory<byte>> stream, CancellationToken cancellation)
-    {
-        var (directory, path) = (DirectoryOf(volume), PathOf(volume, snapshot));
-        if (Has(volume, snapshot))
-            throw new IOException($"snapshot {snapshot} of volume {volume} is here already");
-        using var pin = Pin(snapshot);
-        pool.EnsureSubvolume(directory);
-        VolumePool.DeleteSubvolume(path);
-        await File.WriteAllBytesAsync(path + Partial, [], cancellation);
-        try
-        {
-            await UnpackAsync(directory, stream, cancellation);
-            if (!Directory.Exists(path))
-                throw new IOException($"the stream did not contain snapshot {snapshot}");
-            pool.Sync();
-        }
-        catch
-        {
-            VolumePool.DeleteSubvolume(path);
-            File.Delete(path + Partial);
-            throw;
-        }
-        DurableFile.Delete(path + Partial);
-    }
-
-    private async Task UnpackAsync(
-        string directory, IAsyncEnumerable<ReadOnlyMemory<byte>> stream, CancellationToken cancellation)
-    {
-        using var receive = new PoolTool("btrfs", "receive", "-q", "-e", "--chroot", "-m", directory, directory);
-        await foreach (var piece in stream.WithCancellation(cancellation))
-        {
-            pool.CheckRoom();
-            try
-            {
-                await receive.Input.WriteAsync(piece, cancellation);
-            }
-            catch (IOException)
-            {
-                // The program has ended, and its own message says why.
-                await receive.AwaitSuccessAsync(cancellation);
-                throw;
-            }
-        }
-        await receive.Input.DisposeAsync();
-        await receive.AwaitSuccessAsync(cancellation);
     }
 
     private static List<string> Entries(string directory) => !Directory.Exists(directory) ? []
         : [.. Directory.GetFileSystemEntries(directory).Select(p => Path.GetFileName(p)).Order(StringComparer.Ordinal)];
 
-    private sealed class Pinned(SnapshotStore store, string snapshot) : IDisposable
+    private sealed class Release(SnapshotStore store, Action underLock) : IDisposable
     {
         public void Dispose()
         {
             lock (store._lock)
-                store._pinned.Remove(snapshot);
+                underLock();
         }
     }
 }

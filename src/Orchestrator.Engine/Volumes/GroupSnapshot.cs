@@ -14,8 +14,10 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
 
     /// <summary>Returns the name of snapshots that have all writes until now. It is <paramref name="last"/> if nothing
     /// has changed since that one.</summary>
+    /// <exception cref="IOException">No complete snapshot can be made.</exception>
     public async Task<string> TakeAsync(string last, CancellationToken cancellation)
     {
+        CheckComplete();
         var changed = volumes.Where(volume => !engine.Volumes.IsUnchanged(volume, last)).ToList();
         if (changed.Count == 0)
             return last;
@@ -27,13 +29,25 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
             ?? throw new IOException("the containers could not be paused for long enough to make a snapshot");
     }
 
+    // A snapshot without some files would count as a recent copy, and a failover would lose them without a word.
+    private void CheckComplete()
+    {
+        foreach (var volume in volumes)
+            if (engine.Volumes.SubvolumesIn(volume) is [var path, ..])
+                throw new IOException($"no copies are made, because volume {volume} contains the btrfs subvolume "
+                    + $"\"{path}\"; replace it by a directory, as `orc volume move {volume} NODE --stop` does");
+    }
+
     private async Task<string?> TryAsync(Func<string, Task<bool>> take)
     {
-        var (name, isGood) = (PoolSnapshot.NewName(), false);
+        var (name, isGood) = (Snapshots.NewName(volumes), false);
         try
         {
-            isGood = await take(name);
-            return isGood ? name : null;
+            if (!await take(name))
+                return null;
+            CheckComplete();
+            isGood = true;
+            return name;
         }
         finally
         {

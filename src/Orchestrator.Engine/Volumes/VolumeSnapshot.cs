@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.IO.Pipelines;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Copying;
-using Orchestrator.Engine.Standbys;
 
 namespace Orchestrator.Engine.Volumes;
 
@@ -28,8 +27,8 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     public async Task<TreeSum> WriteAsync(string arrival, Stream output, CancellationToken cancellation)
     {
         engine.Volumes.Settle(name, arrival);
-        if (engine.Volumes.IsPooled(name))
-            return await WritePooledAsync(output, cancellation);
+        if (CanUsePool && await TryWritePooledAsync(output, cancellation) is { } pooled)
+            return pooled;
         var needed = await WholeTree.RunAsync(() => DiskRoom.TakenBy(engine.Volumes.PathOf(name)));
         if (Writers.Count == 0 && (Copied is null || !needed.Times(2).Fits(engine.Volumes.Free)))
             return await WriteUnusedAsync(output, cancellation);
@@ -59,13 +58,19 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
     /// <summary>The containers that may write to the volume.</summary>
     private List<Container> Writers => [.. VolumeUsers.Writers(engine, name)];
 
-    private async Task<TreeSum> WritePooledAsync(Stream output, CancellationToken cancellation)
+    // A snapshot lacks the files of subvolumes, but the passes find them.
+    private bool CanUsePool =>
+        engine.Volumes.IsPooled(name) && !engine.Volumes.Pool.IsReadOnly && engine.Volumes.SubvolumesIn(name) is [];
+
+    private async Task<TreeSum?> TryWritePooledAsync(Stream output, CancellationToken cancellation)
     {
-        var (snapshots, snapshot) = (engine.Volumes.Snapshots, PoolSnapshot.NewName());
+        var (snapshots, snapshot) = (engine.Volumes.Snapshots, engine.Volumes.Snapshots.NewName([name]));
         try
         {
             using var pin = snapshots.Pin(snapshot);
             snapshots.Take(name, engine.Volumes.PathOf(name), snapshot);
+            if (!CanUsePool)
+                return null;
             await (Copied?.Invoke() ?? Task.CompletedTask);
             return await engine.Volumes.PackSnapshotAsync(name, snapshot, output, cancellation);
         }

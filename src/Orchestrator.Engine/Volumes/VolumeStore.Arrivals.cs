@@ -98,6 +98,28 @@ public sealed partial class VolumeStore
         Discard(Aside(arrival, Arrived));
     }
 
+    /// <summary>Returns the names of the complete copies that have not become a volume.</summary>
+    public IReadOnlyList<string> ListArrivals() => [.. ArrivedDirectories().Select(ArrivalIn).OfType<string>()];
+
+    /// <summary>Deletes a copy that <see cref="ListArrivals"/> has returned.</summary>
+    public void DeleteArrival(string arrival)
+    {
+        foreach (var directory in ArrivedDirectories().Where(directory => ArrivalIn(directory) == arrival))
+        {
+            // The subvolume in a pool that is not mounted would stay for ever.
+            if (SubvolumeIn(directory) is not null && Pool.Exists)
+                Pool.Open();
+            var removed = Aside(Guid.NewGuid().ToString("N"), Removed);
+            DurableFile.Rename(directory, removed);
+            Discard(removed);
+        }
+    }
+
+    private string[] ArrivedDirectories() => Directory.GetDirectories(root, ".*." + Arrived);
+
+    // Earlier releases named the directory after the volume, so only the record has the name.
+    private static string? ArrivalIn(string directory) => VolumeInfo.Load(directory).Arrival;
+
     /// <summary>Deletes the unfinished copies and half-deleted volumes that a killed agent has left. Complete copies
     /// stay, because the cluster may need them.</summary>
     /// <returns>Completes when the directories are deleted. Copies that begin after this method has returned are not

@@ -23,12 +23,18 @@ public sealed partial class VolumeStore
 
     public CopyLedger Copies { get; } = new(Path.Combine(root, ".copies"));
 
-    public SnapshotStore Snapshots => LazyInitializer.EnsureInitialized(ref _snapshots, () => new(Pool, Copies));
+    public SnapshotClock Clock { get; init; } = new(Path.Combine(root, ".clock"), TimeProvider.System);
+
+    public SnapshotStore Snapshots =>
+        LazyInitializer.EnsureInitialized(ref _snapshots, () => new SnapshotStore(Pool, Copies, Clock));
 
     /// <summary>Returns whether a container has ended. It is false for a container that is still being made.</summary>
     internal Func<string, bool> HasEnded { private get; init; } = _ => false;
 
     public bool IsPooled(string name) => !PathStore.IsPath(name) && SubvolumeIn(DirectoryOf(name)) is not null;
+
+    /// <summary>Returns the paths of subvolumes that containers have made. No snapshot has their files.</summary>
+    public IReadOnlyList<string> SubvolumesIn(string name) => IsPooled(name) ? Btrfs.SubvolumesIn(PathOf(name)) : [];
 
     /// <summary>Returns the reason why the volume did not move into the pool when its last container was made.
     /// </summary>
@@ -80,7 +86,7 @@ public sealed partial class VolumeStore
         if (!Snapshots.Has(name, snapshot) || !IsSame())
             return false;
         Pool.Sync();
-        return IsSame();
+        return IsSame() && SubvolumesIn(name) is [];
     }
 
     /// <summary>Removes the files of a volume whose standby was promoted. If they have changed since the promoted
@@ -118,6 +124,7 @@ public sealed partial class VolumeStore
     {
         if (Pool.Exists)
             Pool.Open();
+        CheckWritable(name);
         if (!Directory.Exists(PathOf(name)))
             throw new ContainerException($"the files of volume {name} are missing in {Pool.LiveDirectory}; mount the "
                 + $"pool, or continue with the standby by `orc volume failover {name}`");
@@ -125,8 +132,42 @@ public sealed partial class VolumeStore
 
     private void KeepAs(string kind, string name)
     {
-        if (IsPooled(name) && Directory.Exists(PathOf(name)))
-            Snapshots.Take(name, PathOf(name), PoolSnapshot.NewName(kind));
+        if (!IsPooled(name) || !Directory.Exists(PathOf(name)))
+            return;
+        var plain = NewTemporary();
+        try
+        {
+            var source = SubvolumesIn(name) is [] ? PathOf(name) : CopyWithSubvolumes(name, plain);
+            Snapshots.Take(name, source, Snapshots.NewName([name], kind));
+        }
+        finally
+        {
+            Discard(plain);
+        }
+    }
+
+    // The copy has directories in place of the subvolumes, and shares its blocks with the volume.
+    private string CopyWithSubvolumes(string name, string directory)
+    {
+        var copy = LinkSubvolume(directory);
+        Pool.EnsureSubvolume(copy);
+        CopyFiles(name, copy);
+        return copy;
+    }
+
+    private void CopyFiles(string name, string target) =>
+        PoolTool.Run("cp", "--archive", "--reflink=auto", "--no-target-directory", "--", PathOf(name), target);
+
+    private void CheckWritable(string name)
+    {
+        try
+        {
+            Pool.CheckWritable();
+        }
+        catch (IOException e)
+        {
+            throw new ContainerException($"volume {name}: {e.Message}; or run `orc volume failover {name}`", e);
+        }
     }
 
     /// <returns>The directory of the arrival, or null if it is no promotion, or this node lacks its copy.</returns>
@@ -149,7 +190,7 @@ public sealed partial class VolumeStore
         {
             _obstacles.TryRemove(name, out _);
             var target = IsUsed(name) ? throw new IOException(InUse) : MakeRoom(name, other, intoPool);
-            PoolTool.Run("cp", "--archive", "--reflink=auto", "--no-target-directory", "--", PathOf(name), target);
+            CopyFiles(name, target);
             DurableFile.FlushFileSystem(target);
             FileSystem.Exchange(Path.Combine(other, "_data"), Path.Combine(DirectoryOf(name), "_data"));
             DurableFile.FlushDirectory(DirectoryOf(name));

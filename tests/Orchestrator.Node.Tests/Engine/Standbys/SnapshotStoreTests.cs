@@ -99,7 +99,7 @@ public sealed class SnapshotStoreTests : IDisposable
         using var file = MemoryMappedFile.CreateFromFile(Path.Combine(_owner.PathOf(Name), "text"));
         using var view = file.CreateViewAccessor();
         view.Write(0, (byte)'a');
-        var snapshot = PoolSnapshot.NewName();
+        var snapshot = _owner.Snapshots.NewName([Name]);
         _owner.Snapshots.Take(Name, _owner.PathOf(Name), snapshot);
         Assert.True(_owner.IsUnchanged(Name, snapshot));
 
@@ -149,10 +149,11 @@ public sealed class SnapshotStoreTests : IDisposable
     private async Task<(string Snapshot, byte[] Stream)> WriteAsync(string text, string? parent)
     {
         await File.WriteAllTextAsync(Path.Combine(_owner.PathOf(Name), "text"), text, Stop);
-        var snapshot = PoolSnapshot.NewName();
+        var snapshot = _owner.Snapshots.NewName([Name]);
         using var stream = new MemoryStream();
         _owner.Snapshots.Take(Name, _owner.PathOf(Name), snapshot);
-        await _owner.Snapshots.SendAsync(Name, snapshot, parent, sent => sent.CopyToAsync(stream, Stop), Stop);
+        await _owner.Snapshots.SendAsync(
+            Name, snapshot, parent, SendFormat.Plain, sent => sent.CopyToAsync(stream, Stop), Stop);
         return (snapshot, stream.ToArray());
     }
 }
