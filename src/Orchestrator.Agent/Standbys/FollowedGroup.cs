@@ -3,7 +3,6 @@ using Orchestrator.Engine.Standbys;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Standbys;
 
 namespace Orchestrator.Agent.Standbys;
@@ -16,6 +15,7 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     private const long StuckMs = 300_000;
     private const int FailuresMost = 3;
 
+    private readonly CopyRoom _room = new(parts.Volumes);
     private CopyConnection? _owner;
     private volatile Received? _received;
     private IReadOnlyList<ImagePull> _pulled = [];
@@ -23,6 +23,9 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     private int _failures, _rejected;
     private long _bytes, _goodMs = parts.Time.NowMs();
     private bool _isStuck;
+
+    /// <summary>The room that old snapshots must make for the next copy.</summary>
+    public long WantedBytes => _room.WantedBytes;
 
     /// <summary>Adds what only this process knows to the report on a volume.</summary>
     public void Describe(PooledVolume volume)
@@ -73,17 +76,23 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     private async Task CopyAsync(StandbyOrder order)
     {
         Parts.Volumes.Pool.Open();
-        var request = new CopyRequest { Unused = order.Handover > 0, Volumes = { order.Volumes.Select(Known) } };
+        Parts.Volumes.Pool.CheckWritable();
+        var request = new CopyRequest
+        {
+            Unused = order.Handover > 0, Volumes = { order.Volumes.Select(Known) },
+            ReadsFailures = true, ReadsHoles = SendFormats.ReadsHoles,
+        };
         var owner = _owner ??= await ConnectAsync(order);
         var asked = Parts.Now();
         await owner.WriteAsync(request, Ended);
         var answer = await owner.ReadAsync(CopyAnswer.Parser, Ended);
         if (answer.Error.Length > 0)
-            throw new IOException($"the owner sends no copy: {ShortText.Line(answer.Error, ShortText.MessageMost)}");
+            throw CopyConnection.Refusal(answer);
         using var pin = Parts.Snapshots.Pin(answer.Snapshot);
         foreach (var volume in request.Volumes.Where(volume => !volume.Snapshots.Contains(answer.Snapshot)))
             await ReceiveAsync(owner, volume.Name, answer.Snapshot);
         Commit(order, answer.Snapshot, asked.ClusterMs);
+        _room.Forget();
         (_received, _rejected) = (new(answer.Snapshot, asked, order.Handover), 0);
     }
 
@@ -111,6 +120,7 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     private async Task ReceiveAsync(CopyConnection owner, string volume, string snapshot)
     {
         var stream = owner.ReadStreamAsync(count => Interlocked.Add(ref _bytes, count), Ended);
+        var (bytes, roomBytes) = (_bytes, Parts.Volumes.Pool.FreeBytes - Parts.Volumes.Pool.ReserveBytes);
         try
         {
             if (Parts.Snapshots.Has(volume, snapshot))
@@ -121,6 +131,11 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
         catch (PoolToolException)
         {
             _rejected++;
+            throw;
+        }
+        catch (PoolFullException)
+        {
+            await _room.MeasureAsync(Math.Max(_bytes - bytes, roomBytes), stream);
             throw;
         }
     }

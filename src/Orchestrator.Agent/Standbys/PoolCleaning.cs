@@ -36,14 +36,19 @@ internal sealed class PoolCleaning(StandbyParts parts)
 
     /// <summary>Deletes a few snapshots if room is short. The kernel frees it later, so the next call goes
     /// on.</summary>
-    public void MakeRoom(StandbyOrders orders, IReadOnlyList<OwnedGroup> owned)
+    /// <param name="orders">The leader's orders.</param>
+    /// <param name="owned">The groups whose next transfers need some snapshots.</param>
+    /// <param name="wantedBytes">The room for copies that are known to fit. Other unfinished copies displace nothing.
+    /// </param>
+    public void MakeRoom(StandbyOrders orders, IReadOnlyList<OwnedGroup> owned, long wantedBytes)
     {
-        var isTight = parts.Volumes.Pool.IsTight;
-        if (!isTight && !IsOverBudget())
+        var (freeBytes, reserveBytes) = (Snapshots.SettledFreeBytes, parts.Volumes.Pool.ReserveBytes);
+        var isTight = freeBytes < reserveBytes + Math.Max(reserveBytes, wantedBytes + wantedBytes / 8);
+        if (!isTight && !IsOverBudget(freeBytes - parts.Volumes.Pool.FreeBytes))
             return;
         HashSet<string> bases = [.. owned.SelectMany(group => group.Bases)];
         if (DeleteOldest(bases) == 0 && isTight && orders.Spare.Keys.Except(orders.Unknown).Sum(DeleteSpare) == 0
-            && parts.Volumes.Pool.FreeBytes < parts.Volumes.Pool.ReserveBytes)
+            && freeBytes < reserveBytes)
             foreach (var group in owned)
                 GiveUpBases(group);
         parts.Volumes.Pool.Sync();
@@ -51,7 +56,9 @@ internal sealed class PoolCleaning(StandbyParts parts)
 
     private void Thin(string volume, long keepMs, HashSet<string> bases)
     {
-        var (all, nowMs) = (Snapshots.List(volume), parts.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var all = Snapshots.List(volume);
+        // The names are ahead of the clock after it has stepped back.
+        var nowMs = all.Select(snapshot => snapshot.AtMs).Append(parts.Volumes.Clock.NowMs).Max();
         var regular = all.Where(snapshot => snapshot.Kind.Length == 0).ToList();
         var thinned = from pair in regular.Zip(regular.Skip(1))
                       where !SnapshotThinning.Stays(pair.First.AtMs, pair.Second.AtMs, nowMs, keepMs)
@@ -92,9 +99,9 @@ internal sealed class PoolCleaning(StandbyParts parts)
         snapshots.Count(snapshot => Snapshots.Delete(volume, snapshot.Name));
 
     // A file that grows would otherwise fill the disk with the history of a small, busy volume.
-    private bool IsOverBudget()
+    private bool IsOverBudget(long unfinishedBytes)
     {
-        bool IsOver() => parts.Volumes.Pool.TakenBytes > FreeOfChargeBytes + DataFactor * _data.Bytes;
+        bool IsOver() => parts.Volumes.Pool.TakenBytes - unfinishedBytes > FreeOfChargeBytes + DataFactor * _data.Bytes;
         if (!IsOver() || parts.Time.NowMs() - _data.AtMs < MeasureMs)
             return false;
         _data.AtMs = parts.Time.NowMs();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
+using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Standbys;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
@@ -11,7 +12,8 @@ namespace Orchestrator.Agent.Standbys;
 /// its own loops, so that a slow pool delays no heartbeat.</summary>
 internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
 {
-    private const int GrowMs = 250, RoomMs = 1000, ThinMs = 5000, TendMs = 60_000, ReportMs = 1000;
+    private const int GrowMs = 250, RoomMs = 1000, ThinMs = 5000, TendMs = 60_000, ReportMs = 1000, WatchMs = 5000;
+    private const long DriftMsMax = 10_000;
 
     private readonly Channel<bool> _ordered = NewSignal(), _changed = NewSignal();
     private readonly ConcurrentDictionary<string, string> _troubles = new(StringComparer.Ordinal);
@@ -19,41 +21,79 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
     private volatile IReadOnlyList<OwnedGroup> _owned = [];
     private volatile IReadOnlyList<FollowedGroup> _followed = [];
     private volatile IReadOnlyList<PooledVolume> _stored = [];
+    private volatile IReadOnlyList<string> _arrivals = [];
+    private volatile string? _obstacle, _warning;
+    private volatile bool _isReadOnly;
 
-    public IEnumerable<string> Troubles => _troubles.Values.Distinct().Select(text => $"the pool fails: {text}");
+    public IEnumerable<string> Troubles => _troubles.Values.Distinct().Select(text => $"the pool fails: {text}")
+        .Concat(_warning is { } warning ? [warning] : []);
 
     /// <summary>The digests of the images that this node needs after a failover.</summary>
     public IEnumerable<string> Images => _orders.Followed.SelectMany(o => o.Images).Select(image => image.ImageDigest);
 
     public void Apply(StandbyOrders orders)
     {
+        SetClock(orders, long.MaxValue);
         _orders = orders;
         _ordered.Writer.TryWrite(true);
     }
 
-    public StandbyReport Report() => new() { Volumes = { _stored.Select(Describe) } };
+    public StandbyReport Report() =>
+        new() { Volumes = { _stored.Select(Describe) }, Obstacle = _obstacle ?? "", Arrivals = { _arrivals } };
 
     /// <summary>Runs until it is cancelled. Only <paramref name="user"/> may connect to the socket.</summary>
     public async Task RunAsync(string socketPath, uint user, CancellationToken stop)
     {
+        var arrivals = new ArrivalCleaning(parts.Volumes, parts.Time);
+        await Task.WhenAll(
+            RepeatAsync("disks", WatchMs, () => Task.Run(ReadObstacle, stop), null, stop),
+            RepeatAsync("arrivals", WatchMs, () => Task.Run(() => TendArrivals(arrivals), stop), null, stop),
+            RunPoolAsync(socketPath, user, stop));
+    }
+
+    private async Task RunPoolAsync(string socketPath, uint user, CancellationToken stop)
+    {
         var (pool, cleaning) = (parts.Volumes.Pool, new PoolCleaning(parts));
         var server = new CopyServer(parts, () => _owned);
+        var recovery = new PoolRecovery(parts.Engine);
         // Most nodes never have such a volume, and need none of the loops.
-        if (!pool.Exists)
-            await _ordered.Reader.WaitToReadAsync(stop);
+        while (!pool.Exists && _orders is { Owned: [], Followed: [] })
+            await _ordered.Reader.ReadAsync(stop);
         await Task.WhenAll(
             RepeatAsync("serve", ThinMs, () => server.RunAsync(socketPath, user, stop), null, stop),
             RepeatAsync("orders", ReportMs, FollowOrdersAsync, _ordered, stop),
             RepeatAsync("report", ReportMs, () => Task.Run(ReadStored, stop), _changed, stop),
             TendAsync("grow", GrowMs, () => pool.Grow(), stop), TendAsync("file", TendMs, pool.TendFile, stop),
-            TendAsync("room", RoomMs, () => cleaning.MakeRoom(_orders, _owned), stop),
+            TendAsync("room", RoomMs, () => cleaning.MakeRoom(_orders, _owned, WantedBytes), stop),
+            TendAsync("clock", RoomMs, parts.Volumes.Clock.Save, stop),
+            RepeatAsync("mount", RoomMs, () => RecoverAsync(recovery, stop), null, stop),
             TendAsync("thin", ThinMs, () => cleaning.Thin(_orders, _owned), stop));
         await Task.WhenAll(_owned.Concat<GroupWorker>(_followed).Select(worker => worker.DisposeAsync().AsTask()));
         stop.ThrowIfCancellationRequested();
     }
 
+    private long WantedBytes => _followed.Select(group => group.WantedBytes).DefaultIfEmpty().Max();
+
     private Task TendAsync(string name, int periodMs, Action step, CancellationToken stop) => RepeatAsync(
-        name, periodMs, () => parts.Volumes.Pool.IsOpen ? Task.Run(step, stop) : Task.CompletedTask, null, stop);
+        name, periodMs, () => IsWritable ? Task.Run(step, stop) : Task.CompletedTask, null, stop);
+
+    private bool IsWritable => parts.Volumes.Pool.IsOpen && !_isReadOnly;
+
+    private async Task RecoverAsync(PoolRecovery recovery, CancellationToken stop)
+    {
+        _isReadOnly = parts.Volumes.Pool.IsReadOnly;
+        if (await recovery.RunAsync(stop))
+            parts.Logger.LogWarning("the pool had turned read-only; its containers were killed, and it works again");
+    }
+
+    private void ReadObstacle() => _obstacle = parts.Engine.StartRoom.FindObstacle()
+        ?? (_isReadOnly ? "its pool has turned read-only" : null);
+
+    private void TendArrivals(ArrivalCleaning cleaning)
+    {
+        cleaning.Run(_orders);
+        _arrivals = [.. parts.Volumes.ListArrivals().Order(StringComparer.Ordinal).Take(StandbyCheck.ArrivalsMost)];
+    }
 
     private async Task RepeatAsync(
         string name, int periodMs, Func<Task> step, Channel<bool>? signal, CancellationToken stop)
@@ -78,11 +118,21 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
     private async Task FollowOrdersAsync()
     {
         var orders = _orders;
+        // A large step comes from a new leader, for whose times the old offset does not hold.
+        SetClock(orders, DriftMsMax);
         _followed = await UpdateAsync(_followed, orders.Followed, order => new(parts, order, NoteChange));
         _owned = await UpdateAsync(_owned, orders.Owned, order => new(parts, order));
         foreach (var retired in orders.Retired)
             parts.Volumes.Retire(retired.Name, retired.Arrival, retired.Snapshot);
         NoteChange();
+    }
+
+    private void SetClock(StandbyOrders orders, long stepMsMax)
+    {
+        var clusterMs = parts.Now().ClusterMs;
+        var wallMs = clusterMs + orders.ClockOffsetMs;
+        if (orders.HasClockOffsetMs && clusterMs != 0 && Math.Abs(wallMs - parts.Volumes.Clock.NowMs) <= stepMsMax)
+            parts.Volumes.Clock.Set(wallMs);
     }
 
     // Old workers end first, so that none of them can record a copy after its successor.
@@ -108,6 +158,8 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
 
     private void ReadStored()
     {
+        ReadObstacle();
+        _warning = parts.Volumes.Pool.Warning;
         var names = _owned.Concat<GroupWorker>(_followed).SelectMany(w => w.Names).Union(parts.Snapshots.Volumes);
         _stored = [.. names.Take(StandbyCheck.VolumesMost).Select(Read)];
         reportChanged();
