@@ -17,6 +17,7 @@ internal sealed class EngineLab : IAsyncDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("orc-engine-").FullName;
     private readonly string _cgroup = $"orc-test-{Guid.NewGuid():N}";
     private int _ids;
+    private long _poolBytes;
     private string _runtime = RuntimePath ?? "";
 
     private EngineLab() => Image = MakeImage();
@@ -28,7 +29,7 @@ internal sealed class EngineLab : IAsyncDisposable
     public static string? RuntimePath { get; } = FindRuntime();
 
     /// <summary>Skips the test if root privileges or the needed programs are missing.</summary>
-    public static async Task<EngineLab> OpenAsync()
+    public static async Task<EngineLab> OpenAsync(long poolBytes = 0)
     {
         if (!Environment.IsPrivilegedProcess)
             Assert.Skip("needs root");
@@ -36,12 +37,16 @@ internal sealed class EngineLab : IAsyncDisposable
             Assert.Skip("needs orc-runtime: publish it to out/bin or name it in ORC_RUNTIME");
         if (!File.Exists("/bin/busybox"))
             Assert.Skip("needs /bin/busybox (busybox-static)");
-        var lab = new EngineLab();
+        var lab = new EngineLab { _poolBytes = poolBytes };
         lab.Engine = await ContainerEngine.OpenAsync(lab.Options);
         return lab;
     }
 
-    public EngineOptions Options => new(Path.Combine(_directory, "data"), Path.Combine(_directory, "run"), _runtime, _cgroup);
+    public EngineOptions Options =>
+        new(Path.Combine(_directory, "data"), Path.Combine(_directory, "run"), _runtime, _cgroup)
+        {
+            PoolBytes = _poolBytes,
+        };
 
     /// <summary>Replaces the runtime's program file by another one, as an upgrade does.</summary>
     public void ReplaceRuntime()
@@ -108,6 +113,7 @@ internal sealed class EngineLab : IAsyncDisposable
     {
         foreach (var container in Engine.Containers.ToList())
             await Engine.RemoveAsync(container);
+        Engine.Volumes.Pool.Close();
         var keeper = Engine.KeeperPid;
         Engine.Dispose();
         using (var pidFd = Processes.OpenPidFd(keeper))
