@@ -4,6 +4,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Model;
 using Orchestrator.Tests.Engine.Containers;
+using Orchestrator.Tests.Engine.Standbys;
 using Orchestrator.Transport;
 using Xunit;
 
@@ -26,11 +27,33 @@ public sealed class CopyServerTests
         Assert.ThrowsAsync<System.Security.Authentication.AuthenticationException>(
             () => AskAsync("other", "standby", 7));
 
+    [Fact]
+    public async Task Both_nodes_know_why_a_stream_has_failed()
+    {
+        await using var lab = await PoolLab.OpenAsync();
+        lab.Engine.Volumes.CreatePooled("data");
+        SendStreamTests.MakeLongPath(lab.Engine.Volumes, "data");
+
+        await AskAsync(lab, "owner", "standby", 7, async (owner, owned) =>
+        {
+            var failure = await Assert.ThrowsAsync<IOException>(
+                async () => await owner.ReadStreamAsync(_ => { }, TestContext.Current.CancellationToken).CountAsync());
+            Assert.EndsWith("File name too long", failure.Message);
+            await Wait.UntilAsync(() => owned.Problem?.Contains("File name too long") == true);
+        });
+    }
+
     private Credentials Node(string id) => _authority.Issue(Role.Agent, id, DateTimeOffset.UtcNow);
 
     private async Task<string> AskAsync(string answering, string caller, ulong epoch)
     {
         await using var lab = await EngineLab.OpenAsync();
+        return await AskAsync(lab, answering, caller, epoch, (_, _) => Task.CompletedTask);
+    }
+
+    private async Task<string> AskAsync(
+        EngineLab lab, string answering, string caller, ulong epoch, Func<CopyConnection, OwnedGroup, Task> goOn)
+    {
         using var stop = new CancellationTokenSource(Wait.Limit);
         var parts = new StandbyParts(lab.Engine, TimeProvider.System, NullLogger.Instance)
         {
@@ -39,6 +62,7 @@ public sealed class CopyServerTests
         var order =
             new StandbyOrder { PeerId = "standby", Volumes = { new OrderedVolume { Name = "data", Epoch = 7 } } };
         await using var owned = new OwnedGroup(parts, order);
+        owned.Start();
         var path = Path.Combine(lab.Options.RunDirectory, "copies.sock");
         _ = new CopyServer(parts, () => [owned]).RunAsync(path, 0, stop.Token);
         try
@@ -47,9 +71,11 @@ public sealed class CopyServerTests
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), stop.Token);
             using var owner = await CopyConnection.ConnectAsync(
                 new NetworkStream(socket), Node(caller), "owner", stop.Token);
-            await owner.WriteAsync(
-                new CopyRequest { Volumes = { new KnownSnapshots { Name = "data", Epoch = epoch } } }, stop.Token);
-            return (await owner.ReadAsync(CopyAnswer.Parser, stop.Token)).Error;
+            var known = new KnownSnapshots { Name = "data", Epoch = epoch };
+            await owner.WriteAsync(new CopyRequest { Volumes = { known }, ReadsFailures = true }, stop.Token);
+            var answer = await owner.ReadAsync(CopyAnswer.Parser, stop.Token);
+            await goOn(owner, owned);
+            return answer.Error;
         }
         finally
         {
