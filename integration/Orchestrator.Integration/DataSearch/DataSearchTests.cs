@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Xunit;
@@ -38,12 +37,14 @@ public sealed class DataSearchTests
 
     private static async Task<bool> PassesAsync(int seed, bool printsTrace)
     {
-        var (story, clock, trace) = (Story.Of(seed), Stopwatch.StartNew(), new ConcurrentQueue<string>());
+        var (story, clock) = (Story.Of(seed), Stopwatch.StartNew());
+        var logs = Directory.CreateDirectory(Path.Combine(SourceTree.Root, $"out/test-results/data-{seed}")).FullName;
+        await using var trace = TextWriter.Synchronized(new StreamWriter($"{logs}/trace.txt") { AutoFlush = true });
         await using var lab = new Lab { ServerCount = 1, WorkerCount = story.Workers, Timers = Lab.ShippedTimers };
         var run = new StoryRun(lab, story, text =>
         {
             var line = FormattableString.Invariant($"{DateTime.UtcNow:HH:mm:ss.f} {text}");
-            trace.Enqueue(line);
+            trace.WriteLine(line);
             if (printsTrace)
                 Console.WriteLine(line);
         });
@@ -56,8 +57,7 @@ public sealed class DataSearchTests
             return true;
         }
         TestCommands.KillAll();
-        var logs = Directory.CreateDirectory(Path.Combine(SourceTree.Root, $"out/test-results/data-{seed}")).FullName;
-        await File.WriteAllLinesAsync(Path.Combine(logs, "trace.txt"), [.. trace, error.ToString()]);
+        await trace.WriteLineAsync(error.ToString());
         await run.SaveLogsAsync(logs);
         var reason = error is FindingException ? error.Message : $"the lab has failed: {error.Message}";
         Console.WriteLine($"{took}: FAILED in step {run.StepNumber}: {reason.ReplaceLineEndings(" ")} (see {logs})");
