@@ -82,7 +82,11 @@ public static class HoldingsCheck
 
     public static bool IsGood(StoredVolume volume) =>
         (IsName(volume.Name) || IsPath(volume.Name)) && volume.Arrival.Length <= NameMost
-        && volume.CreatedMs is >= 0 and <= TimeMost;
+        && volume.CreatedMs is >= 0 and <= TimeMost && DataIdentities.IsGood(volume.Identity);
+
+    public static bool IsGood(ReplacedFiles files) => IsName(files.Id) && (IsName(files.Volume) || IsPath(files.Volume))
+        && files.ReplacedMs is >= 0 and <= TimeMost && files.Reason.Length <= NameMost
+        && !files.Reason.Any(char.IsControl) && DataIdentities.IsGood(files.Identity);
 
     private static bool IsPath(string text) => text.Length <= PathMost && !text.Any(char.IsControl)
         && text == DataPaths.Normalize(text) && DataPaths.MayHoldData(text);

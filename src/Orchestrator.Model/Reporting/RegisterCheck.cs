@@ -39,6 +39,8 @@ public static class RegisterCheck
         Description = Description(state, register, remarks),
         Labels = { Labels(register, remarks) },
         Replicas = { ObservedCheck.Check(state, register.NodeId, register.Replicas, remarks) },
+        Process = remarks.Within(TextMost, register.Process, "process"),
+        Stop = Enum.IsDefined(register.Stop) ? register.Stop : PlannedStop.StopNone,
     };
 
     private static NodeDescription Description(ClusterState state, Register register, Remarks remarks)

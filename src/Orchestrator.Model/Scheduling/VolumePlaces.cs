@@ -40,6 +40,8 @@ internal sealed class VolumePlaces(ClusterState state)
         var bound = BoundTo(service, spec, slot, wanted.Only);
         if (bound.Find(b => b.Copies.All(c => c.Held.Length > 0)) is { } held)
             return ([], Explanation.NoNode($"volume {held.Volume} {held.Copies[0].Held}"));
+        if (bound.Select(DoubtOf).FirstOrDefault(doubt => doubt is not null) is { } obstacle)
+            return ([], Explanation.NoNode(obstacle.ToString()));
         var avoided = Avoided(service, spec, slot, bound).ToList();
         var found = wanted.Only is { } node ? PlaceOn(scheduler, service, spec, slot, node)
             : bound.Count == 0 ? PlaceFirst(scheduler, wanted, spec, homeId, avoided)
@@ -59,10 +61,17 @@ internal sealed class VolumePlaces(ClusterState state)
             if (copies.Find(copy => copy.Held.Length > 0) is { } held)
                 yield return new($"volume {volume} {held.Held}", c =>
                     copies.Any(copy => copy.NodeId == c.Node.Id && copy.Held.Length == 0));
+            if (DoubtOf(new Bound(volume, copies)) is { } doubt)
+                yield return new(doubt.Problem, _ => false);
         }
         foreach (var filter in Avoided(service, spec, slot, bound))
             yield return filter;
     }
+
+    // Outdated copies are avoided by a filter, because the replica may begin on another node.
+    private DataObstacle? DoubtOf(Bound bound) => bound.Copies.Where(copy => !copy.LeftBehind)
+        .Select(copy => DataRules.WhyNotStart(state, Find(bound.Volume)!, copy))
+        .FirstOrDefault(obstacle => obstacle is not null);
 
     private IEnumerable<Filter> Avoided(Service service, ServiceSpec spec, int slot, List<Bound> bound) =>
         Own(service, spec, slot)

@@ -16,6 +16,20 @@ public static class NodeRemoval
         new Operation { RemoveNode = new() { NodeId = node.Id, Force = force } },
     ];
 
+    /// <summary>Returns the reason why the node must stay unless the user insists, or null if there is none. The
+    /// operations check the volumes that the node has itself.</summary>
+    public static string? Obstacle(ClusterState state, Node node) =>
+        LastCopies(state, node.Id).FirstOrDefault()?.ToString();
+
+    /// <summary>Returns the volumes of which the node has only a copy or old files, which may be the last good ones.
+    /// </summary>
+    public static IEnumerable<DataObstacle> LastCopies(ClusterState state, string nodeId) =>
+        from volume in state.Volumes.Values
+        where volume.On(nodeId) is { LeftBehind: true } || volume.Copies.Any(copy => copy.IsFollowedBy(nodeId))
+        let obstacle = DataRules.WhyNotDelete(state, volume, nodeId)
+        where obstacle is { Kind: DataObstacleKind.MayBeLast }
+        select obstacle;
+
     /// <summary>Returns the volumes of the removed node that services still need. These services wait until the node
     /// comes back, or until a backup is restored.</summary>
     public static IEnumerable<string> Lost(ClusterState state, string nodeId) =>

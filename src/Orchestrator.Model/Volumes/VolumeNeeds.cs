@@ -16,10 +16,14 @@ public static class VolumeNeeds
         var recorded = copy.Users.Concat(waiting).Select(user => state.Services.GetValueOrDefault(user.ServiceId));
         // A restored volume has no users until the first replica is placed, and a job has none between its runs.
         var coming = copy.LeftBehind ? [] : state.Services.Values.Where(service => service.Run is null
-            && !current.Exists(c => c.IsOf(service.Id)) && Mounts(state, service, volume.Name));
+            && (IsAdopted(state, copy) || !current.Exists(c => c.IsOf(service.Id))) && Mounts(state, service, volume.Name));
         return recorded.Concat(coming).Where(service => service is { Removing: false }).Select(service => service!.Id)
             .Distinct(StringComparer.Ordinal);
     }
+
+    // A restored cluster may have found the files of a volume that was made anew after the backup.
+    private static bool IsAdopted(ClusterState state, VolumeCopy copy) =>
+        copy is { Users.Count: 0, Identity: not null } && state.Cluster is { RestoreId.Length: > 0 };
 
     private static bool Mounts(ClusterState state, Service service, string volume)
     {

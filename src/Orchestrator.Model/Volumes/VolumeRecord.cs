@@ -2,7 +2,7 @@ namespace Orchestrator.Model.Volumes;
 
 /// <summary>Extension methods for a volume's record, which lists a copy of the volume for each node that has it.
 /// Methods that change the record need a copy of it, because objects in the state never change.</summary>
-internal static class VolumeRecord
+public static class VolumeRecord
 {
     public static VolumeCopy? On(this Volume volume, string nodeId) => volume.Copies.FirstOrDefault(c => c.NodeId == nodeId);
 
@@ -20,6 +20,16 @@ internal static class VolumeRecord
         copy.Users.FirstOrDefault(u => u.Slot == slot && u.ServiceId == serviceId);
 
     public static bool IsOf(this VolumeCopy copy, string serviceId) => copy.Users.Any(u => u.ServiceId == serviceId);
+
+    /// <summary>Returns the other copies in use that have the same data. Only a restored cluster can find such ones.
+    /// </summary>
+    public static IEnumerable<VolumeCopy> RivalsOf(this Volume volume, VolumeCopy copy) => volume.Copies.Where(other =>
+        other.NodeId != copy.NodeId && other is { LeftBehind: false, Identity: not null }
+        && other.Identity.Id == copy.Identity?.Id);
+
+    /// <summary>Returns whether the node has snapshots from which the copy could continue.</summary>
+    public static bool IsFollowedBy(this VolumeCopy copy, string nodeId) =>
+        copy.Standby is { } standby && (standby.NodeId == nodeId || standby.Handover?.NodeId == nodeId);
 
     /// <summary>Returns whether the copy has data that other nodes lack, so that it ties replicas to its
     /// node.</summary>
@@ -59,6 +69,8 @@ internal static class VolumeRecord
             making.Leave(before, serviceId, slot);
         var copy = making.MakeOn(nodeId, nowMs);
         copy.Kind = shared?.Kind ?? copy.Kind;
+        // A global service begins its own data with the old files that a node has.
+        copy.Identity = copy.LeftBehind ? null : copy.Identity;
         var user = copy.UserOf(serviceId, slot);
         if (user is null)
             copy.Users.Add(user = new VolumeUser { ServiceId = serviceId, Slot = slot });

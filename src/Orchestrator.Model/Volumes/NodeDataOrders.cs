@@ -1,0 +1,34 @@
+namespace Orchestrator.Model.Volumes;
+
+/// <summary>Tells a node the identities of its files, and which replaced files it may delete.</summary>
+public static class NodeDataOrders
+{
+    public static DataOrders For(ClusterState state, string nodeId, MachineReport report) => new DataOrders
+    {
+        Identities =
+        {
+            from found in report.Volumes
+            let copy = state.Volumes.GetValueOrDefault(found.Name)?.On(nodeId)
+            where copy is { Identity.Generation: > 0, Filled: true, LeftBehind: false }
+                && !copy.Identity.Equals(found.Identity) && IsOf(copy, found)
+            select new StoredVolume(found) { Identity = copy.Identity },
+        },
+        Deletable = { report.Replaced.Where(files => !MayBeLast(state, files)).Select(files => files.Id) },
+    };
+
+    /// <summary>Returns the identities that a replica's node checks, and writes beside the files.</summary>
+    public static Dictionary<string, DataIdentity> IdentitiesOf(ClusterState state, Replica replica) =>
+        (from name in VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Distinct(StringComparer.Ordinal)
+         let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
+         where copy is { Identity: not null, LeftBehind: false } && replica.IsLive()
+         select (name, copy.Identity)).ToDictionary(StringComparer.Ordinal);
+
+    public static bool MayBeLast(ClusterState state, ReplacedFiles files) =>
+        state.Volumes.GetValueOrDefault(files.Volume) is { } volume
+        && DataRules.IsEndangered(state, volume, files.Identity);
+
+    // A record without an arrival accepts all files, because it may have been made for a volume that existed already.
+    private static bool IsOf(VolumeCopy copy, StoredVolume found) =>
+        (copy.Arrival.Length == 0 || copy.Arrival == found.Arrival)
+        && DataRules.Matches(copy.Identity, copy.Arrival, found);
+}
