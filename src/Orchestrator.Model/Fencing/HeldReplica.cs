@@ -17,6 +17,9 @@ public static class HeldReplica
         if (!replica.Spec.IsFenced())
             return $"{node.Hostname} stopped answering together with other nodes, probably because the network failed, "
                 + "so its replicas are replaced slowly";
+        if (LeaseExtensions.SilentExtender(state, replica) is { } standby)
+            return $"{node.Hostname} and its standby, {standby}, do not answer, and may keep the replica running; it "
+                + $"waits for one of them, or for `orc node rm --force {node.Hostname}` if that machine is gone";
         var left = Math.Max(1000, node.StatusSinceMs + StableIdentity.GoneAfterMs(replica.Spec) - nowMs) / 1000 * 1000;
         // Users can remove the node, so that the replica is replaced at once. They get this advice only if the replica
         // has no data there, because the record of the data would be lost with the node.

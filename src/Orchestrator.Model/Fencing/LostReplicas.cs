@@ -40,5 +40,6 @@ public static class LostReplicas
         from replica in state.ReplicasOn(node.Id).All.Values
         where replica.IsLive() && IsHeld(replica, node)
             && (!replica.Spec.IsFenced() || silentMs >= StableIdentity.GoneAfterMs(replica.Spec))
+            && !LeaseExtensions.Outstanding(state, replica, node).Any()
         select replica;
 }

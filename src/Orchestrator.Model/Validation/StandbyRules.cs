@@ -45,6 +45,8 @@ public static class StandbyRules
         var allowed = state.Nodes.Values.Where(node => NodeRules.Allows(new() { Spec = service }, node, state.Cluster));
         if (allowed.Count(node => node.Description.KeepsStandbys) < 2)
             yield return "its volumes get no standby until a second node can run the service";
+        else if (LoneServer.Warning(state, service, [.. allowed]) is { } warning)
+            yield return warning;
         foreach (var mount in service.Container.Mounts.Where(m => !m.ReadOnly && DataPaths.Of(m) is not null))
             yield return $"the writable bind mount {mount.Source} has no standby, and can keep the service from a "
                 + "failover; mount it read-only, or use a volume";

@@ -1,0 +1,37 @@
+namespace Orchestrator.Model.Fencing;
+
+/// <summary>Finds services with a standby that stop while the only server is away, because no standby can extend their
+/// lease then.</summary>
+public static class LoneServer
+{
+    public const string Remedy =
+        "add a worker on another machine, run three servers, or raise x-orc-fence-after to 5m";
+
+    // A machine restarts within this time.
+    private const long RebootMs = 300_000;
+
+    public static string? ProblemOf(ClusterState state, IEnumerable<ServiceSpec> specs, Node? owner, Node? standby) =>
+        owner is not null && standby is not null && !IsOnServer(state, owner) && !CanExtend(state, owner, standby)
+            ? Describe(state, specs) : null;
+
+    /// <summary>Returns a warning if a service could get a standby that cannot extend its lease.</summary>
+    public static string? Warning(ClusterState state, ServiceSpec service, IReadOnlyList<Node> allowed) =>
+        allowed.Count(node => !IsOnServer(state, node) && CanExtend(state, node, node)) < 2
+        && Describe(state, [service]) is { } problem ? $"{problem}; {Remedy}" : null;
+
+    public static bool IsOnServer(ClusterState state, Node node) => state.Cluster?.Servers is [var only]
+        && (only.Hostname == node.Hostname
+            || only.ApiAddress.StartsWith($"{node.Description.Address}:", StringComparison.Ordinal));
+
+    private static bool CanExtend(ClusterState state, Node owner, Node standby) =>
+        state.FormatLevel >= FormatLevel.Fourth && LeaseExtensions.IsPossible(owner, standby)
+        && !IsOnServer(state, standby);
+
+    private static string? Describe(ClusterState state, IEnumerable<ServiceSpec> specs)
+    {
+        var afterMs = specs.Select(StableIdentity.FenceAfterMs).DefaultIfEmpty(RebootMs).Min();
+        return state.Cluster?.Servers.Count != 1 || afterMs >= RebootMs ? null
+            : $"the service stops if the only server is away for {Amount.Time(afterMs)}, because no standby on another "
+                + "machine can extend its lease";
+    }
+}
