@@ -12,9 +12,13 @@ internal static class AdoptedVolumes
         if (draft.Node(adopt.NodeId) is null)
             return;
         foreach (var held in adopt.Volumes.Where(v => v.Name.Length > 0))
-            Put(draft, adopt.NodeId, held);
+            if (draft.Level >= FormatLevel.Fourth && held.Identity is not null)
+                AdoptedGenerations.Put(draft, adopt.NodeId, held);
+            else
+                Put(draft, adopt.NodeId, held);
     }
 
+    // Agents of earlier releases keep no identities, so only the arrival tells that files are newer than the backup.
     private static void Put(Draft draft, string nodeId, StoredVolume held)
     {
         var known = draft.Volume(held.Name)?.On(nodeId);
@@ -40,10 +44,24 @@ internal static class AdoptedVolumes
         copy.LeftBehind = false;
         var earlier = volume.Copies.Where(c => c != copy && c.Users.Any(u => u.OfSlot)).ToList();
         if (copy.Users.Count > 0 || earlier.Count != 1 || IsInUse(draft, earlier[0], volume.Name))
+        {
+            copy.Identity = copy.Users.Count > 0 ? copy.Identity : null;
             return;
+        }
+        if (earlier[0].Identity is { } identity && HasArrivalOfItsNode(draft, earlier[0]))
+        {
+            copy.Identity = DataIdentities.First(identity.Id, $"{copy.NodeId} {copy.Arrival} rival");
+            copy.Identity.Generation = identity.Generation;
+            return;
+        }
+        copy.Identity = earlier[0].Identity is { } known ? DataIdentities.Next(copy.Arrival, known) : null;
         copy.Users.AddRange(earlier[0].Users.Where(u => u.OfSlot));
         earlier[0].LeaveBehind();
     }
+
+    // The other node has returned with files that have arrived there, too. Nothing tells which ones came later.
+    private static bool HasArrivalOfItsNode(Draft draft, VolumeCopy copy) =>
+        copy.Arrival.Length > 0 && draft.Node(copy.NodeId)?.RestoreId == draft.Cluster?.RestoreId;
 
     // Returns whether replicas use this copy of the volume. A replica from the backup counts only after its node has
     // reported that it still runs.

@@ -60,6 +60,8 @@ internal static class Adoption
             RunningMs = observed.State == ReplicaState.Running ? draft.NowMs : 0,
             SlotHostname = version?.Spec.Container?.Hostname is "" ? hostname : "",
         };
+        if (!AdoptedGenerations.MayGoOn(draft, replica))
+            return;
         draft.Put(replica);
         if (draft.Level >= FormatLevel.Fourth)
             HostnameChanges.RecordPresent(draft, service, replica);

@@ -81,6 +81,8 @@ internal static class ChangeApplication
         Operation.KindOneofCase.PutVolume => VolumeChanges.Put(draft, operation.PutVolume),
         Operation.KindOneofCase.ForgetVolume => VolumeChanges.Forget(draft, operation.ForgetVolume),
         Operation.KindOneofCase.ChangeStandby => StandbyChanges.Apply(draft, operation.ChangeStandby),
+        Operation.KindOneofCase.KeepVolume => IdentityChanges.Keep(draft, operation.KeepVolume),
+        Operation.KindOneofCase.AnnounceStop => NodeChanges.AnnounceStop(draft, operation.AnnounceStop),
         Operation.KindOneofCase.SetPathKind => PathChanges.SetKind(draft, operation.SetPathKind),
         Operation.KindOneofCase.InheritVolume => InheritedVolumes.Apply(draft, operation.InheritVolume),
         Operation.KindOneofCase.SetSurroundings => NodeChanges.SetSurroundings(draft, operation.SetSurroundings),

@@ -242,6 +242,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         foreach (var id in _updated)
             DependencyRestart.Follow(this, id);
         SweepNetworks();
+        foreach (var volume in _volumesMade.Values.Where(_ => Level >= FormatLevel.Fourth))
+            IdentityChanges.Name(this, volume);
         _volumes.RemoveRange(_volumesMade.Values.Where(v => v.Copies.Count == 0).Select(v => v.Name));
         Secrets.Sweep(IsListed);
         foreach (var (serviceId, slot) in _slotsToSettle)

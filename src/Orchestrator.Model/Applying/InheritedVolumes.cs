@@ -16,7 +16,7 @@ public static class InheritedVolumes
         let volume = state.Volumes.GetValueOrDefault(held.Name)
         where volume is not null && MayInherit(volume, node.Id)
         let lost = volume.Copies.FirstOrDefault(copy => WasLostBefore(state, copy, node)
-            && IsSameMachine(state, copy, node, held, report))
+            && IsSameMachine(state, copy, node, held, report) && DataRules.Matches(copy.Identity, copy.Arrival, held))
         where lost is not null
         select new InheritVolume { Name = held.Name, FromNodeId = lost.NodeId, NodeId = node.Id };
 
@@ -39,6 +39,14 @@ public static class InheritedVolumes
             ?? volume.Add(new() { NodeId = inherit.NodeId, CreatedMs = lost.CreatedMs, Arrival = lost.Arrival });
         (heir.Filled, heir.Kind) = (true, lost.Kind);
         heir.Users.AddRange(lost.Users);
+        if (draft.Level < FormatLevel.Fourth)
+            return null;
+        // The epoch goes on, so that the files are compared with the standby's copy before a replica gets them.
+        (heir.Standby, heir.RestoreId) = (lost.Standby, lost.RestoreId);
+        if (heir.Identity is null)
+            heir.Identity = lost.Identity;
+        else
+            IdentityChanges.Continue(draft, heir, heir.Identity, lost.Identity);
         return null;
     }
 

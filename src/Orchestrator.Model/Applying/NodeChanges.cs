@@ -28,6 +28,8 @@ internal static class NodeChanges
         }
         node.Hostname = put.Hostname;
         node.Description = put.Description?.Clone() ?? new NodeDescription();
+        if (draft.Level >= FormatLevel.Fourth)
+            (node.Process, node.PlannedStop) = (put.Process, put.Stop);
         draft.Put(node);
         if (isNew)
         {
@@ -61,6 +63,20 @@ internal static class NodeChanges
         if (draft.Node(set.NodeId)?.Clone() is not { } next)
             return Unknown(set.NodeId);
         next.Surroundings = set.Surroundings?.Clone();
+        draft.Put(next);
+        return null;
+    }
+
+    public static Refusal? AnnounceStop(Draft draft, AnnounceStop announce)
+    {
+        if (draft.Level < FormatLevel.Fourth)
+            return Refuse.Conflict(Validation.LevelRules.TooEarly("the planned stop of a node"));
+        if (draft.Node(announce.NodeId)?.Clone() is not { } next)
+            return Unknown(announce.NodeId);
+        // The node has no process in the state if it has not registered since the cluster reached this level.
+        if (next.Process.Length > 0 && next.Process != announce.Process)
+            return null;
+        next.PlannedStop = announce.Stop;
         draft.Put(next);
         return null;
     }
@@ -123,6 +139,8 @@ internal static class NodeChanges
         foreach (var replica in held.All.Values.Where(r => r.IsLive()))
             ReplicaChanges.Orphan(draft, replica.Id);
         VolumeChanges.NodeRemoved(draft, id);
+        if (remove.Force)
+            StandbyChanges.ForgetExtender(draft, id);
         RegistryCopies.NodeRemoved(draft, id);
         draft.RemoveNode(id);
         if (remove.Revoke && draft.Level >= FormatLevel.Second)

@@ -40,6 +40,7 @@ internal static class PathChanges
             var (from, to) = (volume.On(moved.NodeId)!, volume.MakeOn(moved.MovedTo, draft.NowMs));
             (to.Filled, to.LeftBehind, to.Arrival, to.Kind) = (from.Filled, false, "", from.Kind);
             to.Users.AddRange(from.Users);
+            IdentityChanges.Continue(draft, to, from.Identity);
             from.LeaveBehind();
         }
     }

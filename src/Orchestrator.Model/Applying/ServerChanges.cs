@@ -36,7 +36,10 @@ internal static class ServerChanges
         if (draft.Level < FormatLevel.Third && level >= FormatLevel.Third)
             PathChanges.RecordAll(draft);
         if (draft.Level < FormatLevel.Fourth && level >= FormatLevel.Fourth)
+        {
             HostnameChanges.RecordAll(draft);
+            IdentityChanges.NameAll(draft);
+        }
         return null;
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Validation;
 using Orchestrator.Model.Volumes;
@@ -11,10 +12,33 @@ internal static class StandbyChanges
     {
         if (draft.Level < FormatLevel.Third)
             return Refuse.Conflict(LevelRules.TooEarly("x-orc-standby"));
+        if (draft.Level < FormatLevel.Fourth && (change.Compare is not null || change.TrimsExtenders))
+            return Refuse.Conflict(LevelRules.TooEarly("the comparison with a standby"));
         if (change.Volumes.FirstOrDefault(seen => HasChanged(draft, seen, change)) is { } changed)
             return Refuse.Conflict($"volume {changed.Name}: it has changed meanwhile; try again");
         return change.Volumes.Select((seen, index) => Apply(draft, change, draft.Edit(seen.Name), index))
             .FirstOrDefault(refusal => refusal is not null);
+    }
+
+    /// <summary>Begins an epoch, so that no earlier copy of a standby is promoted.</summary>
+    public static void BeginEpoch(Draft draft, VolumeCopy copy)
+    {
+        var earlier = copy.Standby;
+        copy.Standby = new VolumeStandby { Epoch = draft.Revision, Arrival = copy.Arrival };
+        if (draft.Level < FormatLevel.Fourth)
+            return;
+        (copy.Standby.Policy, copy.Standby.NodeId) = (earlier?.Policy, earlier?.NodeId ?? "");
+        copy.Standby.Extenders.AddRange(earlier?.Extenders ?? []);
+        copy.Standby.Comparison = new StandbyComparison { Process = draft.Node(copy.NodeId)?.Process ?? "" };
+    }
+
+    /// <summary>Forgets that a node may extend leases, because a user has said that its machine is off.</summary>
+    public static void ForgetExtender(Draft draft, string nodeId)
+    {
+        bool IsExtended(VolumeCopy copy) => copy.Standby?.Extenders.Contains(nodeId) == true;
+        foreach (var name in draft.Volumes.Where(v => v.Copies.Any(IsExtended)).Select(v => v.Name).ToList())
+            foreach (var copy in draft.Edit(name).Copies)
+                copy.Standby?.Extenders.Remove(nodeId);
     }
 
     private static bool HasChanged(Draft draft, VolumeRevision seen, ChangeStandby change) =>
@@ -40,6 +64,13 @@ internal static class StandbyChanges
             case { Silence: { } silence }:
                 copy.Standby.Silence = silence;
                 return null;
+            case { Compare: { } compare }:
+                Compare(draft, volume, copy, compare.Volumes.GetValueOrDefault(volume.Name));
+                return null;
+            case { TrimsExtenders: true }:
+                copy.Standby.Extenders.Clear();
+                Enlist(draft, copy);
+                return null;
             case { HasRelease: true }:
                 copy.Standby.FailedHandovers += change.Release ? 1 : 0;
                 (copy.Held, copy.Standby.Moves) = ("", false);
@@ -56,8 +87,26 @@ internal static class StandbyChanges
     private static void Assign(Draft draft, VolumeCopy copy, VolumeStandby assign)
     {
         if (copy.Standby is null || copy.Standby.Arrival != copy.Arrival)
-            copy.Standby = new() { Epoch = draft.Revision, Arrival = copy.Arrival };
-        (copy.Standby.Policy, copy.Standby.NodeId, copy.Standby.Moves) = (assign.Policy, assign.NodeId, assign.Moves);
+            BeginEpoch(draft, copy);
+        (copy.Standby!.Policy, copy.Standby.NodeId, copy.Standby.Moves) = (assign.Policy, assign.NodeId, assign.Moves);
+        if (draft.Level < FormatLevel.Fourth)
+            return;
+        copy.Standby.AssignedRevision = draft.Revision;
+        Enlist(draft, copy);
+    }
+
+    private static void Enlist(Draft draft, VolumeCopy copy)
+    {
+        if (LeaseExtensions.IsPossible(draft.Node(copy.NodeId), draft.Node(copy.Standby.NodeId))
+            && !copy.Standby.Extenders.Contains(copy.Standby.NodeId))
+            copy.Standby.Extenders.Add(copy.Standby.NodeId);
+    }
+
+    private static void Compare(Draft draft, Volume volume, VolumeCopy copy, StandbyComparison? comparison)
+    {
+        copy.Standby.Comparison = comparison ?? copy.Standby.Comparison;
+        if (comparison is { IsBehind: true })
+            IdentityChanges.StopUsers(draft, volume.Name, copy.NodeId);
     }
 
     // The name of the arrival tells the new owner which copy it must use. So it needs no further message, and can
@@ -78,7 +127,13 @@ internal static class StandbyChanges
         if (VolumeChanges.Release(draft, move) is { } refusal)
             return refusal;
         copy.PromotedSnapshot = promotion.Snapshot;
-        Assign(draft, volume.On(promotion.NodeId)!, new() { Policy = policy });
+        var promoted = volume.On(promotion.NodeId)!;
+        Assign(draft, promoted, new() { Policy = policy });
+        if (draft.Level >= FormatLevel.Fourth && promotion.HandoverMs > 0)
+            promoted.Standby.Handover = new HandoverCopy
+            {
+                NodeId = copy.NodeId, Snapshot = promotion.Snapshot, ClusterMs = promotion.HandoverMs,
+            };
         return null;
     }
 }

@@ -20,6 +20,7 @@ internal static class VolumeChanges
             volume.Take(replica.NodeId, replica.ServiceId, replica.Slot, replica.Id, draft.NowMs, isGlobal);
             if (!knowsSlots)
                 volume.On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
+            IdentityChanges.Use(draft, volume.Name, replica.NodeId);
         }
     }
 
@@ -113,6 +114,7 @@ internal static class VolumeChanges
         if (volume.On(release.MovedTo) is { } leftBehind)
             volume.Copies.Remove(leftBehind);
         volume.Add(new VolumeCopy { NodeId = release.MovedTo, CreatedMs = copy.CreatedMs, Filled = true, Arrival = release.Arrival, Users = { copy.Users } });
+        IdentityChanges.Continue(draft, volume.On(release.MovedTo)!, copy.Identity);
         copy.LeaveBehind();
         if (DataPaths.IsPath(release.Name))
             PathChanges.MoveNested(draft, release);
@@ -126,6 +128,7 @@ internal static class VolumeChanges
         if (UsersOn(draft, put.Name, put.NodeId).ToList() is { Count: > 0 } users)
             return Refuse.Conflict($"volume {put.Name}: {Text(users)} use{(users.Count == 1 ? "s" : "")} it by now");
         var copy = draft.Edit(put.Name).MakeOn(put.NodeId, draft.NowMs);
+        IdentityChanges.Continue(draft, copy, copy.LeftBehind ? null : copy.Identity);
         (copy.Filled, copy.Arrival, copy.Held, copy.LeftBehind) = (true, put.Arrival, "", false);
         return null;
     }
@@ -147,6 +150,9 @@ internal static class VolumeChanges
         if (!forget.Force && copy.Users.Select(u => draft.Service(u.ServiceId)).FirstOrDefault(s => s is { Removing: false }) is { } service)
             return Refuse.Conflict($"volume {forget.Name}: service {service.Id} comes back to it; remove the service first, or --force lets it begin with an empty volume");
         var volume = draft.Edit(forget.Name);
+        // The slots of a copy in doubt continue with its rival. They would otherwise begin with an empty volume.
+        if (volume.RivalsOf(copy).FirstOrDefault() is { } rival)
+            IdentityChanges.Supersede(draft, volume, volume.On(forget.NodeId)!, rival);
         if (forget.LeavesFiles)
             volume.On(forget.NodeId)!.LeaveBehind();
         else
