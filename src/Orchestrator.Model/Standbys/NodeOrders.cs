@@ -10,6 +10,7 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     private const long UnknownMs = 7 * StandbySpecs.DayMs;
 
     public IEnumerable<string> NodeIds => Active.SelectMany(group => new[] { group.OwnerId, group.Record.NodeId })
+        .Union(groups.SelectMany(group => group.Copies).SelectMany(copy => copy.Standby?.Extenders ?? []))
         .Union(facts.Reports.Keys);
 
     private IEnumerable<StandbyGroup> Active => groups.Where(group => group is { Policy: not null, HasEpochs: true });
@@ -20,6 +21,8 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
         {
             Owned = { Active.Where(g => g.OwnerId == nodeId).Select(g => Order(g, g.Record.NodeId)) },
             Followed = { Active.Where(g => g.Record.NodeId == nodeId).Select(Follow) },
+            Recalls = { groups.Where(g => !g.IsOwnerReady).SelectMany(g => LeaseRecalls.For(g, nodeId)) },
+            HandedOver = { Active.SelectMany(g => HandedOver(g, nodeId)) },
         };
         foreach (var pooled in facts.Reports.GetValueOrDefault(nodeId)?.Volumes ?? [])
             if (Retire(nodeId, pooled) is { } retired)
@@ -33,11 +36,19 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     private VolumeCopy? CurrentCopy(string name) =>
         state.Volumes.GetValueOrDefault(name)?.Copies.FirstOrDefault(copy => !copy.LeftBehind);
 
+    private static IEnumerable<HandedOverVolume> HandedOver(StandbyGroup group, string nodeId) =>
+        from each in @group.Volumes.Zip(@group.Copies)
+        let standby = each.Second.Standby
+        where standby.Handover?.NodeId == nodeId
+        select new HandedOverVolume { Name = each.First.Name, Epoch = standby.Epoch, Copy = standby.Handover };
+
     private static StandbyOrder Order(StandbyGroup group, string peerId) => new()
     {
         PeerId = peerId,
         EveryMs = group.MustLeave ? StandbySpecs.EveryMsMin : group.Policy!.EveryMs,
         KeepMs = group.Policy!.KeepMs,
+        ExtendsLease = LeaseRecalls.MayExtend(group),
+        AssignedRevision = group.Record.AssignedRevision,
         Volumes =
         {
             group.Volumes.Zip(group.Copies, (volume, copy) =>
@@ -61,6 +72,7 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     private RetiredVolume? Retire(string nodeId, PooledVolume pooled) =>
         pooled.HasFiles && state.Volumes.GetValueOrDefault(pooled.Name) is { } volume
         && volume.On(nodeId) is { LeftBehind: true, PromotedSnapshot: { Length: > 0 } snapshot }
+        && DataRules.WhyNotDelete(state, volume, nodeId) is null
         && volume.Copies.Any(copy => !copy.LeftBehind && facts.On(copy.NodeId, volume.Name)?.Arrival == copy.Arrival)
             ? new() { Name = pooled.Name, Arrival = pooled.Arrival, Snapshot = snapshot } : null;
 
@@ -68,6 +80,8 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     /// </summary>
     private long? SpareMs(string nodeId, string name)
     {
+        if (state.Volumes.GetValueOrDefault(name) is { } volume && DataRules.IsEndangered(state, volume, null))
+            return null;
         if (groups.FirstOrDefault(g => g.Policy is not null && g.Has(name)) is { } group)
             return nodeId != group.OwnerId && nodeId != group.Record.NodeId && group.IsOwnerReady
                 && facts.CopyOn(group.Record.NodeId, group) is not null ? group.Policy!.KeepMs : null;

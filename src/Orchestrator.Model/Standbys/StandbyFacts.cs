@@ -23,6 +23,15 @@ public sealed record StandbyFacts(
             && copies.TrueForAll(copy => copy.Snapshot == copies[0].Snapshot) ? copies.MinBy(c => c.FreshMs) : null;
     }
 
+    /// <summary>Returns the connected nodes that have a copy from which the group can continue, the newest first.
+    /// </summary>
+    public IEnumerable<(Node Node, PooledVolume Copy)> Holders(StandbyGroup group) =>
+        from node in @group.State.Nodes.Values
+        let copy = node.Id == @group.OwnerId ? null : CopyOn(node.Id, @group)
+        where copy is not null && node.Status == NodeStatus.NodeReady
+        orderby copy.FreshMs descending
+        select (node, copy);
+
     public string? ProblemOn(string nodeId, StandbyGroup group) =>
         On(nodeId, group).Select(pooled => pooled.Problem).FirstOrDefault(problem => problem.Length > 0);
 
@@ -34,7 +43,9 @@ public sealed record StandbyFacts(
     {
         var leaseMs = group.Specs.Any() && group.Specs.All(spec => spec.IsFenced())
             ? group.Specs.Max(StableIdentity.LeaseMs) : long.MaxValue;
-        return Math.Max(0, LagMs(copy) - Math.Max(0, SilentMs(group) - leaseMs));
+        var quietMs = group.Record.Silence is { ExtendedMs: > 0 and var extendedMs }
+            ? Math.Min(SilentMs(group), ClusterMs - extendedMs) : SilentMs(group);
+        return Math.Max(0, LagMs(copy) - Math.Max(0, quietMs - leaseMs));
     }
 
     // A leader counts all silences anew after its election, and after a pause of its own.

@@ -47,11 +47,16 @@ public sealed record StandbyGroup(
         .Concat(Replicas.Where(MayRun).Select(replica => replica.Spec));
 
     public bool MustLeave => Record.Moves || (Owner is { } owner && (owner.Availability == Availability.Drain
+        || owner.PlannedStop == PlannedStop.StopMachine
         || Members.Any(member => !NodeRules.Allows(member.Service, owner, State.Cluster))));
 
     /// <summary>Identifies the handover once all replicas have stopped for it, and is 0 otherwise.</summary>
     public ulong Handover =>
         Copies.All(copy => copy.Held == HandingOver) && !Users.Any() ? Volumes.Max(volume => volume.Revision) : 0;
+
+    /// <summary>The reason why the owner's files may not be the right ones, or null if they are.</summary>
+    public DataObstacle? Doubt => Volumes.Select(volume => DataRules.WhyNotStart(State, volume, volume.On(OwnerId)!))
+        .FirstOrDefault(obstacle => obstacle is { NeedsDecision: true });
 
     public bool Has(string volume) => Volumes.Any(own => own.Name == volume);
 

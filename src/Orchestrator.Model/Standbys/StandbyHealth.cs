@@ -25,7 +25,8 @@ public static class StandbyHealth
     public static IEnumerable<Finding> Findings(ClusterState state, StandbyFacts facts) =>
     [
         .. from each in StandbyGroups.Of(state)
-           let problem = each.Policy is null ? null : ProblemOf(each, facts)
+           // A doubt about the files has a finding of its own.
+           let problem = each.Policy is null || each.Doubt is not null ? null : ProblemOf(each, facts)
            where problem is not null
            select new Finding
            {
@@ -33,6 +34,14 @@ public static class StandbyHealth
                Problem = $"volume {each.Names}: {problem}",
                Remedy = each.IsOwnerReady ? "see docs/guides/standby.md#problems"
                    : $"wait for {each.OwnerName}, or run orc volume failover {each.Volumes[0].Name}",
+           },
+        .. from each in StandbyGroups.Of(state)
+           let problem = each.Policy is null ? null : LoneServer.ProblemOf(state, each.Specs, each.Owner, each.Standby)
+           where problem is not null
+           select new Finding
+           {
+               Subject = "standby", Part = "server", About = each.Volumes[0].Name, Stack = each.Volumes[0].Stack,
+               Problem = $"volume {each.Names}: {problem}", Remedy = LoneServer.Remedy,
            },
         .. from report in facts.Reports
            from pooled in report.Value.Volumes
@@ -54,7 +63,7 @@ public static class StandbyHealth
         if (group.Owner is not { Status: NodeStatus.NodeReady } owner)
             return $"{group.OwnerName} is down, and " + (StandbyPlan.FailoverObstacle(group, facts) is { } obstacle
                 ? $"there is no automatic failover, because {obstacle}" : "the failover waits for the lease");
-        if ((StandbyRules.Obstacle(owner) ?? Reported(group, facts, owner)) is { } own)
+        if ((StandbyRules.Obstacle(owner) ?? Reported(group, facts, owner) ?? group.Doubt?.ToString()) is { } own)
             return own;
         if (group.Standby is not { } standby)
             return "no other node can be its standby" + string.Concat(group.State.Nodes.Values

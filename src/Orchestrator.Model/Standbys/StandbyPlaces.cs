@@ -1,3 +1,4 @@
+using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Scheduling;
 using Orchestrator.Model.Validation;
@@ -43,7 +44,8 @@ public static class StandbyPlaces
             return present.Id;
         // A node that has snapshots of the volumes needs only the changes since then.
         var best = group.State.Ranking.Select(rank => group.State.Nodes[rank.NodeId])
-            .OrderByDescending(node => facts.On(node.Id, group).Count())
+            .OrderBy(node => LoneServer.IsOnServer(group.State, node))
+            .ThenByDescending(node => facts.On(node.Id, group).Count())
             .ThenBy(node => facts.Reports.GetValueOrDefault(node.Id)?.Volumes.Count ?? 0)
             .FirstOrDefault(node => Obstacle(group, facts, node) is null);
         return (best ?? group.Standby)?.Id ?? "";

@@ -14,7 +14,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     /// <summary>Each operation must be proposed alone, so that its refusal concerns no other group.</summary>
     public IReadOnlyList<Operation> Next(ClusterState state)
     {
-        var changes = groups.Select(group => Decide(group) is { } change ? group.Change(change) : null)
+        var changes = groups.Select(group => Recall(group) ?? (Decide(group) is { } change ? group.Change(change) : null))
             .OfType<Operation>().ToLookup(operation => operation.ChangeStandby.Hold is not null);
         // A stop changes how many replicas are available, so the next one needs a new decision.
         return [.. changes[false], .. changes[true].Take(1), .. ForgetRetired(state)];
@@ -23,13 +23,19 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     /// <summary>Returns the reason why the standby is not promoted without a person, or null if it is.</summary>
     public static string? FailoverObstacle(StandbyGroup group, StandbyFacts facts) =>
         group.Standby is not { } standby ? "it has no standby"
-        : (StandbyPlaces.Obstacle(group, facts, standby) ?? StandbyPlaces.Tie(group)) is { } obstacle ? obstacle
+        : (StandbyPlaces.Obstacle(group, facts, standby) ?? StandbyPlaces.Tie(group) ?? AwaitsOwner(group))
+            is { } obstacle ? obstacle
         : facts.CopyOn(standby.Id, group) is not { } copy ? $"{standby.Hostname} has no complete copy"
         : group.Policy is not { MaxLossMs: > 0 and var allowedMs } ? "x-orc-standby has no max_loss"
         : Unfenced(group) is { } unfenced ? unfenced
         : facts.LossMs(group, copy) is var lossMs && lossMs > allowedMs
             ? $"up to {Amount.Time(lossMs)} of writes would be lost, and max_loss is {Amount.Time(allowedMs)}"
         : null;
+
+    // The standby of an owner that is behind has the best files, but nobody knows how many writes they lack.
+    private static string? AwaitsOwner(StandbyGroup group) => group.Doubt?.Problem
+        ?? (group.Owner?.PlannedStop is null or PlannedStop.StopNone ? null
+            : "its agent was stopped in order, and the last writes are only there");
 
     public static string? Unfenced(StandbyGroup group) => group.Specs.Where(spec => !spec.IsFenced())
         .Select(spec => $"{spec.Name} mounts it without x-orc-standby, so a cut-off node would not stop it")
@@ -39,7 +45,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     public static string? HandoverObstacle(StandbyGroup group, StandbyFacts facts) =>
         group.Standby is not { } standby ? "it has no standby"
         : (StandbyPlaces.Obstacle(group, facts, standby) ?? StandbyPlaces.Tie(group)
-            ?? facts.ProblemOn(standby.Id, group)) is { } obstacle ? obstacle
+            ?? facts.ProblemOn(standby.Id, group) ?? group.Doubt?.Problem) is { } obstacle ? obstacle
+        : standby.PlannedStop != PlannedStop.StopNone ? $"{standby.Hostname} is being stopped"
         : facts.CopyOn(standby.Id, group) is not { } copy
             || facts.LagMs(copy) > (group.Record.Moves ? HandoverMs : HandoverLagMs)
             ? $"{standby.Hostname} still copies it"
@@ -83,17 +90,51 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     {
         StandbyGroup.HandingOver or StandbyGroup.Converting when group.HasEpochs => EndHold(group),
         not ("" or StandbyGroup.HandingOver or StandbyGroup.Converting) => null,
-        _ when group.Policy is null => new() { Drop = true },
-        _ when !group.IsOwnerReady => NoteSilence(group) ?? FailOver(group),
-        _ => Assign(group) ?? BeginHold(group),
+        _ when group.Policy is null => NeedsRecord(group) ? null : new() { Drop = true },
+        _ when !group.IsOwnerReady => TurnToCopy(group) ?? FailOver(group),
+        _ => new OwnerComparison(group, facts).Decide() ?? Tend(group),
     };
 
-    private ChangeStandby? NoteSilence(StandbyGroup group)
+    // The record stays while it shows that the files are old, and while its extenders can keep a replica running.
+    private static bool NeedsRecord(StandbyGroup group) => group.Doubt is { Kind: DataObstacleKind.Behind }
+        || (group.Record.Extenders.Count > 0 && group.Users.Any(user => user.Spec.HasStandby()));
+
+    // The standby may have the best copy, so it is not exchanged while the owner's files are in doubt.
+    private ChangeStandby? Tend(StandbyGroup group) =>
+        group.Copies.Any(copy => copy.Standby?.Comparison is { IsBehind: true } or { WaitsSinceMs: > 0 }) && group.HasEpochs
+            ? null : Assign(group) ?? LeaseRecalls.Trim(group, facts) ?? BeginHold(group);
+
+    // The replicas of a silent owner must be given up in any case, also during a hold or before a new epoch.
+    private Operation? Recall(StandbyGroup whole)
     {
-        if (group is not { HasEpochs: true, Owner: { } owner } || group.Record.Silence?.NodeRevision == owner.Revision)
+        if (whole.Owner is not { Status: not NodeStatus.NodeReady } owner)
             return null;
-        var heardMs = facts.ClusterMs - facts.SilenceOf(owner.Id).Ms;
-        return new() { Silence = new() { ClusterMs = heardMs, NodeRevision = owner.Revision } };
+        var group = whole with { Volumes = [.. whole.Volumes.Where(v => v.On(owner.Id)!.Standby is not null)] };
+        return (NoteSilence(group, owner) ?? LeaseRecalls.Complete(group, facts)) is { } change
+            ? group.Change(change) : null;
+    }
+
+    private ChangeStandby? NoteSilence(StandbyGroup group, Node owner)
+    {
+        if (group.Copies.All(copy => copy.Standby.Silence?.NodeRevision == owner.Revision))
+            return null;
+        var silence = new OwnerSilence
+        {
+            ClusterMs = facts.ClusterMs - facts.SilenceOf(owner.Id).Ms, NodeRevision = owner.Revision,
+            ExtendedMs = group.Copies.Max(copy => copy.Standby.Silence?.ExtendedMs ?? 0),
+        };
+        return new ChangeStandby { Silence = silence };
+    }
+
+    // A former owner or standby has a copy until the present standby has its first one.
+    private ChangeStandby? TurnToCopy(StandbyGroup group)
+    {
+        if (group.Users.Any() || group.Standby is { Status: not NodeStatus.NodeReady }
+            || facts.CopyOn(group.Record.NodeId, group) is not null
+            || (group.Standby is not null && facts.On(group.Record.NodeId, group).Count() < group.Volumes.Count))
+            return null;
+        return facts.Holders(group).Select(holder => holder.Node).FirstOrDefault() is { } node
+            ? new ChangeStandby { Assign = new VolumeStandby { Policy = group.Policy, NodeId = node.Id } } : null;
     }
 
     private ChangeStandby? FailOver(StandbyGroup group) =>
@@ -102,14 +143,18 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
 
     private ChangeStandby Promote(StandbyGroup group) => new()
     {
-        Promote = new() { NodeId = group.Record.NodeId, Snapshot = facts.CopyOn(group.Record.NodeId, group)!.Snapshot },
+        Promote = new()
+        {
+            NodeId = group.Record.NodeId, Snapshot = facts.CopyOn(group.Record.NodeId, group)!.Snapshot,
+            HandoverMs = group.Handover > 0 ? facts.ClusterMs : 0,
+        },
     };
 
     private ChangeStandby? Assign(StandbyGroup group)
     {
         var nodeId = StandbyPlaces.Choose(group, facts);
         var moves = group.Record.Moves && nodeId == group.Record.NodeId && CanTakeOver(group);
-        return group.HasEpochs && group.Copies.Select(copy => copy.Standby)
+        return group.HasEpochs && !LeaseRecalls.IsUnlisted(group) && group.Copies.Select(copy => copy.Standby)
             .All(known => (known.NodeId, known.Moves) == (nodeId, moves) && known.Policy.Equals(group.Policy))
             ? null : new() { Assign = new() { Policy = group.Policy, NodeId = nodeId, Moves = moves } };
     }

@@ -1,0 +1,61 @@
+using Orchestrator.Model.Fencing;
+
+namespace Orchestrator.Model.Standbys;
+
+/// <summary>Keeps track of the nodes that may extend an owner's lease, and ends that when the owner is silent.
+/// </summary>
+internal static class LeaseRecalls
+{
+    /// <summary>Returns whether the standby could extend the lease, but the state does not allow it yet.</summary>
+    public static bool IsUnlisted(StandbyGroup group) => group.State.FormatLevel >= FormatLevel.Fourth
+        && LeaseExtensions.IsPossible(group.Owner, group.Standby) && !MayExtend(group);
+
+    public static bool MayExtend(StandbyGroup group) =>
+        group.Copies.All(copy => copy.Standby?.Extenders.Contains(group.Record.NodeId) == true);
+
+    /// <summary>Drops former standbys from the list, once the owner has shown that it knows the present one.</summary>
+    public static ChangeStandby? Trim(StandbyGroup group, StandbyFacts facts)
+    {
+        var hasFormer = group.Copies.SelectMany(copy => copy.Standby.Extenders).Any(id => id != group.Record.NodeId);
+        return hasFormer && group.Volumes.Zip(group.Copies).All(each =>
+            facts.On(group.OwnerId, each.First.Name)?.AssignedRevision == each.Second.Standby.AssignedRevision)
+            ? new ChangeStandby { TrimsExtenders = true } : null;
+    }
+
+    /// <summary>Returns the recalls that a node must obey. They last until the owner is back.</summary>
+    public static IEnumerable<LeaseRecall> For(StandbyGroup group, string nodeId) =>
+        from each in @group.Volumes.Zip(@group.Copies)
+        where @group.Owner is { Status: not NodeStatus.NodeReady }
+            && each.Second.Standby?.Extenders.Contains(nodeId) == true
+        select new LeaseRecall
+        {
+            Volume = each.First.Name, NodeRevision = @group.Owner!.Revision,
+            WaitMs = @group.Specs.Select(StableIdentity.GoneAfterMs).DefaultIfEmpty().Max(),
+        };
+
+    /// <summary>Records that all extenders have obeyed, so that the owner's replicas can be given up.</summary>
+    public static ChangeStandby? Complete(StandbyGroup group, StandbyFacts facts)
+    {
+        if (group.Owner is not { } owner
+            || group.Copies.All(copy => copy.Standby.Extenders.Count == 0 || LeaseExtensions.IsRecalled(copy.Standby, owner)))
+            return null;
+        var answers = group.Copies.SelectMany(copy => copy.Standby.Extenders).Distinct()
+            .SelectMany(nodeId => For(group, nodeId), (nodeId, recall) => AnswerOf(group, facts, nodeId, recall)).ToList();
+        if (answers.Contains(null))
+            return null;
+        var silence = group.Record.Silence.Clone();
+        (silence.IsRecalled, silence.ExtendedMs) = (true, Math.Max(silence.ExtendedMs, answers.Max() ?? 0));
+        return new ChangeStandby { Silence = silence };
+    }
+
+    // Returns the time of the node's last extension, or null if it has not answered.
+    private static long? AnswerOf(StandbyGroup group, StandbyFacts facts, string nodeId, LeaseRecall recall)
+    {
+        // An upgrade that was taken back leaves an agent that neither extends leases nor answers.
+        if (group.State.Nodes.GetValueOrDefault(nodeId) is { Status: NodeStatus.NodeReady, Description.ExtendsLeases: false })
+            return 0;
+        return facts.Reports.GetValueOrDefault(nodeId)?.Recalled.FirstOrDefault(answer =>
+            (answer.Volume, answer.NodeRevision) == (recall.Volume, recall.NodeRevision) && answer.WaitMs >= recall.WaitMs)
+            ?.ExtendedMs;
+    }
+}

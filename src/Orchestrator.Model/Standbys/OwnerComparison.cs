@@ -1,0 +1,76 @@
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Standbys;
+
+/// <summary>Notices an owner whose files lack writes that a standby has got from it.</summary>
+internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
+{
+    // A standby that does not report must not keep the service down. A later report still shows an older disk.
+    private const long PatienceMs = 20_000;
+
+    // The state has a position for the time in which the standby is down, too. Each record is a change of the log.
+    private const long RecordMs = 60_000;
+
+    /// <summary>Returns the change of the records, or null if they are up to date.</summary>
+    public ChangeStandby? Decide()
+    {
+        if (group.State.FormatLevel < FormatLevel.Fourth || !group.HasEpochs)
+            return null;
+        var next = group.Volumes.ToDictionary(volume => volume.Name, Compare);
+        // The volumes show one moment, so a user must choose for all of them.
+        var isBehind = next.Values.Any(comparison => comparison.IsBehind);
+        foreach (var comparison in next.Values)
+            comparison.IsBehind = isBehind;
+        var mustStop = isBehind && group.Users.Any(user => user.Desired == DesiredState.DesiredRunning);
+        return mustStop || group.Volumes.Any(volume => !next[volume.Name].Equals(Known(volume)))
+            ? new ChangeStandby { Compare = new StandbyComparisons { Volumes = { next } } } : null;
+    }
+
+    private StandbyComparison Known(Volume volume) =>
+        volume.On(group.OwnerId)!.Standby.Comparison ?? new StandbyComparison();
+
+    private StandbyComparison Compare(Volume volume)
+    {
+        var (copy, next) = (volume.On(group.OwnerId)!, Known(volume).Clone());
+        var own = facts.On(group.OwnerId, volume.Name);
+        var copies = facts.Reports.Keys.Where(nodeId => nodeId != group.OwnerId)
+            .Select(nodeId => facts.On(nodeId, volume.Name)).OfType<PooledVolume>()
+            .Where(other => other.Epoch == copy.Standby.Epoch).ToList();
+        if (own is not null)
+            Judge(next, copy, own, copies);
+        if (next.Process == group.Owner!.Process)
+            return next;
+        var isComplete = own is not null
+            && (group.Standby?.Status != NodeStatus.NodeReady || facts.On(group.Record.NodeId, volume.Name) is not null);
+        if (isComplete || (next.WaitsSinceMs > 0 && facts.ClusterMs - next.WaitsSinceMs > PatienceMs))
+            (next.Process, next.WaitsSinceMs) = (group.Owner.Process, 0);
+        else if (next.WaitsSinceMs == 0)
+            next.WaitsSinceMs = facts.ClusterMs;
+        return next;
+    }
+
+    private void Judge(StandbyComparison next, VolumeCopy copy, PooledVolume own, List<PooledVolume> copies)
+    {
+        // A node that only begins to take over has not got its files yet, and has no problem.
+        if (!own.HasFiles || (copy.Arrival.Length > 0 && own.Arrival != copy.Arrival))
+        {
+            next.IsBehind |= own is { AssignedRevision: > 0, Problem.Length: > 0 } && copies.Count > 0;
+            return;
+        }
+        if (!own.HasPosition)
+            return;
+        var missing = copies.Select(other => other.CopyPosition).Append(next.Position)
+            .FirstOrDefault(position => Lacks(own, position));
+        next.IsBehind = own.IsBehind || missing is not null;
+        var newest = missing ?? facts.On(group.Record.NodeId, own.Name)?.CopyPosition ?? "";
+        if (missing is not null)
+            next.Position = missing;
+        else if (copies.Exists(other => other.CopyPosition == newest) && newest.Length > 0 && newest != next.Position
+            && Math.Abs(facts.ClusterMs - next.PositionMs) >= RecordMs)
+            (next.Position, next.PositionMs) = (newest, facts.ClusterMs);
+    }
+
+    // The standby's report can be newer than the owner's. So the owner itself judges the positions of its present run.
+    private static bool Lacks(PooledVolume own, string position) =>
+        SnapshotPositions.RunOf(position) != own.Run && !SnapshotPositions.Includes(own.Position, position);
+}
