@@ -46,6 +46,7 @@ internal static class ChangeText
         Operation.KindOneofCase.ChangeStandby =>
             $"{(operation.ChangeStandby.Promote is null ? "change" : "promote")} the standby of volume "
             + operation.ChangeStandby.Volumes.FirstOrDefault()?.Name,
+        Operation.KindOneofCase.KeepVolume => $"keep a copy of volume {operation.KeepVolume.Name}",
         Operation.KindOneofCase.PutVolume => $"place volume {operation.PutVolume.Name}",
         Operation.KindOneofCase.ForgetVolume => $"remove volume {operation.ForgetVolume.Name}",
         Operation.KindOneofCase.PutServer => $"add server {operation.PutServer.Server.Hostname}",

@@ -46,6 +46,8 @@ internal sealed class Nodes(ReplicatedStore store, Proposals proposals, Leader l
             throw Refusals.Precondition(
                 $"node {node.Hostname} is still running and cannot be removed; drain it, stop its agent, and then "
                 + "remove it");
+        if (!request.Force && NodeRemoval.Obstacle(store.State, node) is { } obstacle)
+            throw Refusals.Precondition($"{obstacle}. If the machine is broken, use --force");
         var change = new Change { Operations = { NodeRemoval.Operations(store.State, node, request.Force) } };
         if (isStopped)
             change.Operations.Insert(

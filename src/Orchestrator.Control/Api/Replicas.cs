@@ -5,6 +5,7 @@ using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Scheduling;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Api;
 
@@ -27,6 +28,7 @@ internal static class Replicas
             Replicas = { shown.Select(r => Explained(state, r, nowMs, troubles)).Concat(unclaimed) },
             LeavingImages = { node is null ? [] : ImageChecks.Leaving(state, node) },
             LeavingVolumes = { node is null ? [] : StandbyGroups.Leaving(state, node.Id) },
+            LastCopies = { node is null ? [] : NodeRemoval.LastCopies(state, node.Id).Select(last => last.ToString()) },
         };
     }
 

@@ -18,6 +18,7 @@ internal static class VolumeMethods
         api.Duplex<RestoreVolumeRequest, VolumeProgress>("Api/RestoreVolume", transfers.RestoreAsync);
         api.Stream<MoveVolumeRequest, VolumeProgress>("Api/MoveVolume", transfers.MoveAsync);
         BindStandbys(api, parts);
+        BindRecovery(api, parts, transfers);
         BindSchedules(api, parts);
         BindStored(api, new StoredVolumeBackups(parts.Store, transfers, parts.Key, parts.Time));
     }
@@ -33,6 +34,21 @@ internal static class VolumeMethods
             "Api/RemoveVolumeSnapshot", (request, _, stop) => catalog.RemoveAsync(request, stop));
         api.Stream<RewindVolumeRequest, VolumeProgress>(
             "Api/RewindVolume", new VolumeRewind(parts.Store, parts.Proposals, parts.Leader, catalog).RunAsync);
+    }
+
+    private static void BindRecovery(MethodBinder api, ServerParts parts, VolumeTransfers transfers)
+    {
+        var replaced = new ReplacedCatalog(parts.Store, parts.Leader);
+        var rewind = new VolumeRewind(
+            parts.Store, parts.Proposals, parts.Leader, new SnapshotCatalog(parts.Store, parts.Leader));
+        api.Unary<KeepVolumeRequest, KeepVolumeResponse>(
+            "Api/KeepVolume", new VolumeChoice(parts.Store, parts.Proposals, parts.Leader).RunAsync);
+        api.Unary<ListReplacedFilesRequest, ListReplacedFilesResponse>(
+            "Api/ListReplacedFiles", (request, _, stop) => replaced.ListAsync(request, stop));
+        api.Unary<RemoveReplacedFilesRequest, ListReplacedFilesResponse>(
+            "Api/RemoveReplacedFiles", (request, _, stop) => replaced.RemoveAsync(request, stop));
+        api.Stream<RecoverVolumeRequest, VolumeProgress>(
+            "Api/RecoverVolume", new VolumeRecovery(parts.Store, parts.Leader, transfers, rewind).RunAsync);
     }
 
     private static void BindSchedules(MethodBinder api, ServerParts parts)

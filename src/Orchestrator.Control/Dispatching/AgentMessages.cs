@@ -63,8 +63,7 @@ internal sealed class AgentMessages(
             Machines.Put(session.NodeId, machine, id => Registration.IsOn(store.State, id, session.NodeId));
         // Each heartbeat checks the report again, because the state may have become ready for it meanwhile.
         if (message.Machine is not null || message.Heartbeat is not null)
-            foreach (var news in Machines.NewsOf(session.NodeId, store.State))
-                Reports.TryAdd(news);
+            FollowMachine(session);
         if (message.Standbys is { } standbys)
             session.Standbys = StandbyCheck.Check(standbys);
         if (message.Images is { } images)
@@ -73,6 +72,14 @@ internal sealed class AgentMessages(
             await HostAsync(session, GuestCheck.Check(store.State, guests, remarks), cancellation);
         if (message.Observed is { } observed)
             await ObserveAsync(session, observed, confirmed, remarks, cancellation);
+    }
+
+    private void FollowMachine(AgentSession session)
+    {
+        foreach (var news in Machines.NewsOf(session.NodeId, store.State))
+            Reports.TryAdd(news);
+        if (Machines.OrdersFor(session.NodeId, store.State) is { } orders)
+            session.Order(orders);
     }
 
     private async Task HostAsync(AgentSession session, GuestReport guests, CancellationToken cancellation)

@@ -27,6 +27,7 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     private ulong _lastAsked;
     private Cluster? _told;
     private StandbyOrders? _orders;
+    private DataOrders _data = new DataOrders();
     private volatile bool _isAssigned;
     private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -67,6 +68,12 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     {
         if (_isAssigned && !orders.Equals(_orders) && _outbox.Writer.TryWrite(new() { Standbys = orders }))
             _orders = orders;
+    }
+
+    public void Order(DataOrders orders)
+    {
+        if (_isAssigned && !orders.Equals(_data) && _outbox.Writer.TryWrite(new ServerMessage { Data = orders }))
+            _data = orders;
     }
 
     public void Supersede() => _superseded.Cancel();

@@ -72,6 +72,18 @@ internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, 
         return new();
     }
 
+    public override async Task<AnnounceRestartResponse> AnnounceNodeStop(
+        AnnounceNodeStopRequest request, ServerCallContext context)
+    {
+        Check(request.Process, "process");
+        if (!Enum.IsDefined(request.Stop))
+            throw Refusals.Invalid("stop has an unknown value");
+        var work = await leader.CurrentAsync(context.CancellationToken);
+        await work.AnnounceAsync(
+            new AnnounceStop { NodeId = Caller.Of(context).Id, Process = request.Process, Stop = request.Stop });
+        return new AnnounceRestartResponse();
+    }
+
     private static void Check(string name, string field)
     {
         if (name.Length > NameMost)

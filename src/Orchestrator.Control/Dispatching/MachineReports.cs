@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Dispatching;
 
@@ -26,6 +27,7 @@ internal sealed class MachineReports
         Replicas = { report.Replicas.Take(ReplicasMost).Where(r => r.Message.Length <= MessageMost && isThere(r.ReplicaId)) },
         Paths = { report.Paths.Where(p => p.Key.Length <= PathMost).Take(VolumesMost).ToDictionary() },
         Volumes = { report.Volumes.Take(VolumesMost).Where(HoldingsCheck.IsGood).DistinctBy(v => v.Name) },
+        Replaced = { report.Replaced.Take(VolumesMost).Where(HoldingsCheck.IsGood) },
         FormerIds = { Few(report.FormerIds) },
         Surroundings = report.Surroundings is not { } around ? null
             : new() { Hosts = { Few(around.Hosts) }, Routes = { Few(around.Routes) } },
@@ -34,6 +36,14 @@ internal sealed class MachineReports
     /// <summary>Returns the operations for those parts of the node's report that the state lacks.</summary>
     public IEnumerable<Operation> NewsOf(string nodeId, ClusterState state) =>
         _byNode.TryGetValue(nodeId, out var report) ? MachineNews.Of(state, nodeId, report) : [];
+
+    /// <summary>Returns null if the node has reported nothing.</summary>
+    public DataOrders? OrdersFor(string nodeId, ClusterState state) =>
+        _byNode.TryGetValue(nodeId, out var report) ? NodeDataOrders.For(state, nodeId, report) : null;
+
+    /// <summary>Returns the replaced files of all connected nodes, with the ids of these nodes.</summary>
+    public IEnumerable<(string NodeId, ReplacedFiles Files)> Replaced() =>
+        _byNode.SelectMany(report => report.Value.Replaced, (report, files) => (report.Key, files));
 
     private static IEnumerable<string> Few(IEnumerable<string> words) =>
         words.Where(word => word.Length <= WordMost && !word.Any(char.IsControl)).Take(WordsMost);

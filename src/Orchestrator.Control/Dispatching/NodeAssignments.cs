@@ -263,6 +263,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         ImageIsMade = MadeImages.Has(state, replica.Spec.Container?.ImageDigest ?? ""),
         ReadinessMs = replica.Observed?.ReadinessMs ?? 0,
         FoundVolumes = { VolumeNames.FoundBy(state, replica).ToDictionary(StringComparer.Ordinal) },
+        Identities = { NodeDataOrders.IdentitiesOf(state, replica) },
         SharedPaths = { VolumeNames.SharedBy(state, replica) },
     };
 

@@ -33,6 +33,8 @@ internal static class Registration
                 Hostname = register.Hostname,
                 Description = register.Description,
                 InitialLabels = { register.Labels },
+                Process = register.Process,
+                Stop = register.Stop,
             },
         },
         .. register.Replicas.Where(r => IsOn(state, r.ReplicaId, register.NodeId)).Select(r => ObservedReports.OperationOf(register.NodeId, r)),

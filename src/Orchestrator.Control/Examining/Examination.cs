@@ -9,6 +9,7 @@ using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Rules;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Examining;
@@ -31,7 +32,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. UnclaimedReplicas.Findings(state),
         .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state), .. WorkloadChecks.Of(state, NowMs),
         .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
-        .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
+        .. DataFindings.Of(state), .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
         .. work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
     ];
 

@@ -19,6 +19,7 @@ internal sealed class LeaderWork
     private readonly StandbyLoop _standbys;
     private readonly ClockSteps _clock;
     private readonly LeaderProposals _proposals;
+    private readonly Proposals _proposer;
     private readonly ReturnWait _returns;
     private readonly IReadOnlyList<Operation> _held;
 
@@ -32,7 +33,7 @@ internal sealed class LeaderWork
         Heartbeats = heartbeats;
         (Lost, Term, Key) = (lost, leadership.Term, key);
         _held = VolumeHold.All(store.State);
-        _proposals = proposals;
+        (_proposals, _proposer) = (proposals, proposer);
         var clock = proposer.Clock;
         _clock = new ClockSteps(store, proposals, clock, logger);
         Uses = new ReplicaUses(clock);
@@ -67,6 +68,11 @@ internal sealed class LeaderWork
     public CancellationToken Lost { get; }
     public ulong Term { get; }
     public Func<DataKey?> Key { get; }
+
+    /// <summary>Records the planned stop of a node. The record is made even if its agent ends before the answer.
+    /// </summary>
+    public Task AnnounceAsync(AnnounceStop stop) => _proposer.Level < FormatLevel.Fourth ? Task.CompletedTask
+        : _proposals.TryProposeAsync([new Operation { AnnounceStop = stop }], Lost, Actors.Agents([stop.NodeId]));
 
     public async Task RunAsync(CancellationToken cancellation)
     {

@@ -20,6 +20,8 @@ internal sealed class NodeDeparture(ReplicatedStore store, Proposals proposals)
         // is nothing to do.
         if (!state.Nodes.TryGetValue(caller.Id, out var node))
             return;
+        if (!request.Force && NodeRemoval.Obstacle(state, node) is { } obstacle)
+            throw Refusals.Precondition(obstacle);
         var silence = new NodeStatusChange { NodeId = caller.Id, Status = NodeStatus.NodeDown };
         var change = new Change
         {

@@ -5,6 +5,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Users;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -36,19 +37,20 @@ internal sealed class VolumeFailover(ReplicatedStore store, Proposals proposals,
     private static (Node, PooledVolume) FindCopy(StandbyGroup group, StandbyFacts facts)
     {
         var name = group.Volumes[0].Name;
-        if (group.IsOwnerReady && facts.ProblemOn(group.OwnerId, group) is null)
+        if (group.Doubt is { Kind: DataObstacleKind.Rival } rival)
+            throw Refusals.Precondition(rival.ToString());
+        if (group.IsOwnerReady && facts.ProblemOn(group.OwnerId, group) is null
+            && group.Doubt is not { Kind: DataObstacleKind.Behind })
             throw Refusals.Precondition(
                 $"volume {name} needs no failover, because {group.OwnerName} is up; `orc volume "
                 + $"move {name} {group.Standby?.Hostname ?? "NODE"} --stop` loses nothing");
         if (!group.IsOwnerReady && group.Users.FirstOrDefault() is { } user)
             throw Refusals.Precondition($"volume {name}: {StableIdentity.NameOf(user)} may still write to it on "
-                + $"{group.OwnerName}; try again in {Amount.Time(LeaseLeftMs(group, facts))}, after its lease");
-        var copies = from node in @group.State.Nodes.Values
-                     let copy = node.Id == @group.OwnerId ? null : facts.CopyOn(node.Id, @group)
-                     where copy is not null && node.Status == NodeStatus.NodeReady
-                     orderby copy.FreshMs descending
-                     select (node, copy);
-        return copies.ToList() is [var best, ..] ? best : throw Refusals.Precondition(
+                + $"{group.OwnerName}; " + (LeaseExtensions.SilentExtender(group.State, user) is { } silent
+                    ? $"{silent} may extend its lease; if {group.OwnerName} is off, run `orc node rm --force "
+                        + $"{group.OwnerName}` first"
+                    : $"try again in {Amount.Time(LeaseLeftMs(group, facts))}, after its lease"));
+        return facts.Holders(group).ToList() is [var best, ..] ? best : throw Refusals.Precondition(
             $"volume {name}: no connected node has a complete copy; `orc volume history {name}` lists older snapshots");
     }
 
@@ -58,7 +60,10 @@ internal sealed class VolumeFailover(ReplicatedStore store, Proposals proposals,
     private static FailoverVolumeResponse Describe(StandbyGroup group, StandbyFacts facts, Node node, PooledVolume copy)
     {
         string?[] warnings =
-            [StandbyPlaces.Obstacle(group, facts, node), StandbyPlaces.Tie(group), StandbyPlan.Unfenced(group)];
+        [
+            StandbyPlaces.Obstacle(group, facts, node), StandbyPlaces.Tie(group), StandbyPlan.Unfenced(group),
+            group.Doubt is { Kind: DataObstacleKind.Unconfirmed } doubt ? doubt.Problem : null,
+        ];
         return new()
         {
             Volumes = { group.Volumes.Select(volume => volume.Name) }, From = group.OwnerName, To = node.Hostname,

@@ -42,20 +42,28 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var isUp = node.Status == NodeStatus.NodeReady;
         if (!isUp && !request.Force)
             throw Refusals.Precondition(WhyForce(volume, copy, node));
-        RefuseUsed(Show(store.State, volume, copy), isUp, request.Force);
+        RefuseUsed(Show(store.State, volume, copy), isUp);
+        var obstacle = DataRules.WhyNotDelete(store.State, volume, node.Id);
+        if (obstacle is not null && !request.Force)
+            throw Refusals.Precondition(obstacle.ToString());
+        // The cluster can be wrong about which files are old, so these stay for a while.
+        var keepsFiles = copy.LeftBehind || obstacle is { NeedsDecision: true };
         // If the node has lost the files, the standby's snapshots are all that is left, so they stay for some days.
         var isLost = work.Sessions.Standbys().On(node.Id, volume.Name) is { HasFiles: false } && !copy.LeftBehind;
         // An agent of an earlier release knows no paths, and has no record of one to remove.
         if (isUp && !(DataPaths.IsPath(volume.Name) && VolumeStreams.IsOfEarlierRelease(node)))
-            await RemoveFilesAsync(work, volume, node, cancellation);
+            await RemoveFilesAsync(work, volume, node, keepsFiles, cancellation);
         // A removed node may still have old data of a volume, which the cluster can no longer delete. The user confirms
         // with --force that these files are gone, so they are not reported as left over.
         var isPath = DataPaths.IsPath(volume.Name);
         var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
         var forget = new ForgetVolume { Name = volume.Name, NodeId = node.Id, Force = request.Force, LeavesFiles = leavesFiles };
         await new VolumeProposals(proposals, work, caller.Actor).ProposeAsync(new Operation { ForgetVolume = forget });
-        if (isUp && !isLost && (copy.Standby is not null || !store.State.Volumes.ContainsKey(volume.Name)))
+        if (isUp && !isLost && !keepsFiles
+            && (copy.Standby is not null || !store.State.Volumes.ContainsKey(volume.Name)))
             await SnapshotCatalog.RemoveAllAsync(store.State, work, volume.Name);
+        if (!keepsFiles && !request.Force && copy.Identity is { } identity)
+            await ReplacedCatalog.RemoveAllAsync(store.State, work, volume.Name, identity);
         return new RemoveClusterVolumeResponse
         {
             Left = isPath ? $"the files stay in {volume.Name} on {node.Hostname}, because the directory is yours"
@@ -65,13 +73,15 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         };
     }
 
-    private static async Task RemoveFilesAsync(LeaderWork work, Volume volume, Node node, CancellationToken cancellation)
+    private static async Task RemoveFilesAsync(
+        LeaderWork work, Volume volume, Node node, bool keepsFiles, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(s_removal);
         try
         {
-            await new VolumeStreams(work.Streams).AskAsync(node, new VolumeCall { Name = volume.Name, Verb = VolumeVerb.VolumeRemove }, limit.Token);
+            var call = new VolumeCall { Name = volume.Name, Verb = VolumeVerb.VolumeRemove, KeepsFiles = keepsFiles };
+            await new VolumeStreams(work.Streams).AskAsync(node, call, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -97,7 +107,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
             + "services begin with an empty volume",
     };
 
-    private static void RefuseUsed(ClusterVolume volume, bool isUp, bool force)
+    private static void RefuseUsed(ClusterVolume volume, bool isUp)
     {
         if (volume.UsedBy.Count > 0)
             throw Refusals.Precondition($"volume {volume.Name} is in use by {string.Join(", ", volume.UsedBy)}"
@@ -106,10 +116,6 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
                         + $"with `orc node rm --force {volume.Hostname}`"));
         if (volume.Copy.Held.Length > 0)
             throw Refusals.Precondition($"volume {volume.Name} {volume.Copy.Held}");
-        if (volume.Services.Count > 0 && !force)
-            throw Refusals.Precondition(
-                $"volume {volume.Name} is needed by {string.Join(", ", volume.Services)}; use --force to remove it "
-                + "anyway, and they will begin with an empty one");
     }
 
     private static ClusterVolume Show(ClusterState state, Volume volume, VolumeCopy copy) => new()
@@ -120,6 +126,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         Hostname = VolumeLookup.NodeOf(state, copy).Hostname,
         UsedBy = { VolumeNames.Users(state.ReplicasOn(copy.NodeId), volume.Name).Select(r => $"{r.Stack}/{r.Service}.{r.Slot}").Order(StringComparer.Ordinal) },
         Services = { VolumeNeeds.Of(state, volume, copy) },
+        Doubt = DataRules.WhyNotDelete(state, volume, copy.NodeId) is { Kind: not DataObstacleKind.Needed } obstacle
+            ? obstacle.ToString() : "",
     };
 
     private static async Task MeasureAsync(VolumeStreams streams, ClusterState state, ClusterVolume volume, CancellationToken cancellation)

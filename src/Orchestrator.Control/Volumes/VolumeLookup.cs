@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Users;
+using Orchestrator.Model.Validation;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
@@ -18,6 +19,11 @@ internal static class VolumeLookup
     /// <summary>Returns the name that a volume has on the nodes.</summary>
     public static string NameOf(string name) =>
         DataPaths.IsPath(name) ? DataPaths.Normalize(name) : name.Replace('/', '_');
+
+    /// <summary>Returns the name of the volume that gets the files of another one.</summary>
+    public static string CheckTarget(string to, string source) =>
+        NameOf(to) is var name && name != source && char.IsAsciiLetterOrDigit(name[0]) && Names.ResourceError(name) is null
+            ? name : throw Refusals.Invalid($"--to: got \"{to}\"; expected the name of another volume, such as test_data");
 
     public static Volume Volume(ClusterState state, string name) => Find(state, name)
         ?? throw Refusals.NotFound($"the cluster has no volume '{name}': {(state.Volumes.IsEmpty ? "it has none yet" : "`orc volume ls` lists them")}");

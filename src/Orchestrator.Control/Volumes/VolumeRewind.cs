@@ -6,7 +6,6 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -18,10 +17,18 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         RewindVolumeRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
         CancellationToken cancellation)
     {
+        await store.ReadBarrierAsync(cancellation);
+        await RestoreAsync(await PlanAsync(request, caller, cancellation), request.Stop, responses, caller, cancellation);
+    }
+
+    /// <summary>Copies all parts, and then puts them in place in a single change.</summary>
+    public async Task RestoreAsync(
+        List<RestorePart> parts, bool stops, IServerStreamWriter<VolumeProgress> responses, Caller caller,
+        CancellationToken cancellation)
+    {
         var work = await leader.CurrentAsync(cancellation);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
-        await store.ReadBarrierAsync(stop.Token);
-        var (parts, progress) = (await PlanAsync(request, caller, stop.Token), new TransferProgress(responses));
+        var progress = new TransferProgress(responses);
         using var transfer = work.Transfers.Begin(store.State);
         parts = parts.ConvertAll(part => part with { Arrival = transfer.NewArrival() });
         var streams = new VolumeStreams(work.Streams);
@@ -29,7 +36,7 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         {
             foreach (var part in parts)
                 await CopyAsync(streams, part, progress, stop.Token);
-            await SwitchAsync(new(proposals, work, caller.Actor), streams, parts, request.Stop, stop.Token);
+            await SwitchAsync(new(proposals, work, caller.Actor), streams, parts, stops, stop.Token);
         }
         catch when (!work.Lost.IsCancellationRequested)
         {
@@ -39,11 +46,12 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         await TellAsync(streams, parts, VolumeVerb.VolumeSettle);
         var others = string.Concat(parts.Skip(1).Select(part => $", and so has {part.Place.Volume}"));
         await progress.EndAsync(
-            $"on {parts[0].Place.Node.Hostname} has the files of {Time(parts[0].Snapshot.AtMs)}{others}", new(), "",
+            $"on {parts[0].Place.Node.Hostname} has the files of {Time(parts[0].AtMs)}{others}", new(), "",
             stop.Token);
     }
 
-    private async Task<List<Part>> PlanAsync(RewindVolumeRequest request, Caller caller, CancellationToken cancellation)
+    private async Task<List<RestorePart>> PlanAsync(
+        RewindVolumeRequest request, Caller caller, CancellationToken cancellation)
     {
         var names = NamesOf(request, caller);
         var found = await Task.WhenAll(names.Select(name => catalog.FindAsync(name, cancellation)));
@@ -69,10 +77,8 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
     private List<string> NamesOf(RewindVolumeRequest request, Caller caller)
     {
         var name = VolumeLookup.Volume(store.State, request.Name).Name;
-        if (request.To.Length > 0 && VolumeLookup.NameOf(request.To) is var to
-            && (to == name || !char.IsAsciiLetterOrDigit(to[0]) || Names.ResourceError(to) is not null))
-            throw Refusals.Invalid(
-                $"--to: got \"{request.To}\"; expected the name of another volume, such as test_data");
+        if (request.To.Length > 0)
+            VolumeLookup.CheckTarget(request.To, name);
         if (request.To.Length > 0 || StandbyGroups.Find(store.State, name) is not { } group)
             return [name];
         VolumeLookup.CheckRight(caller, Right.Own, group);
@@ -89,21 +95,23 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         .ToString("u", CultureInfo.InvariantCulture);
 
     // A new volume is made beside its snapshot, where it needs no room. The standby has less to do than the owner.
-    private Part PartOf(RewindVolumeRequest request, string name, KeptSnapshot snapshot, List<Node> holders)
+    private RestorePart PartOf(RewindVolumeRequest request, string name, KeptSnapshot snapshot, List<Node> holders)
     {
         var (state, target) = (store.State, request.To.Length > 0 ? request.To : name);
         var nearby = holders.MinBy(n => (n.Availability, state.Volumes[name].Copies.Any(c => c.NodeId == n.Id)))!;
         var node = request.Node.Length == 0 && VolumeLookup.Find(state, target) is null ? nearby.Id : request.Node;
         var place = RestorePlace.Of(state, new() { Name = target, Node = node });
-        return new(name, snapshot, holders.Find(n => n.Id == place.Node.Id) ?? nearby, place);
+        var read = new VolumeCall { Name = name, Snapshot = snapshot.Name };
+        return new RestorePart(read, holders.Find(n => n.Id == place.Node.Id) ?? nearby, place, snapshot.AtMs);
     }
 
     private static async Task CopyAsync(
-        VolumeStreams streams, Part part, TransferProgress progress, CancellationToken cancellation)
+        VolumeStreams streams, RestorePart part, TransferProgress progress, CancellationToken cancellation)
     {
-        var call = new VolumeCall { Name = part.Volume, Snapshot = part.Snapshot.Name, Arrival = part.Arrival };
-        await progress.BeginAsync($"reads snapshot {call.Snapshot} on {part.Source.Hostname}", cancellation);
-        if (part.Source.Id == part.Place.Node.Id)
+        var call = new VolumeCall(part.Read) { Arrival = part.Arrival };
+        var source = call.Snapshot.Length > 0 ? $"snapshot {call.Snapshot}" : $"the replaced files {call.ReplacedId}";
+        await progress.BeginAsync($"reads {source} on {part.Source.Hostname}", cancellation);
+        if (part.Source.Id == part.Place.Node.Id && call.Snapshot.Length > 0)
             await streams.AskAsync(part.Source, new(call) { Verb = VolumeVerb.VolumeClone }, cancellation);
         else
             // The copy gets the name of its arrival, so that the volume can stay in use until the switch.
@@ -112,7 +120,8 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
     }
 
     private async Task SwitchAsync(
-        VolumeProposals changes, VolumeStreams streams, List<Part> parts, bool stop, CancellationToken cancellation)
+        VolumeProposals changes, VolumeStreams streams, List<RestorePart> parts, bool stop,
+        CancellationToken cancellation)
     {
         await using var holds = new VolumeHolds(changes, store);
         foreach (var (volume, node, replaced) in parts.Select(part => part.Place))
@@ -136,12 +145,7 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
             }
             : new() { PutVolume = new() { Name = place.Volume, NodeId = place.Node.Id, Arrival = arrival } };
 
-    private static Task<string?[]> TellAsync(VolumeStreams streams, List<Part> parts, VolumeVerb verb) => Task.WhenAll(
-        parts.Select(part => VolumeTransfers.TryAskAsync(
+    private static Task<string?[]> TellAsync(VolumeStreams streams, List<RestorePart> parts, VolumeVerb verb) =>
+        Task.WhenAll(parts.Select(part => VolumeTransfers.TryAskAsync(
             streams, part.Place.Node, new() { Name = part.Place.Volume, Verb = verb, Arrival = part.Arrival })));
-
-    private sealed record Part(string Volume, KeptSnapshot Snapshot, Node Source, RestorePlace Place)
-    {
-        public string Arrival { get; init; } = "";
-    }
 }

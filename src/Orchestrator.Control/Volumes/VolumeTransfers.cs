@@ -41,6 +41,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             return;
         var (volume, copy, from) = VolumeLookup.Copy(store.State, request.Name, request.From);
         var to = Target(volume, request.To);
+        if (DataRules.WhyNotStart(store.State, volume, copy) is { NeedsDecision: true } doubt)
+            throw Refusals.Precondition(doubt.ToString());
         var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
         if (copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
             return;
@@ -198,13 +200,15 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         TryAskAsync(streams, node, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeSettle, Arrival = arrival });
 
     /// <returns>The reason why the old files still exist, or an empty text if they were removed.</returns>
-    private static async Task<string> RemoveOldAsync(
+    private async Task<string> RemoveOldAsync(
         VolumeStreams streams, VolumeProposals changes, string volume, Node from)
     {
         if (DataPaths.IsPath(volume))
             return $"the old files stay in {volume} on {from.Hostname}, where no replica gets them; delete them, and "
                 + $"run `orc volume rm --node {from.Hostname} {volume}`";
-        if (await TryAskAsync(streams, from, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeRemove }) is { } problem)
+        var removal = new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeRemove, KeepsFiles = true };
+        if ((DataRules.WhyNotDelete(store.State, store.State.Volumes[volume], from.Id)?.Problem
+            ?? await TryAskAsync(streams, from, removal)) is { } problem)
             return $"the old files are still on {from.Hostname} ({problem}); remove them with `orc volume rm --node "
                 + $"{from.Hostname} {volume}`";
         await changes.ProposeAsync(

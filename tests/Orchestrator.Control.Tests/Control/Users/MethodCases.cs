@@ -23,7 +23,7 @@ internal static class MethodCases
           Api/ListVolumeSnapshots 'name':'shop_data'
           Histories/ReadMetrics 'subject':'service:shop/web'; Histories/ListEvents 'stacks':['shop']
         viewer cluster
-          Api/Examine; Api/ListRegistry; Histories/ReadMetrics 'subject':'node:a'
+          Api/Examine; Api/ListRegistry; Api/ListReplacedFiles; Histories/ReadMetrics 'subject':'node:a'
         operator shop
           Alerting/SetSilence 'silence':{'stack':'shop'}
           Api/ScaleService 'service':'shop/web','replicas':1; Api/SteerRollout 'service':'shop/web'
@@ -49,7 +49,9 @@ internal static class MethodCases
           Api/RestoreVolume 'start':{'name':'shop_data','node':'none'}
           Api/RestoreVolumeBackup 'schedule':{'volume':'shop_data'}; Api/FailoverVolume 'name':'shop_data'
           Api/RemoveVolumeSnapshot 'name':'shop_data'; Api/RewindVolume 'name':'shop_data'
+          Api/KeepVolume 'name':'shop_data','node':'none'
         owner cluster
+          Api/RemoveReplacedFiles; Api/RecoverVolume 'name':'shop_data'
           Api/UpdatePolicy 'stack':'shop'; Api/ScheduleVolumeBackups; Api/CreateNetwork; Api/RemoveNetwork
           Api/ListRegistryUsers; Api/RemoveFromRegistry; Api/AddRegistryUser; Api/DeleteRegistryUser; Api/RemoveNode
           Api/UpdateCluster; Api/SetWeb 'port':-1; Api/LockCluster 'verb':1; Api/UnlockCluster; Api/RotateDataKey

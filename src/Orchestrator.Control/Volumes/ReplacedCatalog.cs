@@ -1,0 +1,65 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>Lists and removes the files that nodes keep after the cluster has replaced them.</summary>
+internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
+{
+    public async Task<ListReplacedFilesResponse> ListAsync(
+        ListReplacedFilesRequest request, CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        await store.ReadBarrierAsync(cancellation);
+        return Show(All(store.State, work).Where(
+            found => request.Volume.Length == 0 || found.Files.Volume == VolumeLookup.NameOf(request.Volume)));
+    }
+
+    public async Task<ListReplacedFilesResponse> RemoveAsync(
+        RemoveReplacedFilesRequest request, CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        var found = Find(store.State, work, request.Id);
+        await new VolumeStreams(work.Streams).AskAsync(found.Node, Removal(found.Files), cancellation);
+        return Show([found]);
+    }
+
+    /// <summary>Deletes the replaced files of a removed volume. A node that does not answer does so itself later.
+    /// </summary>
+    public static Task RemoveAllAsync(ClusterState state, LeaderWork work, string volume, DataIdentity identity) =>
+        Task.WhenAll(
+            from found in All(state, work)
+            where found.Files.Volume == volume && found.Files.Identity?.Id == identity.Id
+            select VolumeTransfers.TryAskAsync(new VolumeStreams(work.Streams), found.Node, Removal(found.Files)));
+
+    /// <summary>Returns the replaced files of all connected nodes, the oldest first.</summary>
+    public static List<(Node Node, ReplacedFiles Files)> All(ClusterState state, LeaderWork work) =>
+    [
+        .. from found in work.Sessions.Machines.Replaced()
+           where state.Nodes.ContainsKey(found.NodeId)
+           orderby found.Files.ReplacedMs
+           select (state.Nodes[found.NodeId], found.Files),
+    ];
+
+    public static (Node Node, ReplacedFiles Files) Find(ClusterState state, LeaderWork work, string id) =>
+        All(state, work).FindAll(found => found.Files.Id == id) is [var first, ..] ? first
+            : throw Refusals.NotFound($"no connected node has the replaced files '{id}'; `orc volume replaced` lists them");
+
+    private static VolumeCall Removal(ReplacedFiles files) =>
+        new VolumeCall { Name = files.Volume, Verb = VolumeVerb.VolumeRemove, ReplacedId = files.Id };
+
+    private ListReplacedFilesResponse Show(IEnumerable<(Node Node, ReplacedFiles Files)> all) =>
+        new ListReplacedFilesResponse
+        {
+            Files =
+            {
+                all.Select(found => new ReplacedFiles(found.Files)
+                {
+                    Hostname = found.Node.Hostname, MayBeLast = NodeDataOrders.MayBeLast(store.State, found.Files),
+                }),
+            },
+        };
+}

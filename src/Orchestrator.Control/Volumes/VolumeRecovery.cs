@@ -1,0 +1,77 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>Restores a volume from files that the cluster has replaced. These stay, and the present files become
+/// replaced ones, so the recovery can be undone.</summary>
+internal sealed class VolumeRecovery(
+    ReplicatedStore store, Leader leader, VolumeTransfers transfers, VolumeRewind rewind)
+{
+    // A node replaces the volumes of a group in turn, while no container uses them.
+    private const long TogetherMs = 10_000;
+
+    public async Task RunAsync(
+        RecoverVolumeRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
+        CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        await store.ReadBarrierAsync(cancellation);
+        var (node, files) = ReplacedCatalog.Find(store.State, work, request.Id);
+        if (files.Volume != VolumeLookup.NameOf(request.Name))
+            throw Refusals.Invalid($"the replaced files {files.Id} are those of volume {files.Volume}, and not of "
+                + $"{request.Name}; --to puts them into another volume");
+        var target = request.To.Length > 0 ? VolumeLookup.CheckTarget(request.To, files.Volume) : files.Volume;
+        if (DataPaths.IsPath(target))
+        {
+            var start = StartOf(request, target, node, files);
+            await transfers.RestoreAsync(start, ReadAsync(work, node, files, cancellation), responses, caller, cancellation);
+            return;
+        }
+        var parts = (request.To.Length > 0 ? [files] : Together(work, node, files)).ConvertAll(each => new RestorePart(
+            Read(each), node, RestorePlace.Of(store.State, StartOf(request, each == files ? target : each.Volume, node, each)),
+            each.ReplacedMs));
+        await rewind.RestoreAsync(parts, request.Stop, responses, caller, cancellation);
+    }
+
+    // A volume that exists stays on its node. Any other one is made where the files are.
+    private SnapshotVolumeRequest StartOf(RecoverVolumeRequest request, string target, Node holder, ReplacedFiles files)
+    {
+        var current = VolumeLookup.Find(store.State, target)?.Copies.Where(copy => !copy.LeftBehind).ToList() ?? [];
+        var same = current.FindAll(copy => copy.Identity is not null && copy.Identity.Id == files.Identity?.Id);
+        var node = current.Count == 0 ? holder.Id : "";
+        if (current.Count > 1 && same is [var only])
+            node = only.NodeId;
+        return new SnapshotVolumeRequest
+        {
+            Name = target, Node = request.Node.Length > 0 ? request.Node : node, Stop = request.Stop,
+        };
+    }
+
+    private List<ReplacedFiles> Together(LeaderWork work, Node node, ReplacedFiles files)
+    {
+        var nearby = ReplacedCatalog.All(store.State, work).Where(found => found.Node.Id == node.Id)
+            .Select(found => found.Files).Where(other => Math.Abs(other.ReplacedMs - files.ReplacedMs) <= TogetherMs)
+            .OrderBy(other => Math.Abs(other.ReplacedMs - files.ReplacedMs)).ToList();
+        var others = (StandbyGroups.Find(store.State, files.Volume)?.Volumes ?? [])
+            .Where(volume => volume.Name != files.Volume)
+            .Select(volume => nearby.Find(other => other.Volume == volume.Name && other.Reason == files.Reason));
+        return [files, .. others.OfType<ReplacedFiles>()];
+    }
+
+    private static VolumeCall Read(ReplacedFiles files) => new VolumeCall { Name = files.Volume, ReplacedId = files.Id };
+
+    private static async IAsyncEnumerable<VolumeData> ReadAsync(
+        LeaderWork work, Node node, ReplacedFiles files, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using var source = await new VolumeStreams(work.Streams).OpenAsync(node, Read(files), cancellation);
+        await foreach (var data in VolumeStreams.ReadAsync(node, source, cancellation))
+            yield return data;
+    }
+}
