@@ -15,7 +15,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
 
     private readonly ProgressView _view = new(session);
     private readonly HashSet<string> _seen = [];
-    private readonly List<string> _images = [], _volumes = [];
+    private readonly List<string> _images = [], _volumes = [], _lastCopies = [];
 
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -33,6 +33,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
         var last = await ListAsync(all: true, cancellation);
         foreach (var stopped in last.Where(r => _seen.Contains(r.Id) && r.WasStopped()))
             session.Error.WriteLine($"orc: {stopped.Stack}/{Text.Name(stopped)} was {Text.OneLine(stopped.Message)}");
+        session.Warn(_lastCopies);
         session.Out.WriteLine(nodes.Count == 1 ? $"node {nodes[0]} is empty" : $"nodes {string.Join(", ", nodes)} are empty");
         return ExitCode.Done;
     }
@@ -63,6 +64,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
         var replicas = new List<Replica>();
         _images.Clear();
         _volumes.Clear();
+        _lastCopies.Clear();
         foreach (var node in nodes)
         {
             var listed = await session.Api.ListReplicasAsync(
@@ -70,6 +72,7 @@ internal sealed class DrainWait(Session session, IReadOnlyList<string> nodes)
             replicas.AddRange(listed.Replicas);
             _images.AddRange(listed.LeavingImages);
             _volumes.AddRange(listed.LeavingVolumes);
+            _lastCopies.AddRange(listed.LastCopies);
         }
         return replicas;
     }

@@ -44,6 +44,8 @@ internal static class ClusterVolumes
         var unused = (await ListAsync(session, [], sizes: true, cancellation)).Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy.Held.Length == 0 && v.Copy.RemovedNode.Length == 0).ToList();
         // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
         unused.RemoveAll(v => Model.Volumes.DataPaths.IsPath(v.Name));
+        session.Warn(unused.Where(v => v.Doubt.Length > 0).Select(v => $"not pruned: {v.Doubt}").Distinct());
+        unused.RemoveAll(v => v.Doubt.Length > 0);
         foreach (var volume in unused)
         {
             if (removes)
@@ -95,6 +97,8 @@ internal static class ClusterVolumes
             ["SizeBytes"] = c.Problem.Length > 0 ? null : c.SizeBytes,
             ["UsedBy"] = new JsonArray([.. c.UsedBy.Select(u => (JsonNode)u)]),
             ["Services"] = new JsonArray([.. c.Services.Select(u => (JsonNode)u)]),
+            ["DataId"] = c.Copy.Identity?.Id,
+            ["Generation"] = c.Copy.Identity?.Generation,
             ["LeftBehind"] = c.Copy.LeftBehind,
             ["NodeRemoved"] = c.Copy.RemovedNode.Length > 0,
         })]);
@@ -112,6 +116,7 @@ internal static class ClusterVolumes
     {
         { Copy: { LeftBehind: true, RemovedNode.Length: > 0 } } => "(old files, if the machine still has them: its node was removed)",
         { Copy.RemovedNode.Length: > 0 } => "(its node was removed: services wait for the machine, or for a backup)",
+        { Doubt.Length: > 0 } => $"({volume.Doubt})",
         { Copy.LeftBehind: true } => "(old files: the volume is elsewhere, or was given up)",
         { Copy.Held.Length: > 0 } => $"({volume.Copy.Held})",
         { UsedBy.Count: > 0 } => string.Join(", ", volume.UsedBy),

@@ -60,7 +60,7 @@ internal static class StandbyCommands
         return ExitCode.Done;
     }
 
-    private static async Task AskAsync(Session session, CancellationToken stop)
+    public static async Task AskAsync(Session session, CancellationToken stop)
     {
         session.Error.Write("Continue? [y/N] ");
         var answer = await Task.Run(session.Streams.Lines.ReadLine, stop).WaitAsync(stop);

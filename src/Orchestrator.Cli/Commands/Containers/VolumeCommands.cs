@@ -12,7 +12,8 @@ internal static class VolumeCommands
     {
         List(shell), Inspect(shell), Remove(shell), Prune(shell), VolumeTransferCommands.Move(shell),
         VolumeTransferCommands.Snapshot(shell), VolumeTransferCommands.Restore(shell),
-        StandbyCommands.History(shell), StandbyCommands.Failover(shell), VolumeBackupCommands.Create(shell),
+        StandbyCommands.History(shell), StandbyCommands.Failover(shell), RecoveryCommands.Keep(shell),
+        RecoveryCommands.Replaced(shell), RecoveryCommands.Recover(shell), VolumeBackupCommands.Create(shell),
         Make(shell),
     };
 

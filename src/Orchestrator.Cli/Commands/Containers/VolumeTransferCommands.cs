@@ -159,9 +159,9 @@ internal static class VolumeTransferCommands
         Description = "volume of the cluster: STACK_NAME or STACK/NAME",
     };
 
-    private static Option<string?> Node() => Flag.Text(
+    public static Option<string?> Node() => Flag.Text(
         "--node", "NODE", "node of the volume, if it is on several nodes; for a restore also the target node");
 
-    private static Option<bool> Stop() => Flag.Switch(
+    public static Option<bool> Stop() => Flag.Switch(
         "--stop", "stop the replicas that use the volume meanwhile; a snapshot then needs no space for a copy");
 }
