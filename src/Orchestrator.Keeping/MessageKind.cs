@@ -68,4 +68,9 @@ public enum MessageKind : byte
     /// When it is over, the keeper kills the container. Keepers before protocol version 2 do not know this message.
     /// </summary>
     Renew,
+
+    /// <summary>
+    /// The engine renews the lease of one container. Keepers before protocol version 4 do not know this message.
+    /// </summary>
+    RenewOne,
 }

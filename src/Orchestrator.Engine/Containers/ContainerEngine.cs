@@ -141,6 +141,9 @@ public sealed class ContainerEngine : IDisposable
     /// <param name="fromMs">The new start of the leases, by the <see cref="BootClock"/>.</param>
     public void Renew(long fromMs) => _keeper.Renew(fromMs);
 
+    /// <summary>Renews the lease of one container.</summary>
+    public void Renew(string id, long fromMs) => _keeper.Renew(id, fromMs);
+
     /// <returns>Completes when the container's process runs.</returns>
     /// <exception cref="ContainerException">The container cannot be started. Its state is now Ended, and the message is
     /// that of the runtime.</exception>

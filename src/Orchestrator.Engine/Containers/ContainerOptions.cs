@@ -165,7 +165,7 @@ public enum ContainerInput
 }
 
 /// <summary>A time limit for a container that must not run on two nodes at once. The container is killed when the lease
-/// ends, unless <see cref="ContainerEngine.Renew"/> was called before.</summary>
+/// ends, unless <see cref="ContainerEngine.Renew(long)"/> was called before.</summary>
 /// <param name="LengthMs">The length of the lease.</param>
 /// <param name="FromMs">The start of the lease, by the machine's <see cref="Linux.BootClock"/>.</param>
 /// <param name="GraceMs">The last part of the lease, in which the container can shut down. If no engine runs, the

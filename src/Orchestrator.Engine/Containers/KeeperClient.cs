@@ -201,6 +201,25 @@ internal sealed class KeeperClient(
         }
     }
 
+    /// <summary>Renews the lease of one container. The caller repeats this often, so a lost message does no harm.
+    /// </summary>
+    public void Renew(string id, long fromMs)
+    {
+        lock (_sending)
+        {
+            // The keeper does not tell when its upgrade is done, so it is asked for its version again.
+            if (_version < KeeperProtocol.RenewOneVersion)
+            {
+                Send([(byte)MessageKind.Hello]);
+                return;
+            }
+            var message = new MessageWriter(_sent, MessageKind.RenewOne);
+            message.Put(fromMs);
+            message.Put(id);
+            Send(message.Message);
+        }
+    }
+
     private void SendRenewal()
     {
         if (_version < KeeperProtocol.LeaseVersion || _renewedFromMs == 0)

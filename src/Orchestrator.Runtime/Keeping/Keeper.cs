@@ -156,7 +156,7 @@ internal sealed class Keeper : IDisposable
         _leases.Check();
     }
 
-    public void Renew(long fromMs) => _leases.Renew(fromMs);
+    public void Renew(long fromMs, string? id = null) => _leases.Renew(fromMs, id);
 
     public void HasStarted(KeptContainer container, LaunchAnswer answer, ReadOnlySpan<int> descriptors)
     {

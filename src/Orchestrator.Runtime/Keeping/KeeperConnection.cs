@@ -206,6 +206,9 @@ internal sealed class KeeperConnection(Keeper keeper, SafeFileHandle socket) : E
             case MessageKind.Renew when IsControl:
                 keeper.Renew(message.LongNumber());
                 break;
+            case MessageKind.RenewOne when IsControl:
+                keeper.Renew(message.LongNumber(), message.Text());
+                break;
             case MessageKind.Resize when IsControl:
                 var size = Resize.Read(message);
                 keeper.Find(size.Id)?.Resize(size.Columns, size.Rows);

@@ -15,14 +15,16 @@ internal sealed class Leases(Keeper keeper) : EventSource, IDisposable
 
     public override void Ready(PollEvents events) => Check();
 
-    /// <param name="fromMs">The new start of all leases, by the <see cref="BootClock"/>.</param>
-    public void Renew(long fromMs)
+    /// <param name="fromMs">The new start of the leases, by the <see cref="BootClock"/>.</param>
+    /// <param name="id">If it is set, only the lease of this container is renewed.</param>
+    public void Renew(long fromMs, string? id)
     {
         // A lease that has already ended must not be renewed. After the machine was suspended, the engine's message may
         // arrive before the timer fires. So check the leases first.
         Check();
         foreach (var container in keeper.Containers)
-            container.Renew(Math.Min(fromMs, BootClock.NowMs));
+            if (id is null || container.Request.Id == id)
+                container.Renew(Math.Min(fromMs, BootClock.NowMs));
         Check();
     }
 
