@@ -24,6 +24,14 @@ public sealed class CopyLedger(string path)
         }
     }
 
+    /// <summary>Records a copy unless the node has one of this epoch, which would be newer.</summary>
+    public void CommitFirst(string volume, GoodCopy copy)
+    {
+        lock (_lock)
+            if (Find(volume) is not { } known || known.Epoch != copy.Epoch)
+                Save(_copies.SetItem(volume, copy));
+    }
+
     /// <summary>Ends the epoch, and returns its last good snapshot, or null if there is none.</summary>
     public string? BeginPromotion(string volume, ulong epoch)
     {

@@ -5,4 +5,6 @@ namespace Orchestrator.Engine.Standbys;
 /// <param name="Snapshot">The name of the snapshot. It is empty when the promotion is complete.</param>
 /// <param name="FreshMs">The snapshot has all writes before this time of the cluster.</param>
 /// <param name="IsPromoted">True if the promotion has begun.</param>
-public sealed record GoodCopy(ulong Epoch, string Snapshot, long FreshMs, bool IsPromoted = false);
+/// <param name="Position">The owner's count of snapshots, or null if it has sent none.</param>
+public sealed record GoodCopy(
+    ulong Epoch, string Snapshot, long FreshMs, bool IsPromoted = false, string? Position = null);

@@ -8,6 +8,9 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
 {
     private static readonly TimeSpan s_longestFreeze = TimeSpan.FromSeconds(3);
 
+    /// <summary>Is called before snapshots are made, and not if nothing has changed.</summary>
+    public Action? Taking { get; init; }
+
     private SnapshotStore Snapshots => engine.Volumes.Snapshots;
 
     private List<Container> Writers => [.. volumes.SelectMany(v => VolumeUsers.Writers(engine, v)).Distinct()];
@@ -24,6 +27,7 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
         // A snapshot keeps the blocks that the service overwrites, so it could take the last room.
         if (Writers.Count > 0)
             engine.Volumes.Pool.CheckRoom();
+        Taking?.Invoke();
         return (changed is [var only] ? await TryAsync(name => Task.FromResult(TakeRunning(name, only))) : null)
             ?? await TryAsync(name => TakeFrozenAsync(name, cancellation))
             ?? throw new IOException("the containers could not be paused for long enough to make a snapshot");

@@ -19,6 +19,9 @@ public sealed class PathArrival(string path, string id)
 
     internal bool IsComplete => Directory.Exists(Place);
 
+    /// <summary>The directory that has the former files after <see cref="Replace"/>.</summary>
+    internal string OldFiles => Path.Combine(Place, Old);
+
     private string Place => Path.Combine(path, Prefix + id + Complete);
 
     /// <summary>Returns whether the path is a directory without files of a user.</summary>
@@ -65,7 +68,8 @@ public sealed class PathArrival(string path, string id)
         using var fresh = ByteDirectory.Open(Path.Combine(Place, New));
         if (!File.Exists(Path.Combine(Place, Emptied)))
         {
-            using var old = ByteDirectory.Open(Directory.CreateDirectory(Path.Combine(Place, Old)).FullName);
+            using var old = ByteDirectory.Open(Directory.CreateDirectory(OldFiles).FullName);
+            CopyAttributes(target, old);
             foreach (var name in target.List().Where(name => !IsArrival(ByteName.FromBytes(name))))
                 target.Move(name, old);
             target.SyncFileSystem();

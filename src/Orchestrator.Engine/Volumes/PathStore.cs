@@ -8,7 +8,8 @@ namespace Orchestrator.Engine.Volumes;
 /// <summary>Manages the directories that replicas mount by their paths. They belong to the user, so only a restore or a
 /// move to this machine deletes files in them.</summary>
 /// <param name="records">The directory for the records.</param>
-public sealed class PathStore(string records)
+/// <param name="replaced">Keeps the files that a restore or a move replaces.</param>
+public sealed class PathStore(string records, ReplacedStore? replaced = null)
 {
     private readonly Lock _lock = new();
 
@@ -33,9 +34,14 @@ public sealed class PathStore(string records)
         lock (_lock)
             if (arrival.Length > 0 && new PathArrival(path, arrival) is { IsComplete: true } arrived)
             {
-                if (Find(path)?.Arrival != arrival)
+                var known = Find(path);
+                if (known?.Arrival != arrival)
                     arrived.Replace();
-                Save(new(path, InodeOf(path), Find(path)?.CreatedAtUnixMs ?? Now, arrival));
+                // The paths inside have got other files, too.
+                foreach (var inner in All.Where(r => r.Path.StartsWith(path + "/", StringComparison.Ordinal)))
+                    Save(inner with { Stamp = null });
+                Save(new(path, InodeOf(path), known?.CreatedAtUnixMs ?? Now, arrival));
+                replaced?.KeepFiles(arrived.OldFiles, path, "other files have arrived", known?.Stamp);
                 arrived.Delete();
             }
         if (!Path.Exists(path) || (PathArrival.IsEmpty(path) && !IsKnown(path)))
@@ -43,6 +49,13 @@ public sealed class PathStore(string records)
                 $"the data of {path} should be on this machine, but it is missing, perhaps because a disk is not "
                 + $"mounted; bring it back, restore a backup with `orc volume restore {path}`, or give it up with "
                 + $"`orc volume rm --force {path}`");
+    }
+
+    internal void Stamp(string path, string arrival, DataStamp stamp)
+    {
+        lock (_lock)
+            if ((Find(path) ?? new PathRecord(path, InodeOf(path), Now)) is var known && (known.Arrival ?? "") == arrival)
+                Save(known with { Stamp = stamp });
     }
 
     /// <summary>Receives files beside the present ones. <see cref="Settle"/> later replaces these.</summary>
@@ -76,7 +89,7 @@ public sealed class PathStore(string records)
 
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    private PathRecord? Find(string path) => PathRecord.Load(FileOf(path));
+    internal PathRecord? Find(string path) => PathRecord.Load(FileOf(path));
 
     private void Save(PathRecord record)
     {

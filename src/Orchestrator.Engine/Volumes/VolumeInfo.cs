@@ -20,6 +20,9 @@ namespace Orchestrator.Engine.Volumes;
 public sealed record VolumeInfo(
     long CreatedAtUnixMs, IReadOnlyDictionary<string, string> Labels, bool Anonymous = false, bool Unfilled = false, VolumeSource? Source = null, bool OfCluster = false, string? Arrival = null)
 {
+    /// <summary>The identity of the data, or null if the cluster has given it none yet.</summary>
+    public DataStamp? Stamp { get; init; }
+
     private const string FileName = "volume.json";
 
     internal static VolumeInfo Load(string directory)
@@ -47,4 +50,5 @@ public sealed record VolumeInfo(
 [JsonSerializable(typeof(VolumeInfo))]
 [JsonSerializable(typeof(PathRecord))]
 [JsonSerializable(typeof(DeliveryRecord))]
+[JsonSerializable(typeof(ReplacedRecord))]
 internal sealed partial class VolumeJson : JsonSerializerContext;

@@ -62,7 +62,8 @@ public sealed partial class VolumeStore
             Directory.CreateDirectory(Path.Combine(arriving, "_data"));
             var sum = await fill(Path.Combine(arriving, "_data"));
             var info = Find(name) ?? new VolumeInfo(Now, new Dictionary<string, string>());
-            (info with { Arrival = arrival, Unfilled = false, Source = null, OfCluster = true }).Save(arriving);
+            (info with { Arrival = arrival, Unfilled = false, Source = null, OfCluster = true, Stamp = null })
+                .Save(arriving);
             DurableFile.FlushFileSystem(arriving);
             DurableFile.Rename(arriving, Aside(arrival, Arrived));
             return sum;
@@ -165,12 +166,12 @@ public sealed partial class VolumeStore
                 $"the data of volume {name} should be on this machine, but it is missing, perhaps because the disk was "
                 + $"replaced; restore a backup with `orc volume restore {name}`, or give up the data with `orc volume "
                 + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead");
-        KeepAs(EpochIn(arrival) is null ? PoolSnapshot.Replaced : PoolSnapshot.Unsent, name);
-        var old = Aside(arrival, Replaced);
-        if (Directory.Exists(DirectoryOf(name)))
-            FileSystem.Rename(DirectoryOf(name), old);
+        if (EpochIn(arrival) is null)
+            KeepAs(PoolSnapshot.Replaced, name);
+        else if (!IsPooled(name) || !Directory.Exists(PathOf(name)) || !IsUnchanged(name, Copies.Find(name)?.Snapshot ?? ""))
+            KeepAs(PoolSnapshot.Unsent, name);
+        SetAside(name, "other files have arrived");
         DurableFile.Rename(arrived, DirectoryOf(name));
         Copies.EndPromotion(name);
-        Discard(old);
     }
 }

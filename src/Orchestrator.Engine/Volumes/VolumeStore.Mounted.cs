@@ -130,7 +130,7 @@ public sealed partial class VolumeStore
 
     /// <summary>Deletes a volume's directory. The volume is unmounted first, so that files on an NFS server, for
     /// example, are not deleted.</summary>
-    private static void Discard(string directory)
+    internal static void Discard(string directory)
     {
         Unmount(directory);
         if (SubvolumeIn(directory) is { } subvolume)

@@ -100,7 +100,7 @@ public sealed partial class VolumeStore
             Pool.Open();
             if (!IsUnchanged(name, promoted))
                 KeepAs(PoolSnapshot.Unsent, name);
-            Remove(name);
+            SetAside(name, "the standby has taken over");
         }
     }
 
@@ -194,6 +194,9 @@ public sealed partial class VolumeStore
             DurableFile.FlushFileSystem(target);
             FileSystem.Exchange(Path.Combine(other, "_data"), Path.Combine(DirectoryOf(name), "_data"));
             DurableFile.FlushDirectory(DirectoryOf(name));
+            if (!PathArrival.IsEmpty(PathOf(name)))
+                ReplacedFiles.Keep(
+                    other, name, $"the files were copied {(intoPool ? "into" : "out of")} the pool", Find(name)?.Stamp);
         }
         catch (Exception e) when (e is IOException or ContainerException)
         {
@@ -227,7 +230,7 @@ public sealed partial class VolumeStore
     }
 
     // Users may have made links of their own. The record tells whether `_data` is a mount that could hang.
-    private static string? SubvolumeIn(string directory) =>
+    internal static string? SubvolumeIn(string directory) =>
         Directory.Exists(Path.Combine(directory, "../.pool")) && VolumeInfo.Load(directory).Source is null
         && new FileInfo(Path.Combine(directory, "_data")).LinkTarget is { } target
         && target.StartsWith("../.pool/live/", StringComparison.Ordinal)

@@ -10,12 +10,14 @@ namespace Orchestrator.Engine.Volumes;
 public sealed partial class VolumeStore(string root, long poolBytes = 0)
 {
     private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
+    private PathStore? _paths;
 
     public IReadOnlyList<string> Names =>
         Directory.Exists(root) ? [.. Directory.EnumerateDirectories(root).Select(d => Path.GetFileName(d)).Where(n => NamePattern().IsMatch(n))] : [];
 
     /// <summary>The directories of bind mounts. Methods that copy a volume accept such a path as its name.</summary>
-    public PathStore Paths { get; } = new(Path.Combine(root, ".paths"));
+    public PathStore Paths =>
+        LazyInitializer.EnsureInitialized(ref _paths, () => new PathStore(Path.Combine(root, ".paths"), ReplacedFiles));
 
     /// <summary>The file that lists the ids of the nodes to which these volumes have belonged.</summary>
     public string NodeIdsFile => Path.Combine(root, ".nodes");
