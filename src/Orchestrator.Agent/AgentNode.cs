@@ -14,6 +14,7 @@ using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
 using Orchestrator.Agent.Sharing;
 using Orchestrator.Agent.Standbys;
+using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
@@ -44,10 +45,25 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
     private SurroundingsLook _surroundings = null!;
     private StandbyNode _standby = null!;
+    private volatile OrderlyStop? _orderlyStop;
 
     /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
     /// another agent uses the data directory.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        // The parts run on during an orderly stop, because they must still send the last changes of volumes.
+        using var ending = new CancellationTokenSource();
+        var running = RunPartsAsync(ending.Token);
+        await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted)
+        {
+            await Task.WhenAny(running, _orderlyStop?.RunAsync(options.IsShuttingDown) ?? Task.CompletedTask);
+            await ending.CancelAsync();
+        }
+        await running;
+    }
+
+    private async Task RunPartsAsync(CancellationToken cancellationToken)
     {
         var logger = loggers.CreateLogger<AgentNode>();
         using var directory = DataDirectoryLock.Take(options);
@@ -81,7 +97,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             GuestsChanged = reports.Nudge, DataPort = options.DataPort, Servers = () => _surroundings.Servers,
             Mtu = NodeAddress.MtuOf(options.DataAddress ?? options.Address!, membership.Servers),
         };
-        var lease = new NodeLease(options.Time.NowMs, engine.Renew);
+        var lease = new NodeLease(options.Time.NowMs, engine.Renew) { RenewOne = engine.Renew };
         await using var docker = new DockerFront(options, membership, dispatcher, logger);
         var secrets = SecretFilesOf(dispatcher, membership);
         using var files = DeliveriesOf(engine, kept);
@@ -114,11 +130,25 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await EndAsync(ended, dispatcher, cancellationToken);
     }
 
-    private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership) =>
-        new(around.Engine, options.Time, around.Logger)
+    private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership)
+    {
+        var (lease, record) = (around.Lease, new GrantRecord(Path.Combine(options.DataDirectory, "extended-lease")));
+        return new StandbyParts(around.Engine, options.Time, around.Logger)
         {
-            Identity = () => membership.Identity.Current, Now = around.Lease.Pauses.Now, Pull = around.PullAsync,
+            Identity = () => membership.Identity.Current, Now = lease.Pauses.Now, Pull = around.PullAsync,
+            Grants = new LeaseGrants(lease.Pauses.Now, () => lease.UnconfirmedMs, record.Load(), record.Save),
+            Extend = lease.Extend,
         };
+    }
+
+    private OrderlyStop OrderlyStopOf(
+        AgentProcess process, ServerChannel servers, ReplicaTable replicas, NodeLease lease, ILogger logger)
+    {
+        var dispatcher = new Dispatcher.DispatcherClient(servers);
+        async Task AnnounceAsync(PlannedStop stop, CancellationToken limit) =>
+            await dispatcher.AnnounceNodeStopAsync(process.Announce(stop), cancellationToken: limit);
+        return new OrderlyStop(_standby, replicas, lease, AnnounceAsync, options.Time, logger);
+    }
 
     private Ingress IngressOf(Dispatcher.DispatcherClient dispatcher, Challenges challenges, ILogger logger)
     {
@@ -199,12 +229,17 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Upgrade = upgrade,
             Relay = relay,
         };
+        var data = new NodeData(
+            engine.Volumes, () => paths.Kinds.Where(path => path.Value == PathKind.PathChangedFile).Select(p => p.Key),
+            () => _standby.WantsRoom, options.Time, logger);
         var node = new SessionNode(options, membership, servers, dataPlane, streams, meter, disks, images, logger)
         {
             Registry = registry,
             Engine = engine,
             Paths = paths,
             Standby = _standby,
+            Data = data,
+            Process = new AgentProcess(membership.Directory),
             Surroundings = _surroundings,
             Authority = new(
                 membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
@@ -212,13 +247,14 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var session = new SessionLoop(
             new Dispatcher.DispatcherClient(servers), node, replicas, pulls, reports, lease, options.Time,
             Random.Shared, logger);
+        _orderlyStop = OrderlyStopOf(node.Process, servers, replicas, lease, logger);
         var renewal = new CertificateRenewal(membership.Identity, servers, options.Time);
         await await Task.WhenAny(
             session.RunAsync(cancellationToken),
             new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
             Mending.RunAsync(dataPlane, logger, cancellationToken),
-            disks.RunAsync(cancellationToken),
+            disks.RunAsync(cancellationToken), data.RunAsync(cancellationToken),
             _standby.RunAsync(
                 Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),
             _surroundings.RunAsync(cancellationToken),

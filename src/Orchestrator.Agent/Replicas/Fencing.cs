@@ -1,4 +1,5 @@
 using Orchestrator.Agent.Session;
+using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
 
@@ -17,8 +18,9 @@ internal sealed class Fencing(ReplicaTable replicas, NodeLease lease, TimeProvid
         while (true)
         {
             await Task.Delay(s_pause, time, cancellationToken);
-            foreach (var replica in replicas.All.Where(r => lease.IsOver(r.Assignment.Spec)))
-                replica.Fence();
+            foreach (var replica in replicas.All.Where(r => !r.Observed.State.IsFinal()))
+                if (!lease.TryExtend(replica.Assignment) && lease.IsOver(replica.Assignment.Spec))
+                    replica.Fence();
         }
     }
 }

@@ -6,6 +6,7 @@ using Orchestrator.Agent.Docker;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
@@ -33,6 +34,8 @@ internal sealed class ReplicaSurroundings(
     // Limits how many replicas do work on the machine at the same time, such as creating their containers. Pulls of
     // images are not limited, so a pull that hangs blocks no other replica.
     private readonly SemaphoreSlim _turns = new(8 + Environment.ProcessorCount);
+
+    private readonly FileIdentities _identities = new FileIdentities(engine.Volumes);
 
     public ContainerEngine Engine { get; } = engine;
     public NodeNetworks Networks => dataPlane.Networks;
@@ -203,7 +206,7 @@ internal sealed class ReplicaSurroundings(
         var contents = await Secrets.FetchAsync(replica, report, cancellationToken);
         var files = Secrets.Make(replica, contents);
         replica = await Files.DeliverAsync(replica, contents, cancellationToken);
-        await Files.UpdateDirectoriesAsync(replica, contents, () => Paths.Check(replica), cancellationToken);
+        await Files.UpdateDirectoriesAsync(replica, contents, () => CheckData(replica), cancellationToken);
         var owners = await Owners.AwaitAsync(replica, report, cancellationToken);
         var joined = Owners.FindNetworkOwner(replica, owners);
         var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
@@ -229,8 +232,15 @@ internal sealed class ReplicaSurroundings(
 
     private void Create(Assignment replica, ContainerOptions options)
     {
-        Paths.Check(replica);
+        CheckData(replica);
         Paths.Note(replica, Engine.Create(Sockets.Provide(replica, options)).Record.CreatedAtUnixMs);
+        _identities.Write(replica);
+    }
+
+    private void CheckData(Assignment replica)
+    {
+        Paths.Check(replica);
+        _identities.Check(replica, Hostname);
     }
 
     public async Task StartAsync(Assignment replica, ContainerLease? lease, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ internal sealed class AgentProcess(string identityDirectory)
 {
     private readonly string _id = Guid.NewGuid().ToString("N");
     private volatile bool _wasRefused;
+    private volatile PlannedStop _stop;
 
     /// <summary>
     /// The time for which an agent waits after the servers refused it because its machine is a copy of another one. The
@@ -18,8 +19,15 @@ internal sealed class AgentProcess(string identityDirectory)
     /// </summary>
     public static TimeSpan PauseOfCopy { get; } = TimeSpan.FromSeconds(10);
 
-    public void Introduce(Register register) =>
+    public void Introduce(Register register)
+    {
         (register.Process, register.WasRefused, register.IdentityDirectory) = (_id, _wasRefused, identityDirectory);
+        register.Stop = _stop;
+    }
+
+    /// <summary>Returns the announcement of a stop. Later sessions of this process repeat it.</summary>
+    public AnnounceNodeStopRequest Announce(PlannedStop stop) =>
+        new AnnounceNodeStopRequest { Process = _id, Stop = _stop = stop };
 
     public void Accepted() => _wasRefused = false;
 

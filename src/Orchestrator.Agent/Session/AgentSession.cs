@@ -102,6 +102,8 @@ internal sealed class AgentSession(
                 node.Remember(servers.Addresses);
             else if (message.Standbys is { } orders)
                 node.Apply(orders);
+            else if (message.Data is { } data)
+                node.Apply(data);
             else if (message.Ping is { } ping)
                 Answer(ping);
             else if (message.Ignored is { } ignored)

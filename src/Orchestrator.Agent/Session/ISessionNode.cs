@@ -40,6 +40,9 @@ internal interface ISessionNode
     /// <summary>Passes on the leader's orders for volumes with a standby. This method returns at once.</summary>
     void Apply(StandbyOrders orders);
 
+    /// <summary>Passes on the leader's orders for identities and replaced files. This method returns at once.</summary>
+    void Apply(DataOrders orders);
+
     StandbyReport Standbys();
 
     /// <summary>Returns the images of this node that the server does not know yet. Returns null if it knows all of

@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Session;
 
@@ -21,6 +22,21 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
     private long _received, _applied;
     private (long SentMs, long Received)? _next;
     private long _admittedMs;
+    private readonly Dictionary<string, long> _extendedMs = new Dictionary<string, long>(StringComparer.Ordinal);
+    private volatile bool _isClosed;
+
+    /// <summary>Sends the new start of one container's lease to `orc-runtime keeper`.</summary>
+    public Action<string, long> RenewOne { private get; init; } = (_, _) => { };
+
+    /// <summary>The time since this node sent the last heartbeat that a server has confirmed.</summary>
+    public long UnconfirmedMs
+    {
+        get
+        {
+            lock (_lock)
+                return nowMs() - _heardMs;
+        }
+    }
 
     /// <summary>
     /// Pauses of this machine. After a pause, replicas that must not run twice do not start until a server has
@@ -83,6 +99,33 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
             return spec.IsFenced() && nowMs() - _heardMs >= StableIdentity.FenceAfterMs(spec);
     }
 
+    /// <summary>Notes that the standby of these volumes takes no failover for a whole lease from this time on.
+    /// </summary>
+    public void Extend(IEnumerable<string> volumes, long fromMs)
+    {
+        lock (_lock)
+            foreach (var volume in volumes)
+                _extendedMs[volume] = Math.Max(fromMs, _extendedMs.GetValueOrDefault(volume));
+    }
+
+    /// <summary>Renews the lease of a replica as far as the standby of its volumes has extended it.</summary>
+    /// <returns>True if that lets the replica run on.</returns>
+    public bool TryExtend(Assignment replica)
+    {
+        long fromMs;
+        lock (_lock)
+            fromMs = _extendedMs.Count == 0 || !replica.Spec.HasStandby() ? 0
+                : replica.Spec.Container.Mounts.Where(mount => mount.Standby is not null)
+                    .Min(mount => _extendedMs.GetValueOrDefault(VolumeNames.Of(replica.Stack, mount) ?? ""));
+        if (fromMs == 0 || nowMs() - fromMs >= StableIdentity.FenceAfterMs(replica.Spec))
+            return false;
+        RenewOne(replica.ReplicaId, fromMs);
+        return true;
+    }
+
+    /// <summary>Lets no replica with a standby start any more, because the machine shuts down.</summary>
+    public void Close() => _isClosed = true;
+
     /// <summary>Gets the lease that a replica with a stable identity needs to start. Returns false if the replica must
     /// wait. The node must first apply all assignments that came before the servers' last confirmation, because one of
     /// them may move the replica to another node.</summary>
@@ -90,6 +133,9 @@ internal sealed class NodeLease(Func<long> nowMs, Action<long> renew)
     /// <param name="lease">The lease, or null if the replica needs none.</param>
     public bool TryTake(ServiceSpec spec, out ContainerLease? lease)
     {
+        lease = null;
+        if (_isClosed && spec.HasStandby())
+            return false;
         lock (_lock)
             lease = spec.IsFenced()
                 ? new(StableIdentity.LeaseMs(spec), _admittedMs, StableIdentity.LeaseMs(spec) - StableIdentity.FenceAfterMs(spec))

@@ -5,6 +5,7 @@ using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Sharing;
 using Orchestrator.Agent.Standbys;
+using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -16,12 +17,8 @@ internal sealed class SessionNode(
     AgentOptions options, NodeMembership membership, ServerChannel servers, DataPlane dataPlane, StreamServer streams,
     UsageMeter meter, DiskWatch disks, ImageReports images, ILogger logger) : ISessionNode
 {
-    private const int StoredMost = 2000;
-
     private readonly Readmission _readmission = new(options, membership, servers, logger);
-    private readonly AgentProcess _process = new(membership.Directory);
     private IReadOnlyList<string>? _formerIds;
-    private IReadOnlyList<StoredVolume> _stored = [];
 
     /// <summary>Stores images on this node for the cluster's own image registry.</summary>
     public required RegistryNode Registry { get; init; }
@@ -31,6 +28,10 @@ internal sealed class SessionNode(
     public required BindPaths Paths { get; init; }
 
     public required StandbyNode Standby { get; init; }
+
+    public required NodeData Data { get; init; }
+
+    public required AgentProcess Process { get; init; }
 
     public required SurroundingsLook Surroundings { get; init; }
 
@@ -57,15 +58,16 @@ internal sealed class SessionNode(
         register.Description.StandbyObstacle =
             options.ImagePort == 0 ? "its agent has --image-port 0" : Engine.Volumes.Pool.FindObstacle() ?? "";
         register.Description.KeepsStandbys = register.Description.StandbyObstacle.Length == 0;
-        _process.Introduce(register);
+        register.Description.ExtendsLeases = true;
+        Process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
-        _stored = [.. StoredVolumes.Named(Engine.Volumes).Concat(StoredVolumes.Paths(Engine.Volumes)).Take(StoredMost)];
+        Data.BeginSession();
         return register;
     }
 
     public void Accept(Registered registered)
     {
-        _process.Accepted();
+        Process.Accepted();
         dataPlane.NodeNumber = registered.NodeNumber;
         Remember(registered.ServerAddresses);
     }
@@ -89,7 +91,7 @@ internal sealed class SessionNode(
 
     public async Task MoveOnAsync(Exception failure, CancellationToken cancellationToken)
     {
-        if (_process.IsRefused(failure))
+        if (Process.IsRefused(failure))
         {
             await Task.Delay(AgentProcess.PauseOfCopy, options.Time, cancellationToken);
             return;
@@ -113,11 +115,14 @@ internal sealed class SessionNode(
 
     public MachineReport Machine() => new()
     {
-        Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds }, Volumes = { _stored },
-        FormerIds = { _formerIds ?? [] }, Surroundings = Surroundings.Found,
+        Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds },
+        Volumes = { Data.Stored }, Replaced = { Data.Replaced }, FormerIds = { _formerIds ?? [] },
+        Surroundings = Surroundings.Found,
     };
 
     public void Apply(StandbyOrders orders) => Standby.Apply(orders);
+
+    public void Apply(DataOrders orders) => Data.Apply(orders);
 
     public StandbyReport Standbys() => Standby.Report();
 

@@ -3,6 +3,7 @@ using System.Text.Unicode;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Agent.Local;
+using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Copying;
 using Orchestrator.Engine.Volumes;
@@ -32,6 +33,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
 
     private async Task<VolumeData> AnswerAsync(VolumeCall call)
     {
+        if (call.ReplacedId.Length > 0)
+            return await AnswerForReplacedAsync(call);
         if (DataPaths.IsPath(call.Name) && call.Verb is VolumeVerb.VolumeRead or VolumeVerb.VolumeWrite)
             CheckPath(call);
         switch (call.Verb)
@@ -40,6 +43,8 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                 return await (call.Snapshot.Length > 0 ? ReadSnapshotAsync(call) : ReadAsync(call));
             case VolumeVerb.VolumeListSnapshots:
                 return ListSnapshots(call.Name);
+            case VolumeVerb.VolumeIdentify:
+                return Identify(call);
             case VolumeVerb.VolumeClone:
                 engine.Volumes.Clone(call.Name, call.Snapshot, call.Arrival);
                 break;
@@ -59,7 +64,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
             case VolumeVerb.VolumeRemove:
                 if (!DataPaths.IsPath(call.Name))
                     RefuseUsed(call.Name);
-                await Task.Run(() => engine.Volumes.Remove(call.Name), stopping);
+                await Task.Run(() => Remove(call), stopping);
                 break;
             case VolumeVerb.VolumeMeasure when call.Unused:
                 RefuseUsed(call.Name);
@@ -68,6 +73,44 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                 return new VolumeData { SizeBytes = await MeasureAsync(call.Name) };
         }
         return new VolumeData { Sum = new VolumeSum() };
+    }
+
+    private async Task<VolumeData> AnswerForReplacedAsync(VolumeCall call)
+    {
+        var replaced = engine.Volumes.ReplacedFiles;
+        if (call.Verb == VolumeVerb.VolumeRead)
+            return await replaced.ReadAsync(call.ReplacedId, ReadDirectoryAsync);
+        if (call.Verb == VolumeVerb.VolumeRemove && await Task.Run(() => replaced.Delete(call.ReplacedId), stopping))
+            return new VolumeData { Sum = new VolumeSum() };
+        throw new ContainerException($"the replaced files {call.ReplacedId} are being read; try again");
+    }
+
+    private void Remove(VolumeCall call)
+    {
+        if (call.KeepsFiles)
+            engine.Volumes.SetAside(call.Name, "the volume has continued on another node");
+        else
+            engine.Volumes.Remove(call.Name);
+    }
+
+    private VolumeData Identify(VolumeCall call)
+    {
+        try
+        {
+            engine.Volumes.Settle(call.Name, call.Arrival);
+        }
+        catch (ContainerException)
+        {
+            // The node lacks the files of the cluster's record, and the answer tells which ones it has.
+        }
+        var found = new FileIdentities(engine.Volumes).Find(call.Name);
+        return new VolumeData
+        {
+            Found = new FoundFiles
+            {
+                Exist = found is not null, Arrival = found?.Arrival ?? "", Identity = found?.Identity,
+            },
+        };
     }
 
     private VolumeData ListSnapshots(string name)
@@ -88,10 +131,15 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private async Task<VolumeData> ReadSnapshotAsync(VolumeCall call)
     {
         using var pin = engine.Volumes.Snapshots.Pin(call.Snapshot);
-        await send(await SizeAsync(engine.Volumes.SnapshotPath(call.Name, call.Snapshot)));
+        return await ReadDirectoryAsync(engine.Volumes.SnapshotPath(call.Name, call.Snapshot));
+    }
+
+    private async Task<VolumeData> ReadDirectoryAsync(string directory)
+    {
+        await send(await SizeAsync(directory));
         TreeSum sum;
         await using (var pieces = Pieces())
-            sum = await engine.Volumes.PackSnapshotAsync(call.Name, call.Snapshot, pieces, stopping);
+            sum = await VolumeStore.PackDirectoryAsync(directory, pieces, stopping);
         await send(new VolumeData { End = true });
         return Answer(sum);
     }
@@ -170,6 +218,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private async Task<VolumeData> WriteAsync(VolumeCall call)
     {
         RefuseUsed(call.Name);
+        await Task.Run(() => engine.Volumes.ReplacedFiles.MakeRoom(call.NeededBytes), stopping);
         new DiskRoom(call.NeededBytes, call.NeededFiles)
             .CheckFits($"volume {call.Name}", engine.Volumes.FreeFor(call.Name));
         if (call.Passes)

@@ -36,11 +36,15 @@ internal sealed class CopyServer(StandbyParts parts, Func<IEnumerable<OwnedGroup
     private async Task ServeAsync(Stream tunnel, CancellationToken stop)
     {
         using var standby = await CopyConnection.AcceptAsync(tunnel, parts.Identity(), stop);
+        long answeredMs = 0;
         try
         {
             while (await standby.ReadAsync(CopyRequest.Parser, stop) is var request
                 && owned().FirstOrDefault(g => IsFor(g.Order, standby.PeerId, request)) is { } group)
-                await group.AnswerAsync(standby, request);
+                if (request.Lease is null)
+                    await group.AnswerAsync(standby, request);
+                else
+                    answeredMs = await AnswerOfferAsync(standby, request.Lease.Extends, group, answeredMs, stop);
         }
         catch (PoolToolException e)
         {
@@ -48,6 +52,17 @@ internal sealed class CopyServer(StandbyParts parts, Func<IEnumerable<OwnedGroup
             return;
         }
         await standby.WriteAsync(new CopyAnswer { Error = "it does not know this node as the standby" }, stop);
+    }
+
+    // The standby has read the last answer before it made this offer. So its promise lasts longer than the lease.
+    private async Task<long> AnswerOfferAsync(
+        CopyConnection standby, bool extends, OwnedGroup group, long answeredMs, CancellationToken stop)
+    {
+        if (extends && answeredMs > 0 && group.Order.ExtendsLease)
+            parts.Extend(group.Names, answeredMs);
+        var nowMs = parts.Time.NowMs();
+        await standby.WriteAsync(new CopyAnswer(), stop);
+        return nowMs;
     }
 
     private static bool IsFor(StandbyOrder order, string peerId, CopyRequest request) => order.PeerId == peerId

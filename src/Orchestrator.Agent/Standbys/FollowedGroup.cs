@@ -13,7 +13,7 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
 {
     private const long RetryMs = 200, RetryMsMax = 5000, WastedMsMax = 600_000, PullMs = 30_000, SaveMs = 60_000;
     private const long StuckMs = 300_000;
-    private const int FailuresMost = 3;
+    private const int FailuresMost = 3, PositionMost = 1000;
 
     private readonly CopyRoom _room = new(parts.Volumes);
     private CopyConnection? _owner;
@@ -38,7 +38,9 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
 
     protected override async Task RunAsync()
     {
-        await Task.WhenAll(RepeatAsync(PullAsync), RepeatAsync(TryCopyAsync));
+        using var link = new LeaseLink(Parts, ConnectAsync);
+        await Task.WhenAll(
+            RepeatAsync(PullAsync), RepeatAsync(TryCopyAsync), RepeatAsync(() => link.StepAsync(Order, Ended)));
         _owner?.Dispose();
     }
 
@@ -82,7 +84,7 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
             Unused = order.Handover > 0, Volumes = { order.Volumes.Select(Known) },
             ReadsFailures = true, ReadsHoles = SendFormats.ReadsHoles,
         };
-        var owner = _owner ??= await ConnectAsync(order);
+        var owner = _owner ??= await ConnectAsync(order, Ended);
         var asked = Parts.Now();
         await owner.WriteAsync(request, Ended);
         var answer = await owner.ReadAsync(CopyAnswer.Parser, Ended);
@@ -91,14 +93,14 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
         using var pin = Parts.Snapshots.Pin(answer.Snapshot);
         foreach (var volume in request.Volumes.Where(volume => !volume.Snapshots.Contains(answer.Snapshot)))
             await ReceiveAsync(owner, volume.Name, answer.Snapshot);
-        Commit(order, answer.Snapshot, asked.ClusterMs);
+        Commit(order, answer, asked.ClusterMs);
         _room.Forget();
         (_received, _rejected) = (new(answer.Snapshot, asked, order.Handover), 0);
     }
 
-    private async Task<CopyConnection> ConnectAsync(StandbyOrder order)
+    private async Task<CopyConnection> ConnectAsync(StandbyOrder order, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ended);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(TimeSpan.FromMilliseconds(PullMs));
         var peer = order.Owner ?? throw new IOException("the owner is not connected, or its image port is closed");
         return await CopyConnection.ConnectAsync(
@@ -109,6 +111,8 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     private KnownSnapshots Known(OrderedVolume volume) => new()
     {
         Name = volume.Name, Epoch = volume.Epoch,
+        Position = Parts.Volumes.Copies.Find(volume.Name) is { Position: { } position } good
+            && good.Epoch == volume.Epoch && Parts.Snapshots.Has(volume.Name, good.Snapshot) ? position : "",
         Snapshots =
         {
             _rejected % (FailuresMost + 1) == FailuresMost ? []
@@ -141,14 +145,30 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
     }
 
     // The time of an unchanged copy is saved only now and then, so that an idle volume causes nearly no writes.
-    private void Commit(StandbyOrder order, string snapshot, long freshMs)
+    private void Commit(StandbyOrder order, CopyAnswer answer, long freshMs)
     {
+        var snapshot = answer.Snapshot;
         if (!Names.All(name => Parts.Snapshots.Has(name, snapshot)))
             throw new IOException($"snapshot {snapshot} was deleted meanwhile");
-        var copies = order.Volumes.ToDictionary(v => v.Name, v => new GoodCopy(v.Epoch, snapshot, freshMs));
+        var copies = order.Volumes.ToDictionary(
+            v => v.Name, v => new GoodCopy(v.Epoch, snapshot, freshMs, Position: PositionOf(answer, v.Name)));
+        foreach (var (name, next) in copies)
+            KeepEarlierEpoch(name, next, answer.Positions.GetValueOrDefault(name, ""));
         if (copies.Any(next => Parts.Volumes.Copies.Find(next.Key) is not { } saved
             || saved with { FreshMs = freshMs } != next.Value || Math.Abs(freshMs - saved.FreshMs) > SaveMs))
             Parts.Volumes.Copies.Commit(copies);
+    }
+
+    private static string? PositionOf(CopyAnswer answer, string volume) =>
+        answer.Positions.GetValueOrDefault(volume) is { Length: <= PositionMost } position
+            ? SnapshotPositions.EndOf(position) : null;
+
+    // A user may have chosen older files than this copy, which is then the only one with the later writes.
+    private void KeepEarlierEpoch(string name, GoodCopy next, string ownerPosition)
+    {
+        if (Parts.Volumes.Copies.Find(name) is { Position: { } position } old && old.Epoch != next.Epoch
+            && Parts.Snapshots.Has(name, old.Snapshot) && !SnapshotPositions.Includes(ownerPosition, position))
+            Parts.Volumes.SetAsideSnapshot(name, old.Snapshot, "a standby's copy with writes that the owner lacks");
     }
 
     private sealed record Received(string Snapshot, AnswerTime Asked, ulong Handover);

@@ -2,6 +2,7 @@ using Orchestrator.Engine.Standbys;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
 
 namespace Orchestrator.Agent.Standbys;
 
@@ -16,6 +17,19 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
     private long _takenMs = long.MinValue;
     private Action? _abort;
     private volatile string? _sendProblem;
+    private long _answeredMs, _sentMs = long.MinValue;
+    private int _answering;
+
+    /// <summary>True if the standby has shown a copy with writes that these files lack.</summary>
+    public bool IsBehind { get; private set; }
+
+    public bool IsAnswering => Volatile.Read(ref _answering) > 0;
+
+    /// <summary>The time of the last answer to the standby.</summary>
+    public long AnsweredMs => Interlocked.Read(ref _answeredMs);
+
+    /// <summary>Returns whether the standby has confirmed a copy with all writes before this time.</summary>
+    public bool IsSent(long sinceMs) => Interlocked.Read(ref _sentMs) >= sinceMs;
 
     /// <summary>The snapshots from which the next transfer can send only the changes.</summary>
     public IReadOnlyList<string> Bases { get; private set; } = [];
@@ -25,8 +39,23 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
 
     public async Task AnswerAsync(CopyConnection standby, CopyRequest request)
     {
-        var snapshot = "";
-        if ((FindUser(request) ?? await StandbyParts.TryAsync(async () => snapshot = await TakeAsync())) is { } error)
+        Interlocked.Increment(ref _answering);
+        try
+        {
+            await SendCopyAsync(standby, request);
+        }
+        finally
+        {
+            Interlocked.Exchange(ref _answeredMs, Parts.Time.NowMs());
+            Interlocked.Decrement(ref _answering);
+        }
+    }
+
+    private async Task SendCopyAsync(CopyConnection standby, CopyRequest request)
+    {
+        var (snapshot, askedMs) = ("", Parts.Time.NowMs());
+        if ((FindUser(request) ?? await StandbyParts.TryAsync(async () => snapshot = await TakeForAsync(request)))
+            is { } error)
         {
             await standby.WriteAsync(new CopyAnswer { Error = error }, Ended);
             return;
@@ -34,7 +63,12 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
         using var pin = Parts.Snapshots.Pin(snapshot);
         Bases = [snapshot, .. request.Volumes.Select(ParentOf).OfType<string>()];
         _abort = standby.Dispose;
-        await standby.WriteAsync(new CopyAnswer { Snapshot = snapshot }, Ended);
+        var positions = Names.ToDictionary(name => name, Parts.Positions.Committed);
+        // The standby has a position only from a copy that it has recorded as its good one.
+        if (request.Volumes.All(known =>
+            known.Snapshots.Contains(snapshot) && known.Position == SnapshotPositions.EndOf(positions[known.Name])))
+            Interlocked.Exchange(ref _sentMs, askedMs);
+        await standby.WriteAsync(new CopyAnswer { Snapshot = snapshot, Positions = { positions } }, Ended);
         foreach (var volume in request.Volumes.Where(volume => !volume.Snapshots.Contains(snapshot)))
             await SendAsync(standby, request, volume, snapshot);
         (_abort, _sendProblem) = (null, null);
@@ -82,6 +116,16 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
     private string? ParentOf(KnownSnapshots volume) =>
         volume.Snapshots.LastOrDefault(snapshot => Parts.Snapshots.Has(volume.Name, snapshot));
 
+    // A copy of these files must not take the place of a newer one.
+    private Task<string> TakeForAsync(CopyRequest request)
+    {
+        foreach (var volume in Order.Volumes)
+            Settle(volume);
+        IsBehind |= request.Volumes.Any(
+            known => !SnapshotPositions.Includes(Parts.Positions.Read(known.Name), known.Position));
+        return IsBehind ? throw new IOException("the owner's files are older than the standby's copy") : TakeAsync();
+    }
+
     private Task<string> TakeAsync()
     {
         lock (_lock)
@@ -93,8 +137,14 @@ internal sealed class OwnedGroup(StandbyParts parts, StandbyOrder order) : Group
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         foreach (var volume in Order.Volumes)
             Settle(volume);
-        _last ??= Parts.Snapshots.List(Names[0]).LastOrDefault(snapshot => snapshot.Kind.Length == 0)?.Name ?? "";
-        _last = await new GroupSnapshot(Parts.Engine, Names).TakeAsync(_last, Ended);
+        var (positions, names) = (Parts.Positions, Names.ToList());
+        if (_last is null)
+            names.ForEach(positions.Forget);
+        var last = _last ??= Parts.Snapshots.List(Names[0]).LastOrDefault(old => old.Kind.Length == 0)?.Name ?? "";
+        _last = await new GroupSnapshot(Parts.Engine, Names) { Taking = () => names.ForEach(positions.Advance) }
+            .TakeAsync(last, Ended);
+        if (_last != last)
+            names.ForEach(positions.Commit);
         _takenMs = Parts.Time.NowMs();
         return _last;
     }

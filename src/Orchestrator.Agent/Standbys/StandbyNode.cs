@@ -31,15 +31,26 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
     /// <summary>The digests of the images that this node needs after a failover.</summary>
     public IEnumerable<string> Images => _orders.Followed.SelectMany(o => o.Images).Select(image => image.ImageDigest);
 
+    public IReadOnlyList<OwnedGroup> Owned => _owned;
+
+    /// <summary>True if this node owns or follows volumes with a standby.</summary>
+    public bool HasOrders => _orders.Owned.Count + _orders.Followed.Count > 0;
+
+    public bool WantsRoom => WantedBytes > 0;
+
     public void Apply(StandbyOrders orders)
     {
+        parts.Grants.Apply(orders);
         SetClock(orders, long.MaxValue);
         _orders = orders;
         _ordered.Writer.TryWrite(true);
     }
 
-    public StandbyReport Report() =>
-        new() { Volumes = { _stored.Select(Describe) }, Obstacle = _obstacle ?? "", Arrivals = { _arrivals } };
+    public StandbyReport Report() => new StandbyReport
+    {
+        Volumes = { _stored.Select(Describe) }, Obstacle = _obstacle ?? "", Arrivals = { _arrivals },
+        Recalled = { parts.Grants.Answers() },
+    };
 
     /// <summary>Runs until it is cancelled. Only <paramref name="user"/> may connect to the socket.</summary>
     public async Task RunAsync(string socketPath, uint user, CancellationToken stop)
@@ -122,6 +133,9 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
         SetClock(orders, DriftMsMax);
         _followed = await UpdateAsync(_followed, orders.Followed, order => new(parts, order, NoteChange));
         _owned = await UpdateAsync(_owned, orders.Owned, order => new(parts, order));
+        foreach (var (name, epoch, copy) in orders.HandedOver.Select(each => (each.Name, each.Epoch, each.Copy)))
+            if (copy is not null && parts.Snapshots.Has(name, copy.Snapshot))
+                parts.Volumes.Copies.CommitFirst(name, new GoodCopy(epoch, copy.Snapshot, copy.ClusterMs));
         foreach (var retired in orders.Retired)
             parts.Volumes.Retire(retired.Name, retired.Arrival, retired.Snapshot);
         NoteChange();
@@ -176,14 +190,24 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
             Unsent = { unsent.TakeLast(StandbyCheck.UnsentMost).Select(snapshot => snapshot.Name) },
         };
         if (parts.Volumes.Copies.Find(name) is { } copy && parts.Snapshots.Has(name, copy.Snapshot))
+        {
             (volume.Epoch, volume.Snapshot, volume.FreshMs) = (copy.Epoch, copy.Snapshot, copy.FreshMs);
+            volume.CopyPosition = copy.Position ?? "";
+        }
+        // The position is unknown while the pool cannot be mounted.
+        if (info is not null && parts.Volumes.Pool.Exists == parts.Volumes.Pool.IsOpen)
+            (volume.Position, volume.Run) = (parts.Positions.Read(name), parts.Positions.Run);
         return volume;
     }
 
     private PooledVolume Describe(PooledVolume stored)
     {
         var volume = stored.Clone();
-        volume.Problem = _owned.FirstOrDefault(group => group.Names.Contains(volume.Name))?.Problem ?? "";
+        if (_owned.FirstOrDefault(group => group.Names.Contains(volume.Name)) is { } owned)
+        {
+            (volume.Problem, volume.IsBehind) = (owned.Problem ?? "", owned.IsBehind);
+            volume.AssignedRevision = owned.Order.AssignedRevision;
+        }
         _followed.FirstOrDefault(group => group.Names.Contains(volume.Name))?.Describe(volume);
         return volume;
     }

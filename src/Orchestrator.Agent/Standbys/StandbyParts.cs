@@ -22,6 +22,13 @@ internal sealed record StandbyParts(ContainerEngine Engine, TimeProvider Time, I
 
     public required Func<ImagePull, CancellationToken, Task> Pull { get; init; }
 
+    public LeaseGrants Grants { get; init; } = new LeaseGrants(() => default, () => 0, 0, _ => { });
+
+    /// <summary>Gets the names of volumes whose standby has extended the lease, and its new start.</summary>
+    public Action<IEnumerable<string>, long> Extend { get; init; } = (_, _) => { };
+
+    public OwnerPositions Positions { get; } = new OwnerPositions(Engine.Volumes);
+
     /// <summary>Returns the message of a failure, or null. No trouble with a standby may end the agent.</summary>
     public static async Task<string?> TryAsync(Func<Task> work)
     {

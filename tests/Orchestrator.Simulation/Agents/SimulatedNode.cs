@@ -59,6 +59,10 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public void Apply(StandbyOrders orders) => agent.Copies.Apply(orders);
 
+    public void Apply(DataOrders orders)
+    {
+    }
+
     public StandbyReport Standbys() => agent.Copies.Report();
 
     public ImageReport? Images(bool isFirst) => null;

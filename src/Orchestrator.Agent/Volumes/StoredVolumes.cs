@@ -2,7 +2,7 @@ using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
-namespace Orchestrator.Agent.Session;
+namespace Orchestrator.Agent.Volumes;
 
 /// <summary>Describes the cluster's volumes on this machine, so that the servers can recognize them after a restore or
 /// a new join.</summary>
@@ -13,13 +13,21 @@ internal static class StoredVolumes
     public static IEnumerable<StoredVolume> Named(VolumeStore volumes) =>
         from name in volumes.Names
         let info = volumes.Find(name)
-        where info is { OfCluster: true, Unfilled: false, Source: null }
-        select new StoredVolume { Name = name, Arrival = info.Arrival ?? "", CreatedMs = info.CreatedAtUnixMs };
+        where info is { Unfilled: false, Source: null } && (info.OfCluster || info.Stamp is not null)
+        select new StoredVolume
+        {
+            Name = name, Arrival = info.Arrival ?? "", CreatedMs = info.CreatedAtUnixMs,
+            Identity = FileIdentities.IdentityOf(info.Stamp),
+        };
 
     public static IEnumerable<StoredVolume> Paths(VolumeStore volumes) =>
         from path in volumes.Paths.All
         where path.Inode != 0
-        select new StoredVolume { Name = path.Path, Arrival = path.Arrival ?? "", CreatedMs = path.CreatedAtUnixMs };
+        select new StoredVolume
+        {
+            Name = path.Path, Arrival = path.Arrival ?? "", CreatedMs = path.CreatedAtUnixMs,
+            Identity = FileIdentities.IdentityOf(path.Stamp),
+        };
 
     /// <summary>Adds the node's id to a list beside the volumes, and returns the earlier ids.</summary>
     public static IReadOnlyList<string> RecordId(VolumeStore volumes, string nodeId)
