@@ -44,7 +44,7 @@ public sealed class Following(
         {
             Edits = isNew ? EditsOf(behind) : [],
             Awaited = [.. behind.Select(KeyOf)],
-            Missed = Answering.Where(node => Lacks(node) && RunsOffered(node)).DistinctBy(KeyOf)
+            Missed = _holders.Where(node => (Lacks(node) || IsSilent(node)) && RunsOffered(node)).DistinctBy(KeyOf)
                 .ToDictionary(KeyOf, WhyMissed, StringComparer.Ordinal),
             Skipped = [.. Followers.SelectMany(Skipped)],
         };
@@ -113,12 +113,14 @@ public sealed class Following(
 
     private string WhyMissed(Node node) => FactsOf(node) switch
     {
+        null when IsSilent(node) => $"node {node.Hostname} does not answer, so the edits in {offer.Path} may not have "
+            + "arrived; `orc plan` shows it when the node is back",
         null => $"{offer.Path} is data on {node.Hostname}, because its files are not those that were sent; "
             + Sending.Copy,
         { Changed.Length: > 0 } facts => $"{offer.Path} is data on {node.Hostname}, because {facts.Changed} was "
             + $"changed there; {Sending.Copy}",
         { Obstacle.Length: > 0 } facts => $"the edits in {offer.Path} have not arrived: {InTheWay(node, facts)}",
-        _ => $"the edits in {offer.Path} have not arrived on {node.Hostname}, where a program may have had a file open "
-            + "for writing; stop it, and run `orc rollout restart` for the service",
+        _ => $"the edits in {offer.Path} have not arrived on {node.Hostname}; run `orc rollout restart` for the "
+            + "service, while no other replica has these files open for writing",
     };
 }

@@ -82,6 +82,7 @@ public sealed class FollowingTests
         _nodes.Silence(_node);
         Assert.Contains("does not answer", Decide("v2").Error, StringComparison.Ordinal);
         Assert.Null(Decide("v1").Error);
+        Assert.Contains("may not have arrived", Assert.Single(Decide("v1").Missed).Value, StringComparison.Ordinal);
     }
 
     [Theory]
