@@ -18,6 +18,9 @@ public sealed class StandbyFailureTests : IAsyncLifetime
     [Fact]
     public Task PostgreSQL_survives_twenty_power_losses_cuts_and_drains() => RunAsync("chaos.sh");
 
+    [Fact]
+    public Task Data_survives_the_only_server_a_shutdown_an_older_disk_and_a_wrong_restore() => RunAsync("identity.sh");
+
     private Task RunAsync(string script)
     {
         Lab.NeedsRoot();
