@@ -194,7 +194,8 @@ public sealed partial class VolumeStore
             DurableFile.FlushFileSystem(target);
             FileSystem.Exchange(Path.Combine(other, "_data"), Path.Combine(DirectoryOf(name), "_data"));
             DurableFile.FlushDirectory(DirectoryOf(name));
-            if (!PathArrival.IsEmpty(PathOf(name)))
+            // Files that have just arrived still have their source.
+            if (Find(name) is not { Arrival: not null, Stamp: null } && !PathArrival.IsEmpty(PathOf(name)))
                 ReplacedFiles.Keep(
                     other, name, $"the files were copied {(intoPool ? "into" : "out of")} the pool", Find(name)?.Stamp);
         }
