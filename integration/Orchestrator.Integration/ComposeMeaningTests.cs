@@ -49,7 +49,7 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
             {{Head}}
               owner:
                 <<: *box
-                command: [sh, -c, "hostname | tee /dev/shm/name >/unnamed/name; exec sleep 1234"]
+                command: [sh, -c, "tee /dev/shm/name </proc/sys/kernel/random/uuid >/unnamed/name; exec sleep 1234"]
                 ports: ["{{Port}}:80"]
                 volumes: [/unnamed]
               side:
@@ -64,7 +64,7 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
             """)).Succeeded();
         await AwaitPageOfOwnerAsync();
         var seen = await ShellAsync("side", "cat /unnamed/name /proc/1/cmdline; nslookup owner; ! touch /unnamed/new");
-        Assert.StartsWith($"{await ShellAsync("owner", "hostname")}sleep", seen, StringComparison.Ordinal);
+        Assert.StartsWith($"{await ShellAsync("owner", "cat /dev/shm/name")}sleep", seen, StringComparison.Ordinal);
 
         (await lab.OrcAsync("rollout", "restart", $"{Name}/owner", "--wait")).Succeeded();
 
@@ -142,7 +142,7 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
 
     // The sidecar serves the name that the present owner has written.
     private Task<TimeSpan> AwaitPageOfOwnerAsync(string agent = "agent1") => Wait.UntilAsync("the page", async () =>
-        await lab.OrcAsync("exec", $"{Name}/owner", "hostname") is { ExitCode: 0 } owner
+        await lab.OrcAsync("exec", $"{Name}/owner", "cat", "/dev/shm/name") is { ExitCode: 0 } owner
         && await lab.GetAsync(agent, Port, "name") == owner.Output.Trim());
 
     private async Task<string> ShellAsync(string service, string script) =>

@@ -41,7 +41,8 @@ refused "has no x-orc-standby" orc volume failover pair_a
 stack '{every: 500ms}'
 await_copy pair_a
 await "replica" is_text first
-replica=$(db hostname)
+started() { db 'cut -d " " -f 22 /proc/1/stat'; }
+replica=$(started)
 refused "needs no failover" orc volume failover pair_a --yes
 refused "the oldest is from" orc volume restore pair_a --at 3h --stop
 refused "expected a time" orc volume restore pair_a --at soon
@@ -76,7 +77,7 @@ for host in $standby $owner; do
   await_copy pair_a
 done
 db 'cp /a/n /b/n; rm -f /a/idle'
-expect "the replica" "$replica" "$(db hostname)"
+expect "the replica" "$replica" "$(started)"
 
 step "the owner is lost in the middle of a slow stream, and a person decides"
 await_copy pair_a
