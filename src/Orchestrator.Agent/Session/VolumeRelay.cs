@@ -218,7 +218,9 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
     private async Task<VolumeData> WriteAsync(VolumeCall call)
     {
         RefuseUsed(call.Name);
-        await Task.Run(() => engine.Volumes.ReplacedFiles.MakeRoom(call.NeededBytes), stopping);
+        // A path may be on another disk, where the deletion of replaced files would not help.
+        if (!DataPaths.IsPath(call.Name))
+            await Task.Run(() => engine.Volumes.ReplacedFiles.MakeRoom(call.NeededBytes), stopping);
         new DiskRoom(call.NeededBytes, call.NeededFiles)
             .CheckFits($"volume {call.Name}", engine.Volumes.FreeFor(call.Name));
         if (call.Passes)

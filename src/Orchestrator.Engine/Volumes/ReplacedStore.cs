@@ -89,10 +89,14 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
             pool.Sync();
     }
 
-    /// <summary>Deletes the oldest files until the disk has this room, beside a tenth for everything else.</summary>
+    /// <summary>Deletes the oldest files until the disk has this room, beside a tenth for everything else. A copy that
+    /// can never fit displaces nothing.</summary>
     public void MakeRoom(long neededBytes)
     {
-        foreach (var record in Candidates().Where(record => !IsPooled(record.Id)))
+        var candidates = Candidates().FindAll(record => !IsPooled(record.Id));
+        if (candidates.Count == 0 || !CanFit(neededBytes, candidates))
+            return;
+        foreach (var record in candidates)
             if (SpareBytes() < neededBytes)
                 Delete(record.Id);
     }
@@ -157,6 +161,10 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
             return false;
         }
     }
+
+    private bool CanFit(long neededBytes, List<ReplacedRecord> candidates) =>
+        neededBytes - DiskRoom.FreeAt(root).Bytes is var missingBytes && (missingBytes <= 0
+            || missingBytes <= candidates.Sum(record => FileTree.SizeBytes(DirectoryOf(record.Id))));
 
     private long SpareBytes()
     {

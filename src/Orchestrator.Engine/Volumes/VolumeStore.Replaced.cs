@@ -40,9 +40,10 @@ public sealed partial class VolumeStore
     /// <summary>Removes a volume, but keeps its files among the replaced ones.</summary>
     public void SetAside(string name, string reason)
     {
+        // The files of a pool that is not mounted only seem to be missing.
         lock (LockOf(name))
-            if (Identify(name) is var (_, stamp) && !PathStore.IsPath(name))
-                ReplacedFiles.Keep(DirectoryOf(name), name, reason, stamp);
+            if (Find(name) is { } info && (Identify(name) is not null || (IsPooled(name) && !Pool.IsOpen)))
+                ReplacedFiles.Keep(DirectoryOf(name), name, reason, info.Stamp);
             else
                 Remove(name);
     }
