@@ -33,6 +33,23 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    public async Task The_renewal_of_one_lease_keeps_no_other_container_running()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var (renewed, other) = (await StartAsync(lab, 2 * LeaseMs), await StartAsync(lab, 3 * LeaseMs));
+
+        await Wait.UntilAsync(() =>
+        {
+            lab.Engine.Renew(renewed.Id, BootClock.NowMs);
+            lab.Engine.Renew("unknown", BootClock.NowMs);
+            return other.Ended.IsCompleted;
+        });
+
+        Assert.Equal(ContainerState.Running, renewed.State);
+        Assert.Equal(137, (await renewed.Ended.WaitAsync(TimeSpan.FromMilliseconds(PatienceMs), Stop)).ExitCode);
+    }
+
+    [Fact]
     public async Task The_keeper_sends_the_stop_signal_before_the_lease_ends_when_no_engine_is_there()
     {
         await using var lab = await EngineLab.OpenAsync();
