@@ -1,0 +1,87 @@
+using System.Collections.Concurrent;
+using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Agent;
+using Orchestrator.Agent.Replicas;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Tests.Agent.Replicas;
+using Orchestrator.Tests.Agent.Standbys;
+using Orchestrator.Tests.Engine.Standbys;
+using Xunit;
+
+namespace Orchestrator.Tests.Agent;
+
+/// <summary>An owner allows a failover after its stop only if the standby has the last writes.</summary>
+public sealed class OrderlyStopTests
+{
+    private readonly ConcurrentQueue<PlannedStop> _announced = [];
+    private readonly EndingMachine _machine = new EndingMachine(int.MaxValue);
+
+    [Fact]
+    public async Task The_stop_of_the_agent_is_only_announced()
+    {
+        await StopAsync(shutsDown: false, standbyAsks: false);
+
+        Assert.Equal([PlannedStop.StopAgent], _announced);
+        Assert.False(_machine.Ended.IsCompleted);
+    }
+
+    [Theory]
+    [InlineData(true, PlannedStop.StopNone)]
+    [InlineData(false, PlannedStop.StopMachine)]
+    public async Task A_shutdown_stops_the_writer_and_waits_for_the_standby(bool standbyAsks, PlannedStop last)
+    {
+        await StopAsync(shutsDown: true, standbyAsks);
+
+        Assert.Equal((PlannedStop.StopMachine, last), (_announced.First(), _announced.Last()));
+        Assert.True(_machine.Ended.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_shutdown_stops_the_writer_also_with_servers_of_an_earlier_release()
+    {
+        await StopAsync(shutsDown: true, standbyAsks: true, StatusCode.Unimplemented);
+
+        Assert.Equal([PlannedStop.StopMachine], _announced);
+        Assert.True(_machine.Ended.IsCompleted);
+    }
+
+    private async Task StopAsync(bool shutsDown, bool standbyAsks, StatusCode answer = StatusCode.OK)
+    {
+        await using var lab = await PoolLab.OpenAsync();
+        lab.Engine.Volumes.CreatePooled("data");
+        await using var owner = new OwnerLab(lab.Engine);
+        var copy = await owner.CopyAsync();
+        using var ended = new CancellationTokenSource(2 * Wait.Limit);
+        var replicas = new ReplicaTable(_machine, BootTime.Provider, ended.Token);
+        replicas.Resume([new ReplicaRecord(Writer(), new Observed { State = ReplicaState.Running })]);
+        Task AnnounceAsync(PlannedStop stop, CancellationToken limit)
+        {
+            _announced.Enqueue(stop);
+            return answer == StatusCode.OK ? Task.CompletedTask : throw new RpcException(new Status(answer, ""));
+        }
+
+        var stopping = new OrderlyStop(
+            owner.Node, replicas, _machine.Lease, AnnounceAsync, BootTime.Provider, NullLogger.Instance)
+            .RunAsync(() => Task.FromResult(shutsDown));
+        await Wait.UntilAsync(async () =>
+        {
+            copy = standbyAsks ? await owner.CopyAsync(copy) : copy;
+            return stopping.IsCompleted;
+        });
+        await stopping;
+        await ended.CancelAsync();
+    }
+
+    private Assignment Writer()
+    {
+        var container =
+            new ContainerSpec { Mounts = { new MountSpec { Source = "data", Standby = new StandbyPolicy() } } };
+        return new Assignment
+        {
+            ReplicaId = _machine.Id, Desired = DesiredState.DesiredRunning,
+            Spec = new ServiceSpec { Container = container },
+        };
+    }
+}
