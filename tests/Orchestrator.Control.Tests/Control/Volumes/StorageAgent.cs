@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Google.Protobuf;
+using Grpc.Core;
+using Orchestrator.Model;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Tests.Control.Volumes;
+
+/// <summary>The agent's side of a session. It records the leader's requests for volumes, and answers them.</summary>
+internal sealed class StorageAgent : IAsyncDisposable
+{
+    private static readonly VolumeData s_sum = new VolumeData { Sum = new VolumeSum { Files = 1 } };
+
+    private readonly Dispatcher.DispatcherClient _client;
+    private readonly AsyncDuplexStreamingCall<AgentMessage, ServerMessage> _session;
+    private readonly Channel<ServerMessage> _answers = Channel.CreateUnbounded<ServerMessage>();
+    private readonly Task _reading;
+
+    private StorageAgent(ServerChannel channel)
+    {
+        _client = new Dispatcher.DispatcherClient(channel);
+        _session = _client.Session(cancellationToken: ServerGroup.Deadline);
+        _reading = ReadAsync();
+    }
+
+    public ConcurrentQueue<VolumeCall> Calls { get; } = [];
+
+    public ConcurrentDictionary<string, KeptSnapshot[]> Snapshots { get; } = [];
+
+    public FoundFiles Found { get; set; } = new FoundFiles { Exist = true };
+
+    public Func<VolumeCall, bool> Refuses { get; set; } = _ => false;
+
+    public DataOrders? Orders { get; private set; }
+
+    public static async Task<StorageAgent> RegisterAsync(ServerChannel channel, Register register)
+    {
+        var agent = new StorageAgent(channel);
+        await agent._session.RequestStream.WriteAsync(new AgentMessage { Register = register });
+        await agent._answers.Reader.ReadAsync(ServerGroup.Deadline);
+        return agent;
+    }
+
+    public VolumeCall[] Got(VolumeVerb verb) => [.. Calls.Where(call => call.Verb == verb)];
+
+    /// <summary>Returns when the leader has handled the message, as the answer to a later heartbeat shows.</summary>
+    public async Task SendAsync(AgentMessage message)
+    {
+        await _session.RequestStream.WriteAsync(message);
+        await _session.RequestStream.WriteAsync(new AgentMessage { Heartbeat = new Heartbeat() });
+        await _answers.Reader.ReadAsync(ServerGroup.Deadline);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _session.Dispose();
+        await _reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task ReadAsync()
+    {
+        await foreach (var message in _session.ResponseStream.ReadAllAsync())
+        {
+            Orders = message.Data ?? Orders;
+            if (message is { Registered: not null } or { HeartbeatAck: not null })
+                _answers.Writer.TryWrite(message);
+            if (message.OpenStream is { Volume: not null } open)
+                _ = AnswerAsync(open.StreamId, open.Volume);
+        }
+    }
+
+    private async Task AnswerAsync(string streamId, VolumeCall call)
+    {
+        Calls.Enqueue(call);
+        using var stream = _client.Attach();
+        await stream.RequestStream.WriteAsync(new StreamChunk { Open = streamId });
+        var isReceiving = call.Verb == VolumeVerb.VolumeWrite;
+        while (isReceiving && await stream.ResponseStream.MoveNext())
+            isReceiving = stream.ResponseStream.Current.Volume is not { End: true };
+        foreach (var data in Refuses(call) ? [new VolumeData { Error = "the disk fails" }] : AnswerTo(call))
+            await stream.RequestStream.WriteAsync(new StreamChunk { Volume = data });
+        await stream.RequestStream.WriteAsync(new StreamChunk { End = true });
+        await stream.RequestStream.CompleteAsync();
+        await stream.ResponseStream.ReadAllAsync().CountAsync();
+    }
+
+    private VolumeData[] AnswerTo(VolumeCall call) => call.Verb switch
+    {
+        VolumeVerb.VolumeListSnapshots =>
+        [
+            new VolumeData
+            {
+                History = new VolumeHistory { Snapshots = { Snapshots.GetValueOrDefault(call.Name, []) } },
+            },
+        ],
+        VolumeVerb.VolumeIdentify => [new VolumeData { Found = Found }],
+        VolumeVerb.VolumeRead =>
+        [
+            new VolumeData { SizeBytes = 3 }, new VolumeData { Tar = ByteString.CopyFromUtf8("tar") },
+            new VolumeData { End = true }, s_sum,
+        ],
+        _ => [s_sum],
+    };
+}
