@@ -59,6 +59,8 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public List<ClusterVolume> Volumes { get; } = [];
 
+    public List<ReplacedFiles> Replaced { get; } = [];
+
     public List<NetworkStatus> Networks { get; } = [];
 
     public List<EndpointStatus> Endpoints { get; } = [];
@@ -201,6 +203,28 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public override Task<RemoveClusterVolumeResponse> RemoveVolume(RemoveClusterVolumeRequest request, ServerCallContext context) =>
         Answer(request, new RemoveClusterVolumeResponse());
+
+    public override Task<KeepVolumeResponse> KeepVolume(KeepVolumeRequest request, ServerCallContext context) => Answer(
+        request,
+        new KeepVolumeResponse
+        {
+            Volumes = { request.Name }, Hostname = request.Node, GivenUp = { "n2" }, Token = "t",
+        });
+
+    public override Task<ListReplacedFilesResponse> ListReplacedFiles(
+        ListReplacedFilesRequest request, ServerCallContext context) =>
+        Answer(request, new ListReplacedFilesResponse { Files = { Replaced } });
+
+    public override Task<ListReplacedFilesResponse> RemoveReplacedFiles(
+        RemoveReplacedFilesRequest request, ServerCallContext context) =>
+        Answer(request, new ListReplacedFilesResponse());
+
+    public override async Task RecoverVolume(
+        RecoverVolumeRequest request, IServerStreamWriter<VolumeProgress> responseStream, ServerCallContext context)
+    {
+        await Answer(request, true);
+        await responseStream.WriteAsync(new VolumeProgress { Step = "on n1 has the files", Sum = new VolumeSum() });
+    }
 
     public override async Task MoveVolume(MoveVolumeRequest request, IServerStreamWriter<VolumeProgress> responseStream, ServerCallContext context)
     {
