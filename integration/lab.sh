@@ -71,6 +71,8 @@ hosts() { find "$dir" -mindepth 2 -maxdepth 2 -name address -printf '%h\n' | xar
 
 # serverN has the address 10.99.0.N, and agentN has 10.99.0.(10+N). The IPv6 address is fd99:: with the same number.
 address() { case $1 in server*) echo "10.99.0.${1#server}" ;; agent*) echo "10.99.0.$((10 + ${1#agent}))" ;; esac; }
+# A host keeps its MAC address through a reset, because the others remember the old one for half a minute.
+mac_of() { printf '02:99:00:00:00:%02x' "${1##*.}"; } # ADDRESS
 
 # Repeats a command until it succeeds. After the time limit, it prints the end of the last output.
 await() { # WHAT CMD...
@@ -91,7 +93,7 @@ make_network() { # SERVERS AGENTS
   [ -z "${ORC_TEST_LABS:-}" ] || printf '%s\t%s\n' "$root/integration/lab.sh" "$dir" >>"$ORC_TEST_LABS"
   echo "ol$(od -An -N4 -tx4 /dev/urandom | tr -d ' ')" >"$dir/prefix"
   ip netns add "$(prefix)-client"
-  within client ip link add sw type bridge
+  within client ip link add sw address "$(mac_of 10.99.0.254)" type bridge
   within client ip link set lo up
   within client ip link set sw up
   within client ip addr add 10.99.0.254/24 dev sw
@@ -132,7 +134,8 @@ make_host() {
   [ -z "${ORC_LAB_OWN_PROGRAMS:-}" ] || install_programs "$host"
   ! has_own_files || mount_disk "$host"
   ip netns add "$(prefix)-$host"
-  within client ip link add "p-$host" type veth peer name eth0 netns "$(prefix)-$host"
+  within client ip link add "p-$host" type veth \
+    peer name eth0 address "$(mac_of "$(address "$host")")" netns "$(prefix)-$host"
   within client ip link set "p-$host" master sw up
   within "$host" ip link set lo up
   within "$host" ip addr add "$(address "$host")/24" dev eth0
