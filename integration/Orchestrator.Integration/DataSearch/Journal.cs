@@ -93,7 +93,8 @@ internal sealed class Journal(Lab lab, Action<string> trace)
             var entry = Entry.Parse(line);
             _entries.Add(entry);
             if (entry.IsStart)
-                trace($"{entry.Data}: writer {entry.Run} has found {entry.Records.Count} records on {entry.Node}");
+                trace($"{entry.Data}: writer {entry.Run} has found {entry.Records.Count} records on {entry.Node}, "
+                    + $"{NowMs - entry.AtMs} ms ago");
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class Machines(Lab lab, Action<string> trace)
         pool() { ! on mountpoint -q || on fsfreeze "$1"; }
         trap 'pool --unfreeze; kill -CONT "$agent"' EXIT
         kill -STOP "$agent" && pool --freeze && rm -rf "$image" && mkdir -p "$image" || exit
-        cp -a "$data" "$image/data" && { [ ! -e "$project" ] || cp -a "$project" "$image/project"; }
+        cp -a --sparse=always "$data" "$image/data" && { [ ! -e "$project" ] || cp -a "$project" "$image/project"; }
         """;
 
     private readonly ConcurrentDictionary<string, MachineState> _states = [];
@@ -30,6 +30,17 @@ internal sealed class Machines(Lab lab, Action<string> trace)
     public MachineState StateOf(string host) => _states.GetValueOrDefault(host);
 
     public bool IsUp(string host) => StateOf(host) == MachineState.Up && !_cut.ContainsKey(host);
+
+    /// <summary>Makes the cluster. Its pools are small, because an image reads all of a pool.</summary>
+    public async Task CreateAsync()
+    {
+        await lab.CreateAsync();
+        foreach (var worker in Workers)
+        {
+            await RunAsync("stop", worker);
+            await RunAsync("start", worker, "--pool-size", "512M");
+        }
+    }
 
     public async Task CutAsync(string host)
     {

@@ -10,13 +10,12 @@ internal sealed record Story(
 {
     private const int StepCount = 4, DelayMsMost = 2000;
 
-    private static readonly Act[] s_acts =
-    [
-        .. Enum.GetValues<Act>(),
-        // These acts change which node has the newest files, so they are drawn more often.
-        Act.PowerLoss, Act.PowerLoss, Act.PowerLoss, Act.Cut, Act.AgentStop, Act.OlderDisk, Act.ScrapNode, Act.Drain,
-        Act.Drain, Act.Move, Act.Move, Act.RestoreCluster, Act.RestoreCluster,
-    ];
+    // Most faults need a change of the newest files, and then a failure. So these acts are drawn more often.
+    private static readonly Act[] s_changes =
+        [Act.Move, Act.Move, Act.Drain, Act.PowerLoss, Act.PowerLoss, Act.AgentStop, Act.ScrapNode];
+
+    private static readonly Act[] s_failures =
+        [Act.PowerLoss, Act.PowerLoss, Act.Cut, Act.OlderDisk, Act.ScrapNode, Act.RestoreCluster, Act.RestoreCluster];
 
     public static Story Of(int seed)
     {
@@ -42,17 +41,19 @@ internal sealed record Story(
 
     private static Step DrawStep(Random random, DataKind[] kinds, bool mustSave)
     {
-        var incidents = Enumerable.Range(0, Pick(random, 1, 2, 2, 2, 3, 3)).Select(_ => DrawIncident(random, kinds));
+        var data = Pick(random, kinds[0], kinds[0], kinds[0], kinds[1]);
+        var incidents = Enumerable.Range(0, Pick(random, 1, 2, 2, 2, 2, 3, 3, 3))
+            .Select(index => Pick(random, Enum.GetValues<Act>(), index == 0 ? s_changes : s_failures))
+            .Select(acts => Pick(random, acts))
+            .Select(act => DrawIncident(random, act, act is Act.Failover or Act.RestoreSnapshot ? kinds[0] : data));
         var outage = Pick(random, Outage.Short, Outage.Long, Outage.Decided, Outage.Decided);
         return new Step([.. incidents], outage, random.Next(5) == 0 || mustSave, random.Next());
     }
 
-    private static Incident DrawIncident(Random random, DataKind[] kinds)
+    private static Incident DrawIncident(Random random, Act act, DataKind data)
     {
-        var act = Pick(random, s_acts);
-        var data = act is Act.Failover or Act.RestoreSnapshot ? kinds[0] : Pick(random, kinds[0], kinds[0], kinds[1]);
         var role = act == Act.Move ? Pick(random, Role.Standby, Role.Other)
-            : Pick(random, Role.Owner, Role.Owner, Role.Owner, Role.Standby, Role.Standby, Role.Other);
+            : Pick(random, Role.Owner, Role.Owner, Role.Owner, Role.Owner, Role.Standby, Role.Standby, Role.Other);
         return new Incident(act, data, role, Pick(random, Enum.GetValues<Gap>()), random.Next(DelayMsMost));
     }
 

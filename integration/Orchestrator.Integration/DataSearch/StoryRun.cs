@@ -4,6 +4,7 @@ namespace Orchestrator.Integration.DataSearch;
 internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
 {
     private const int CopySeconds = 150;
+    private static readonly Step s_quiet = new([], Outage.Short, Saves: false, Dice: 0);
 
     private readonly World _world = new(lab, story, trace);
     private readonly Judge _judge = new();
@@ -17,20 +18,17 @@ internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
     public async Task RunAsync()
     {
         trace($"{story.Workers} workers with {string.Join(" and ", story.Kinds)}");
-        await lab.CreateAsync();
+        await _world.Machines.CreateAsync();
         await _world.Journal.CreateAsync(_world.Machines.Workers);
         if (story.FilledWorker is { } worker)
             _world.Journal.Fill(worker, _world.Project.VolumeOf(DataKind.Directory));
-        await PlayAsync(new Step([], Outage.Short, Saves: false, Dice: 0));
+        await PlayAsync(s_quiet, new Excuses());
         foreach (var step in story.Steps)
         {
             trace($"== step {++StepNumber}: {step}");
             if (step.Saves)
-                await _world.Backups.SaveAsync();
-            // Nobody can tell an older disk from the right one, unless the standby has a newer copy.
-            if (step.Saves && story.Has(Act.OlderDisk))
-                await AwaitCopyAsync(Journal.NowMs + 1000);
-            await PlayAsync(step);
+                await SaveAsync();
+            await PlayAsync(step, new Excuses());
         }
     }
 
@@ -44,9 +42,20 @@ internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
             File.Copy(_world.Journal.FilePath, Path.Combine(directory, "journal.txt"), overwrite: true);
     }
 
-    private async Task PlayAsync(Step step)
+    private async Task SaveAsync()
     {
+        await _world.Backups.SaveAsync();
+        if (!story.Has(Act.OlderDisk))
+            return;
+        // An image pauses its agent, which is a failure if the disk is slow. The step also gives the standby a newer
+        // copy, without which nobody could tell the image from the right disk.
         var excuses = new Excuses();
+        excuses.Fail(null);
+        await PlayAsync(s_quiet, excuses);
+    }
+
+    private async Task PlayAsync(Step step, Excuses excuses)
+    {
         var person = new Operator(_world, step, excuses, _healthy, _copiedMs);
         try
         {
