@@ -40,7 +40,7 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
             Judge(next, copy, own, copies);
         if (next.Process == group.Owner!.Process)
             return next;
-        var isComplete = own is not null
+        var isComplete = own is not null && HasFilesOf(own, copy)
             && (group.Standby?.Status != NodeStatus.NodeReady || facts.On(group.Record.NodeId, volume.Name) is not null);
         if (isComplete || (next.WaitsSinceMs > 0 && facts.ClusterMs - next.WaitsSinceMs > PatienceMs))
             (next.Process, next.WaitsSinceMs) = (group.Owner.Process, 0);
@@ -52,7 +52,7 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
     private void Judge(StandbyComparison next, VolumeCopy copy, PooledVolume own, List<PooledVolume> copies)
     {
         // A node that only begins to take over has not got its files yet, and has no problem.
-        if (!own.HasFiles || (copy.Arrival.Length > 0 && own.Arrival != copy.Arrival))
+        if (!HasFilesOf(own, copy))
         {
             next.IsBehind |= own is { AssignedRevision: > 0, Problem.Length: > 0 } && copies.Count > 0;
             return;
@@ -61,7 +61,8 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
             return;
         var missing = copies.Select(other => other.CopyPosition).Append(next.Position)
             .FirstOrDefault(position => Lacks(own, position));
-        next.IsBehind = own.IsBehind || missing is not null;
+        // After a user's choice, the owner still reports its verdict on the former epoch until it has the new order.
+        next.IsBehind = (own.IsBehind && own.AssignedRevision == group.Record.AssignedRevision) || missing is not null;
         var newest = missing ?? facts.On(group.Record.NodeId, own.Name)?.CopyPosition ?? "";
         if (missing is not null)
             next.Position = missing;
@@ -69,6 +70,9 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
             && Math.Abs(facts.ClusterMs - next.PositionMs) >= RecordMs)
             (next.Position, next.PositionMs) = (newest, facts.ClusterMs);
     }
+
+    private static bool HasFilesOf(PooledVolume own, VolumeCopy copy) =>
+        own.HasFiles && (copy.Arrival.Length == 0 || own.Arrival == copy.Arrival);
 
     // The standby's report can be newer than the owner's. So the owner itself judges the positions of its present run.
     private static bool Lacks(PooledVolume own, string position) =>

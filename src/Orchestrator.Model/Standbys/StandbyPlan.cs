@@ -154,10 +154,15 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     {
         var nodeId = StandbyPlaces.Choose(group, facts);
         var moves = group.Record.Moves && nodeId == group.Record.NodeId && CanTakeOver(group);
-        return group.HasEpochs && !LeaseRecalls.IsUnlisted(group) && group.Copies.Select(copy => copy.Standby)
-            .All(known => (known.NodeId, known.Moves) == (nodeId, moves) && known.Policy.Equals(group.Policy))
+        return group.HasEpochs && !LeaseRecalls.IsUnlisted(group) && IsNumbered(group)
+            && group.Copies.Select(copy => copy.Standby)
+                .All(known => (known.NodeId, known.Moves) == (nodeId, moves) && known.Policy.Equals(group.Policy))
             ? null : new() { Assign = new() { Policy = group.Policy, NodeId = nodeId, Moves = moves } };
     }
+
+    // The owner's reports name the assignment that it obeys. A user's choice and an upgrade leave one without a number.
+    private static bool IsNumbered(StandbyGroup group) =>
+        group.State.FormatLevel < FormatLevel.Fourth || group.Copies.All(copy => copy.Standby.AssignedRevision > 0);
 
     private bool CanTakeOver(StandbyGroup group) =>
         group.Standby is { } standby && StandbyPlaces.Obstacle(group, facts, standby) is null;
