@@ -65,6 +65,8 @@ public sealed class SlotHostnameTests
 
         Upgrade();
 
+        // The node only writes the new identity beside the files.
+        Assert.Single(before).Identities.Add("shop_data", _cluster.State.Volumes["shop_data"].Copies[0].Identity);
         Assert.Equal(before, Assignments());
         Assert.Single(ClusterState.FromSnapshot(_cluster.State.ToSnapshot()).KeptHostnames);
     }
