@@ -25,7 +25,8 @@ public enum MountFlags : ulong
     StrictAccessTime = 1 << 24,
 }
 
-public sealed record MountPoint(string Root, string Path, string FileSystem, string Source, string Options, string SuperOptions)
+public sealed record MountPoint(
+    string Root, string Path, string FileSystem, string Source, string Options, string SuperOptions)
 {
     /// <summary>True if the file system itself takes no writes, as after an error. Newer kernels have their own words
     /// for that.</summary>

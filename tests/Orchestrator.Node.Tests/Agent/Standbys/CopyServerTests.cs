@@ -36,8 +36,9 @@ public sealed class CopyServerTests
 
         await AskAsync(lab, "owner", "standby", 7, async (owner, owned) =>
         {
+            var stop = TestContext.Current.CancellationToken;
             var failure = await Assert.ThrowsAsync<IOException>(
-                async () => await owner.ReadStreamAsync(_ => { }, TestContext.Current.CancellationToken).CountAsync());
+                async () => await owner.ReadStreamAsync(_ => { }, stop).CountAsync(stop));
             Assert.EndsWith("File name too long", failure.Message);
             await Wait.UntilAsync(() => owned.Problem?.Contains("File name too long") == true);
         });
