@@ -53,12 +53,13 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
         await WriteAsync($"[./conf:/conf], entrypoint: [sh, -c, '{script}']", ("conf/a", "one"), ("conf/gone", "old"));
         (await ApplyAsync()).Succeeded();
         await InsideAsync("printf own >/conf/own");
-        await OnLaptopAsync("printf two >conf/a; printf new >conf/b; rm conf/gone");
+        await WriteAsync(null, ("conf/a", "two"), ("conf/b", "new"));
+        await OnLaptopAsync("rm conf/gone");
 
         var applied = (await ApplyAsync()).Succeeded();
         Assert.Matches(@"changed a\s+new b\s+removed gone", applied);
         Assert.Equal("twonewown", await InsideAsync("cat /conf/*; touch /conf/save"));
-        await OnLaptopAsync("printf three >conf/a");
+        await WriteAsync(null, ("conf/a", "three"));
         var failed = await ApplyAsync();
 
         Assert.NotEqual(0, failed.ExitCode);
