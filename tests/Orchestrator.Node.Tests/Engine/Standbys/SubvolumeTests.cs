@@ -64,7 +64,7 @@ public sealed class SubvolumeTests
         disk.Volumes.Retire(Name, "", Begin(disk.Volumes));
 
         AssertKept(disk.Volumes, PoolSnapshot.Unsent);
-        Assert.Empty(Directory.GetFileSystemEntries(disk.Volumes.Pool.LiveDirectory));
+        AssertOldFilesCanGo(disk.Volumes);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class SubvolumeTests
         disk.Volumes.Use(Name, "plain", inPool: false);
 
         AssertHasFiles(disk.Volumes.PathOf(Name));
-        Assert.Empty(Directory.GetFileSystemEntries(disk.Volumes.Pool.LiveDirectory));
+        AssertOldFilesCanGo(disk.Volumes);
     }
 
     [Fact]
@@ -116,6 +116,14 @@ public sealed class SubvolumeTests
         File.WriteAllText(volumes.FileOf(Name, $"{Inner}/file"), "precious");
         Btrfs.Snapshot(volumes.FileOf(Name, Inner), volumes.FileOf(Name, $"{Inner}/frozen"), isReadOnly: true);
         return volumes.Snap(Name);
+    }
+
+    private static void AssertOldFilesCanGo(VolumeStore volumes)
+    {
+        var replaced = Assert.Single(volumes.ReplacedFiles.List()).Id;
+        AssertHasFiles(volumes.ReplacedFiles.PathOf(replaced));
+        Assert.True(volumes.ReplacedFiles.Delete(replaced));
+        Assert.Empty(Directory.GetFileSystemEntries(volumes.Pool.LiveDirectory));
     }
 
     private static void AssertKept(VolumeStore volumes, string kind) => AssertHasFiles(volumes.SnapshotPath(
