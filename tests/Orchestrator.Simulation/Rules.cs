@@ -1,5 +1,6 @@
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
@@ -33,6 +34,9 @@ internal class Rules
 
     /// <summary>Returns the facts by which the leader decides about standbys.</summary>
     public virtual StandbyFacts Seen(StandbyFacts facts) => facts;
+
+    /// <summary>Returns whether a standby extends the owner's lease.</summary>
+    public virtual bool TryGrant(LeaseGrants grants, StandbyOrder order) => grants.TryGrant(order);
 
     public virtual ClusterView View(ClusterState state, ClusterView? before, Departures departures) => ClusterView.Of(state, before, departures);
 

@@ -12,18 +12,36 @@ internal sealed class KeptCopies(SimulatedAgent agent)
 
     private readonly Dictionary<string, (AnswerTime Asked, ulong Handover)> _received = [];
     private readonly HashSet<string> _copying = [];
+    private readonly List<SimulatedLeaseLink> _links = [];
     private StandbyOrders? _orders;
 
+    public StandbyOrders Orders => _orders ?? new StandbyOrders();
+
     private SimulatedPool Pool => agent.Machine.Pool;
+
+    /// <summary>Returns this owner's order for the group that a standby follows, or null if it has none.</summary>
+    public StandbyOrder? OwnedFor(string standbyId, StandbyOrder followed) =>
+        Orders.Owned.FirstOrDefault(order => order.PeerId == standbyId && order.Volumes.Equals(followed.Volumes));
 
     public void Apply(StandbyOrders orders)
     {
         if (_orders is null)
             agent.After(0, Look);
         _orders = orders;
+        if (!agent.Cluster.ExtendsLeases)
+            return;
+        agent.Grants.Apply(orders);
+        Pool.Known.UnionWith(orders.Followed.SelectMany(order => order.Volumes, (_, volume) => volume.Name));
+        _links.RemoveAll(link => link.Order is null);
+        foreach (var order in orders.Followed.Where(order => !_links.Exists(link => link.IsSame(order))))
+        {
+            _links.Add(new SimulatedLeaseLink(agent, order));
+            _links[^1].Step();
+        }
     }
 
-    public StandbyReport Report() => new() { Volumes = { Pool.Known.Select(Describe) } };
+    public StandbyReport Report() =>
+        new StandbyReport { Volumes = { Pool.Known.Select(Describe) }, Recalled = { agent.Grants.Answers() } };
 
     private PooledVolume Describe(string name)
     {
@@ -31,6 +49,8 @@ internal sealed class KeptCopies(SimulatedAgent agent)
         {
             Name = name, HasFiles = Pool.Files.ContainsKey(name), Arrival = Pool.Files.GetValueOrDefault(name, ""),
             HasImages = !agent.Machine.HasNoRegistry,
+            AssignedRevision =
+                Orders.Owned.FirstOrDefault(order => order.Volumes.Any(v => v.Name == name))?.AssignedRevision ?? 0,
         };
         if (Pool.Copies.GetValueOrDefault(name) is not { IsPromoted: false } copy)
             return volume;
@@ -75,9 +95,9 @@ internal sealed class KeptCopies(SimulatedAgent agent)
     private bool IsPromoted(OrderedVolume volume) =>
         Pool.Copies.GetValueOrDefault(volume.Name) is { IsPromoted: true } copy && copy.Epoch == volume.Epoch;
 
-    private bool IsAnswered(StandbyOrder order) => !agent.Machine.IsDiskFull
+    private bool IsAnswered(StandbyOrder order) => agent.Machine is { IsDiskFull: false, AreCopiesStuck: false }
         && agent.Cluster.Network.ReachBoth(agent.NodeId, order.PeerId)
         && agent.Cluster.Machine(order.PeerId) is { Agent: { IsPaused: false } other } owner
-        && other.Copies._orders?.Owned.Any(o => o.PeerId == agent.NodeId && o.Volumes.Equals(order.Volumes)) == true
+        && other.Copies.OwnedFor(agent.NodeId, order) is not null
         && order.Volumes.All(volume => owner.Pool.TrySettle(volume.Name, volume.Arrival));
 }

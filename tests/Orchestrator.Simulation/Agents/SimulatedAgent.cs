@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Standbys;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
@@ -25,7 +26,9 @@ internal sealed class SimulatedAgent
         (_cluster, _machine, StartedMs) = (cluster, machine, cluster.Time.NowMs);
         (Thread, Time) = (new(this), new(this));
         Logger = cluster.Trace.IsOn ? new AgentLog(cluster.Trace, machine.Name) : NullLogger.Instance;
-        Lease = new(() => machine.BootMs, machine.Renew);
+        Lease = new(() => machine.BootMs, machine.Renew) { RenewOne = machine.Renew };
+        Grants = new LeaseGrants(
+            Lease.Pauses.Now, () => Lease.UnconfirmedMs, machine.Pool.GrantedMs, machine.SaveGrant);
         var own = new AgentMachine(this);
         _replicas = new(cluster.Rules.Machine(own), Time, CancellationToken.None);
         _pulls = new(own.PullAsync, Reports, Time, Logger, CancellationToken.None);
@@ -54,6 +57,11 @@ internal sealed class SimulatedAgent
     public ObservedReports Reports { get; } = new();
 
     public NodeLease Lease { get; }
+
+    public LeaseGrants Grants { get; }
+
+    /// <summary>Tells this run of the agent apart from all others.</summary>
+    public string Process => $"{NodeId}at{StartedMs}";
 
     public KeptImages Kept { get; }
 

@@ -18,6 +18,7 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
         Hostname = agent.NodeId,
         Description = agent.Machine.Description,
         Labels = { agent.Machine.Labels },
+        Process = agent.Cluster.ExtendsLeases ? agent.Process : "",
     };
 
     public void Accept(Registered registered)

@@ -49,6 +49,9 @@ internal static class PlantedBugs
         Plant<OldReportSent, Services>("an old report overwrites a newer one", 1),
         Plant<OldCopyPromoted, StandbyVolumes>("a copy that is too old is promoted", StandbyStory.FirstSeed + 52),
         Plant<LeaseNotAwaited, StandbyVolumes>("a standby is promoted during the lease", StandbyStory.FirstSeed + 11),
+        Plant<RecallNotAwaited, StandbyVolumes>("the recall is not awaited", LeaseStory.FirstSeed + 0),
+        Plant<NeverExtended, ExtendedLeases>("the standby does not extend", LeaseStory.FirstSeed + 0),
+        Plant<ExtensionNotCounted, StandbyVolumes>("the extension is left out of the loss", LeaseStory.FirstSeed + 0),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

@@ -9,6 +9,9 @@ internal static class StateChange
     public static ClusterState WithNodes(this ClusterState state, Action<Node> change) =>
         state.WithSnapshot(snapshot => snapshot.Nodes.ToList().ForEach(change));
 
+    public static ClusterState WithCopies(this ClusterState state, Action<VolumeCopy> change) =>
+        state.WithSnapshot(snapshot => snapshot.Volumes.SelectMany(volume => volume.Copies).ToList().ForEach(change));
+
     public static ClusterState WithServices(this ClusterState state, Action<ServiceSpec> change) =>
         state.WithSnapshot(snapshot => snapshot.Services.ToList().ForEach(service => change(service.Spec)));
 

@@ -22,7 +22,7 @@ internal static class StandbyStory
             cluster.Time.After(atMs, () => Disturb(cluster, untilMs));
     }
 
-    private static StackSpec Stack(Dice dice)
+    public static StackSpec Stack(Dice dice)
     {
         var policy = new StandbyPolicy { MaxLossMs = dice.Of(0, 20_000, 20_000, 20_000, 30_000) };
         var stack = new StackSpec { Name = "vault", Networks = { new NetworkSpec { Name = "default" } } };
@@ -73,7 +73,7 @@ internal static class StandbyStory
         }
     }
 
-    private static void Cut(SimulatedCluster cluster, string from, string to, long lastsMs)
+    public static void Cut(SimulatedCluster cluster, string from, string to, long lastsMs)
     {
         cluster.Trace.Write("net", $"cut {from}>{to} for {lastsMs} ms");
         cluster.Network.Cut(from, to);

@@ -35,6 +35,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new StableSlots(cluster),
         new SoleUses(cluster),
         new StandbyVolumes(cluster),
+        new ExtendedLeases(cluster),
         new SecretContents(cluster),
         new ImagesFirst(cluster),
         new RegistryImages(cluster),

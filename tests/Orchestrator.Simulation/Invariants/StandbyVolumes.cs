@@ -47,6 +47,8 @@ internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(clust
 
     private void CheckLoss(ClusterState before, Volume volume, ChangeStandby change)
     {
+        if (Writers.Contains((change.OwnerId, volume.Name)))
+            throw Violation($"{volume.Name} fails over while {change.OwnerId} still writes to it");
         var copy = volume.Copies.Single(c => c.NodeId == change.OwnerId);
         var lostMs = _writtenMs.GetValueOrDefault((change.OwnerId, volume.Name)) - long.Parse(change.Promote.Snapshot);
         var allowedMs = copy.Held.Length > 0 ? 0 : ReadMaxLossMs(before, volume, copy);

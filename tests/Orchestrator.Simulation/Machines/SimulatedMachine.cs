@@ -32,6 +32,9 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
 
     public bool HasNoRegistry { get; set; }
 
+    /// <summary>Whether the machine gets no copies as a standby, although it reaches the owner.</summary>
+    public bool AreCopiesStuck { get; set; }
+
     /// <summary>The additional time that each local step takes.</summary>
     public int SlowMs
     {
@@ -180,6 +183,16 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
         foreach (var container in Running.Where(c => c.Lease?.FromMs < fromMs))
             container.Lease = container.Lease! with { FromMs = fromMs };
     }
+
+    public void Renew(string replicaId, long fromMs)
+    {
+        EndLapsed();
+        if (Running.FirstOrDefault(c => c.Id == replicaId && c.Lease?.FromMs < fromMs) is { } container)
+            container.Lease = container.Lease! with { FromMs = fromMs };
+    }
+
+    public void SaveGrant(long clusterMs) =>
+        Pool.GrantedMs = IsDiskFull ? throw new IOException("no space left on device") : clusterMs;
 
     public SimulatedContainer Create(Assignment replica) =>
         Containers[replica.ReplicaId] = new SimulatedContainer(this, replica);

@@ -16,6 +16,9 @@ internal sealed class SimulatedPool
 
     public SortedSet<string> Known { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The cluster's time after which this standby has extended no lease. 0: it never has.</summary>
+    public long GrantedMs { get; set; }
+
     public static IEnumerable<string> VolumesOf(Assignment replica) =>
         replica.Spec.Container.Mounts.Where(m => m.Standby is not null).Select(m => VolumeNames.Of(replica.Stack, m)!);
 

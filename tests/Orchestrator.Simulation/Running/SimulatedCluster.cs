@@ -24,6 +24,8 @@ internal sealed class SimulatedCluster
     {
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
         HasStandbys = seed >= StandbyStory.FirstSeed;
+        ExtendsLeases = seed >= LeaseStory.FirstSeed;
+        LosesOnlyServers = ExtendsLeases && Dice.Chance(20);
         Network = new(Time, Dice);
         Log = new(this);
         User = new(this);
@@ -32,7 +34,7 @@ internal sealed class SimulatedCluster
         Repeats = Dice.Chance(50);
         for (var i = Dice.Chance(75) ? 3 : 1; i > 0; i--)
             _servers.Add(new SimulatedServer(this, $"s{_servers.Count + 1}"));
-        for (var i = Dice.Between(1, 5); i > 0; i--)
+        for (var i = Dice.Between(ExtendsLeases ? 2 : 1, 5); i > 0; i--)
             AddMachine();
     }
 
@@ -53,6 +55,11 @@ internal sealed class SimulatedCluster
 
     public bool HasStandbys { get; }
 
+    public bool ExtendsLeases { get; }
+
+    /// <summary>Whether nothing fails in this run but the servers, all at once.</summary>
+    public bool LosesOnlyServers { get; }
+
     public SimulatedMachine? Machine(string nodeId) => _machines.Find(m => m.Name == nodeId);
 
     public IEnumerable<SimulatedAgent> Agents => _machines.Select(m => m.Agent).OfType<SimulatedAgent>();
@@ -63,6 +70,7 @@ internal sealed class SimulatedCluster
         {
             NanoCpus = Dice.Between(1, 4) * 1_000_000_000L, MemoryBytes = Dice.Between(1, 6) * (1L << 30), Os = "linux", Architecture = "amd64",
             Address = $"192.168.0.{_machines.Count + 1}", PullsAhead = !Dice.Chance(5), KeepsStandbys = HasStandbys,
+            ExtendsLeases = ExtendsLeases,
         };
         var machine = new SimulatedMachine(this, $"n{_machines.Count + 1}", description) { Labels = { ["zone"] = Dice.Of(SpecChoice.Zones) } };
         _machines.Add(machine);
@@ -106,7 +114,7 @@ internal sealed class SimulatedCluster
         }
         foreach (var machine in _machines)
             Calm(machine);
-        if (Dice.Chance(25) && Dice.Of(_machines, m => m.IsOn) is { } gone)
+        if (!LosesOnlyServers && Dice.Chance(25) && Dice.Of(_machines, m => m.IsOn) is { } gone)
         {
             gone.IsLostForGood = true;
             gone.PowerOff();
@@ -116,6 +124,7 @@ internal sealed class SimulatedCluster
     private static void Calm(SimulatedMachine machine)
     {
         (machine.IsDiskFull, machine.HasNoRegistry, machine.SlowMs) = (false, false, 0);
+        machine.AreCopiesStuck = false;
         foreach (var container in machine.Containers.Values)
             container.IsAiling = container.IsBusy = false;
         machine.PowerOn(wiped: false);

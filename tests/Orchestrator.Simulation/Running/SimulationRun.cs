@@ -42,14 +42,7 @@ internal static class SimulationRun
 
     private static long Play(SimulatedCluster cluster)
     {
-        var trouble = cluster.Dice.Between(TroubleMsMin, TroubleMsMax);
-        if (cluster.HasStandbys)
-            StandbyStory.Begin(cluster, trouble *= 2);
-        cluster.Start();
-        cluster.Time.After(1500, () => cluster.Use(trouble, cluster.Dice.Of(1500, 4000)));
-        cluster.Time.After(2000, () => cluster.Pushes.Push(trouble, cluster.Dice.Of(2000, 8000)));
-        cluster.Time.After(3000, () => cluster.Trouble(trouble, cluster.Dice.Of(800, 2500, 6000)));
-        Run(cluster, trouble);
+        Run(cluster, Begin(cluster));
         cluster.Calm();
         var mends = cluster.Dice.Chance(70);
         var sound = 0;
@@ -71,8 +64,27 @@ internal static class SimulationRun
         }
     }
 
+    // Returns the time at which the failures end.
+    private static long Begin(SimulatedCluster cluster)
+    {
+        var trouble = cluster.Dice.Between(TroubleMsMin, TroubleMsMax);
+        if (cluster.ExtendsLeases)
+            new LeaseStory(cluster, trouble *= 3).Begin();
+        else if (cluster.HasStandbys)
+            StandbyStory.Begin(cluster, trouble *= 2);
+        cluster.Start();
+        if (cluster.ExtendsLeases)
+            return trouble;
+        cluster.Time.After(1500, () => cluster.Use(trouble, cluster.Dice.Of(1500, 4000)));
+        cluster.Time.After(2000, () => cluster.Pushes.Push(trouble, cluster.Dice.Of(2000, 8000)));
+        cluster.Time.After(3000, () => cluster.Trouble(trouble, cluster.Dice.Of(800, 2500, 6000)));
+        return trouble;
+    }
+
     private static void LetGo(SimulatedCluster cluster)
     {
+        foreach (var removal in Users.RemoveLostNode.OfHeldReplicas(cluster))
+            cluster.User.Ask(removal);
         foreach (var action in Users.SteerRollout.ResumeAndPromoteAll(cluster.Log.Newest))
             cluster.User.Ask(action);
     }

@@ -54,7 +54,10 @@ internal sealed class SimulatedUser(SimulatedCluster cluster)
     {
         if (work.IsOver || !cluster.Log.IsLeader(server, work.Term) || request.Action.ToOperation(server.State) is not { } operation)
             return;
-        var change = new Change { RequestId = request.Id, Operations = { operation } };
+        var change = new Change
+        {
+            RequestId = request.Id, Operations = { request.Action.Preparations(server.State), operation },
+        };
         server.Stamp(change);
         server.Propose(work.Term, change, result =>
         {

@@ -17,6 +17,9 @@ internal abstract class UserAction
     /// request.</summary>
     public abstract Operation? ToOperation(ClusterState state);
 
+    /// <summary>Returns the operations that the API puts into the same change, before that one.</summary>
+    public virtual IEnumerable<Operation> Preparations(ClusterState state) => [];
+
     /// <summary>Returns whether the effect of the other request may disappear after this one.</summary>
     public virtual bool Replaces(UserAction other) => other.Subject == Subject;
 

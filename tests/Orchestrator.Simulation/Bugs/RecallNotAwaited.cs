@@ -1,0 +1,13 @@
+using Orchestrator.Control.Dispatching;
+using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
+
+namespace Orchestrator.Simulation.Bugs;
+
+/// <summary>The leader gives up the replicas of a silent owner although its standby may extend the lease.</summary>
+internal sealed class RecallNotAwaited : Rules
+{
+    public override IReadOnlyList<Operation> GiveUp(
+        GivingUp givingUp, ClusterState state, Func<string, Silence> silenceOf) =>
+        givingUp.Next(state.WithCopies(copy => copy.Standby?.Extenders.Clear()), silenceOf);
+}

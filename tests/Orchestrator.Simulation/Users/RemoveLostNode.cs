@@ -1,0 +1,36 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Simulation.Running;
+
+namespace Orchestrator.Simulation.Users;
+
+/// <summary>Runs <c>orc node rm --force</c>. The user does that only for a machine that is off for good.</summary>
+internal sealed class RemoveLostNode(string nodeId) : UserAction
+{
+    /// <summary>Follows the advice for each replica that waits for a silent standby.</summary>
+    public static IEnumerable<UserAction> OfHeldReplicas(SimulatedCluster cluster) =>
+        cluster.Log.Newest.Replicas.Values
+            .Where(replica => replica.IsLive() && cluster.Machine(replica.NodeId)?.IsLostForGood == true
+                && LeaseExtensions.SilentExtender(cluster.Log.Newest, replica) is not null)
+            .Select(replica => replica.NodeId).Distinct().Order(StringComparer.Ordinal)
+            .Select(id => new RemoveLostNode(id));
+
+    public override string Text => $"remove node {nodeId} by force";
+
+    public override string Subject => $"record of {nodeId}";
+
+    public override bool Replaces(UserAction other) =>
+        other.Subject.EndsWith($" of {nodeId}", StringComparison.Ordinal);
+
+    public override IEnumerable<Operation> Preparations(ClusterState state) => Operations(state).SkipLast(1);
+
+    public override Operation? ToOperation(ClusterState state) => Operations(state) is [.., var last] ? last : null;
+
+    public override bool IsDone(ClusterState state) => !state.Nodes.ContainsKey(nodeId);
+
+    private IReadOnlyList<Operation> Operations(ClusterState state) =>
+        state.Nodes.GetValueOrDefault(nodeId) is { Status: not NodeStatus.NodeReady } node
+            ? NodeRemoval.Operations(state, node, force: true)
+            : [];
+}
