@@ -18,6 +18,9 @@ internal static class Program
         ["sim", "--seed", var seed] => Replay(ulong.Parse(seed, CultureInfo.InvariantCulture), new Rules()),
         ["sim", "--seed", var seed, "--bug", var bug] =>
             Replay(ulong.Parse(seed, CultureInfo.InvariantCulture), PlantedBugs.Named(bug).Rules()),
+        ["sim", "--seeds", var count, "--first", var first, "--bug", var bug] => Run(
+            ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture),
+            PlantedBugs.Named(bug).Rules),
         ["sim", "--seeds", var count] => Run(FirstSeed.New(), int.Parse(count, CultureInfo.InvariantCulture)),
         ["sim", "--seeds", var count, "--first", var first] => Run(ulong.Parse(first, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
         ["sim", "--seeds", var count, "--first", var first, "--with", var model] =>

@@ -8,6 +8,7 @@ using Orchestrator.Model.Copying;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Simulation;
 
@@ -37,6 +38,9 @@ internal class Rules
 
     /// <summary>Returns whether a standby extends the owner's lease.</summary>
     public virtual bool TryGrant(LeaseGrants grants, StandbyOrder order) => grants.TryGrant(order);
+
+    public virtual DataObstacle? WhyNotDelete(ClusterState state, Volume volume, string nodeId) =>
+        DataRules.WhyNotDelete(state, volume, nodeId);
 
     public virtual ClusterView View(ClusterState state, ClusterView? before, Departures departures) => ClusterView.Of(state, before, departures);
 

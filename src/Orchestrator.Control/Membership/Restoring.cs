@@ -56,7 +56,7 @@ internal static class Restoring
     /// it. Nodes that were down become ready, because they may have returned after the backup. The leader marks them as
     /// down again if they stay silent.
     /// </summary>
-    private static ClusterState Begin(ClusterState backup)
+    internal static ClusterState Begin(ClusterState backup)
     {
         var raise = new Operation { RaiseFormatLevel = new() { Level = FormatLevel.Newest } };
         var expected = backup.Nodes.Values.Where(n => n.Status == NodeStatus.NodeDown).Select(

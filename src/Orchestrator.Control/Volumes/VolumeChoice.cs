@@ -58,7 +58,7 @@ internal sealed class VolumeChoice(ReplicatedStore store, Proposals proposals, L
         return new KeepVolume { Name = volume.Name, NodeId = node.Id, Arrival = found.Arrival, Found = found.Identity };
     }
 
-    private static void CheckDoubt(ClusterState state, Volume volume, KeepVolume keep)
+    internal static void CheckDoubt(ClusterState state, Volume volume, KeepVolume keep)
     {
         var copy = volume.On(keep.NodeId)!;
         var found = new StoredVolume { Arrival = keep.Arrival, Identity = keep.Found };

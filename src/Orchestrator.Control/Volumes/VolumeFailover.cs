@@ -34,7 +34,7 @@ internal sealed class VolumeFailover(ReplicatedStore store, Proposals proposals,
         return answer;
     }
 
-    private static (Node, PooledVolume) FindCopy(StandbyGroup group, StandbyFacts facts)
+    internal static (Node, PooledVolume) FindCopy(StandbyGroup group, StandbyFacts facts)
     {
         var name = group.Volumes[0].Name;
         if (group.Doubt is { Kind: DataObstacleKind.Rival } rival)

@@ -37,7 +37,9 @@ internal sealed class AgentMachine(SimulatedAgent agent) : IReplicaMachine
         Assignment replica, Action<string> report, CancellationToken cancellationToken)
     {
         await PullAsync(new() { Image = replica.Spec.Container.Image }, cancellationToken);
-        Machine.Pool.Provide(replica);
+        var volumes = agent.Cluster.KeepsData ? SimulatedPool.AllVolumesOf(replica) : SimulatedPool.VolumesOf(replica);
+        Machine.Pool.Provide(replica, volumes, Machine.Name);
+        Machine.Pool.Known.UnionWith(SimulatedPool.VolumesOf(replica).Where(replica.FoundVolumes.ContainsKey));
         return Machine.IsDiskFull ? throw new ContainerException("no space left on device")
             : Machine.Create(replica).Attachment;
     }

@@ -13,9 +13,9 @@ internal sealed class KeptCopies(SimulatedAgent agent)
     private readonly Dictionary<string, (AnswerTime Asked, ulong Handover)> _received = [];
     private readonly HashSet<string> _copying = [];
     private readonly List<SimulatedLeaseLink> _links = [];
-    private StandbyOrders? _orders;
+    private bool _hasOrders;
 
-    public StandbyOrders Orders => _orders ?? new StandbyOrders();
+    public StandbyOrders Orders { get; private set; } = new StandbyOrders();
 
     private SimulatedPool Pool => agent.Machine.Pool;
 
@@ -25,12 +25,13 @@ internal sealed class KeptCopies(SimulatedAgent agent)
 
     public void Apply(StandbyOrders orders)
     {
-        if (_orders is null)
+        if (!_hasOrders)
             agent.After(0, Look);
-        _orders = orders;
+        (Orders, _hasOrders) = (orders, true);
         if (!agent.Cluster.ExtendsLeases)
             return;
         agent.Grants.Apply(orders);
+        agent.Owned.Apply(orders);
         Pool.Known.UnionWith(orders.Followed.SelectMany(order => order.Volumes, (_, volume) => volume.Name));
         _links.RemoveAll(link => link.Order is null);
         foreach (var order in orders.Followed.Where(order => !_links.Exists(link => link.IsSame(order))))
@@ -47,55 +48,73 @@ internal sealed class KeptCopies(SimulatedAgent agent)
     {
         var volume = new PooledVolume
         {
-            Name = name, HasFiles = Pool.Files.ContainsKey(name), Arrival = Pool.Files.GetValueOrDefault(name, ""),
+            Name = name,
+            HasFiles = Pool.Files.ContainsKey(name),
+            Arrival = Pool.Files.GetValueOrDefault(name)?.Arrival ?? "",
             HasImages = !agent.Machine.HasNoRegistry,
-            AssignedRevision =
-                Orders.Owned.FirstOrDefault(order => order.Volumes.Any(v => v.Name == name))?.AssignedRevision ?? 0,
         };
-        if (Pool.Copies.GetValueOrDefault(name) is not { IsPromoted: false } copy)
+        agent.Owned.Describe(volume);
+        if (Pool.Copies.GetValueOrDefault(name)?.Good is not { IsPromoted: false } copy)
             return volume;
         (volume.Epoch, volume.Snapshot, volume.FreshMs) = (copy.Epoch, copy.Snapshot, copy.FreshMs);
-        if (_received.TryGetValue(name, out var last))
+        volume.CopyPosition = copy.Position ?? "";
+        if (_received.TryGetValue(name, out var last) && last.Asked.ClusterMs == copy.FreshMs)
             (volume.FreshMs, volume.Handover) = (CopyTime.FreshMs(last.Asked, agent.Lease.Pauses.Now()), last.Handover);
         return volume;
     }
 
     private void Look()
     {
-        foreach (var volume in _orders!.Owned.SelectMany(order => order.Volumes))
-            Pool.TrySettle(volume.Name, volume.Arrival);
-        foreach (var retired in _orders.Retired.Where(r => Pool.Files.GetValueOrDefault(r.Name) == r.Arrival))
-            Pool.Files.Remove(retired.Name);
+        agent.Owned.Tend(Orders);
         // The real agent waits for long, unless its pool is full.
-        foreach (var spare in _orders.Spare.Keys)
-            Pool.Copies.Remove(spare);
-        foreach (var order in _orders.Followed.Where(order => IsAnswered(order) && _copying.Add(order.Volumes[0].Name)))
+        foreach (var spare in Orders.Spare.Keys.Where(Pool.Copies.ContainsKey))
+            if (!agent.Cluster.KeepsData || (!Orders.Unknown.Contains(spare) && agent.Files.IsShortOfRoom()))
+                DeleteCopy(spare);
+        foreach (var order in Orders.Followed.Where(order => IsAnswered(order) && _copying.Add(order.Volumes[0].Name)))
             Copy(order);
         agent.After(LookMs, Look);
     }
 
+    private void DeleteCopy(string name)
+    {
+        Pool.Copies.Remove(name, out var copy);
+        agent.Cluster.Checks.Deleted(agent.Machine, name, copy!.Records, "as a spare copy");
+    }
+
     private void Copy(StandbyOrder order)
     {
-        var (asked, snapshot) = (agent.Lease.Pauses.Now(), $"{agent.Cluster.Time.NowMs}");
+        var (asked, owner) = (agent.Lease.Pauses.Now(), agent.Cluster.Machine(order.PeerId)!.Agent!.Owned);
+        var copies = owner.Take(order, Pool, asked.ClusterMs);
         agent.After(agent.Cluster.Dice.Between(20, 1500) + 4 * agent.Machine.SlowMs, () =>
         {
             _copying.Remove(order.Volumes[0].Name);
-            if (!IsAnswered(order) || !_orders!.Followed.Any(now => now.Volumes.Equals(order.Volumes))
+            if (copies is null || !IsAnswered(order) || !Orders.Followed.Any(now => now.Volumes.Equals(order.Volumes))
                 || order.Volumes.Any(IsPromoted))
                 return;
-            foreach (var volume in order.Volumes)
+            foreach (var (name, copy) in copies)
             {
-                Pool.Known.Add(volume.Name);
-                Pool.Copies[volume.Name] = new(volume.Epoch, snapshot, asked.ClusterMs);
-                _received[volume.Name] = (asked, order.Handover);
+                Commit(name, copy);
+                _received[name] = (asked, order.Handover);
             }
+            owner.NoteSent(copies);
         });
     }
 
-    private bool IsPromoted(OrderedVolume volume) =>
-        Pool.Copies.GetValueOrDefault(volume.Name) is { IsPromoted: true } copy && copy.Epoch == volume.Epoch;
+    private void Commit(string name, SimulatedCopy copy)
+    {
+        if (Pool.Copies.GetValueOrDefault(name) is { Good: { IsPromoted: false, Position: { } position } } old
+            && old.Good.Epoch != copy.Good.Epoch && !SnapshotPositions.Includes(copy.Good.Position ?? "", position))
+            Pool.KeepReplaced(name, new SimulatedFiles("", old.Records));
+        Pool.Known.Add(name);
+        var end = copy.Good.Position is { } whole ? SnapshotPositions.EndOf(whole) : null;
+        Pool.Copies[name] = copy with { Good = copy.Good with { Position = end } };
+    }
 
-    private bool IsAnswered(StandbyOrder order) => agent.Machine is { IsDiskFull: false, AreCopiesStuck: false }
+    private bool IsPromoted(OrderedVolume volume) =>
+        Pool.Copies.GetValueOrDefault(volume.Name)?.Good is { IsPromoted: true } copy && copy.Epoch == volume.Epoch;
+
+    private bool IsAnswered(StandbyOrder order) =>
+        agent.Machine is { IsDiskFull: false, AreCopiesStuck: false }
         && agent.Cluster.Network.ReachBoth(agent.NodeId, order.PeerId)
         && agent.Cluster.Machine(order.PeerId) is { Agent: { IsPaused: false } other } owner
         && other.Copies.OwnedFor(agent.NodeId, order) is not null

@@ -67,6 +67,15 @@ internal sealed class SimulatedAgent
 
     public KeptCopies Copies => field ??= new(this);
 
+    public OwnedVolumes Owned => field ??= new OwnedVolumes(this);
+
+    public KeptFiles Files => field ??= new KeptFiles(this);
+
+    public ReplicaTable Replicas => _replicas;
+
+    /// <summary>The stop that the agent has announced. Null: it has not begun to stop.</summary>
+    public PlannedStop? Stop { get; set; }
+
     public AssignedNetworks Plane { get; } = new();
 
     /// <summary>The virtual time at which the current session began. Null: the agent has no session.</summary>

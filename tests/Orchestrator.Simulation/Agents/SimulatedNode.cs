@@ -19,6 +19,7 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
         Description = agent.Machine.Description,
         Labels = { agent.Machine.Labels },
         Process = agent.Cluster.ExtendsLeases ? agent.Process : "",
+        Stop = agent.Stop ?? PlannedStop.StopNone,
     };
 
     public void Accept(Registered registered)
@@ -56,13 +57,11 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public GuestReport Guests() => s_nobody;
 
-    public MachineReport Machine() => s_nothing;
+    public MachineReport Machine() => agent.Cluster.KeepsData ? agent.Files.Report() : s_nothing;
 
     public void Apply(StandbyOrders orders) => agent.Copies.Apply(orders);
 
-    public void Apply(DataOrders orders)
-    {
-    }
+    public void Apply(DataOrders orders) => agent.Files.Apply(orders);
 
     public StandbyReport Standbys() => agent.Copies.Report();
 
@@ -70,5 +69,5 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public UsageReport Measure() => new();
 
-    public Holdings Holdings() => new();
+    public Holdings Holdings() => new Holdings { Volumes = { agent.Machine.Pool.Stored } };
 }

@@ -52,6 +52,11 @@ internal static class PlantedBugs
         Plant<RecallNotAwaited, StandbyVolumes>("the recall is not awaited", LeaseStory.FirstSeed + 0),
         Plant<NeverExtended, ExtendedLeases>("the standby does not extend", LeaseStory.FirstSeed + 0),
         Plant<ExtensionNotCounted, StandbyVolumes>("the extension is left out of the loss", LeaseStory.FirstSeed + 0),
+        Plant<OwnerNotCompared, KeptData>("an owner is not compared with its standby", DataStory.FirstSeed + 0),
+        Plant<StopNotAnnounced, KeptData>("a planned stop is ignored", DataStory.FirstSeed + 0),
+        Plant<VolumesNotAdopted, KeptData>("a restored cluster ignores newer volumes", DataStory.FirstSeed + 0),
+        Plant<NeededFilesRemoved, KeptData>("a prune deletes the last copy", DataStory.FirstSeed + 0),
+        Plant<ChoiceIgnored, WaitingServices>("the named command does not work", DataStory.FirstSeed + 0),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

@@ -131,8 +131,14 @@ internal sealed class LeaseStory(SimulatedCluster cluster, long untilMs)
 
     private void CutOff(SimulatedMachine machine, int lastsMs)
     {
+        // A standby that still hears the leader obeys its recall, and so extends nothing.
+        var hears = !cluster.LosesOnlyServers && Dice.Chance(15);
         foreach (var server in cluster.Servers)
+        {
             StandbyStory.Cut(cluster, machine.Name, server.Name, lastsMs);
+            if (!hears)
+                StandbyStory.Cut(cluster, server.Name, machine.Name, lastsMs);
+        }
     }
 
     private void After(long delayMs, Action action)

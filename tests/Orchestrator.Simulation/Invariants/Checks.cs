@@ -12,7 +12,8 @@ namespace Orchestrator.Simulation.Invariants;
 internal sealed class Checks(SimulatedCluster cluster)
 {
     private readonly IReadOnlyList<Invariant> _all =
-        [.. CreateAll(cluster).Where(i => cluster.Rules.OnlyInvariant is not { } only || i.GetType() == only)];
+        [.. (cluster.KeepsData ? CreateForData(cluster) : CreateAll(cluster))
+            .Where(i => cluster.Rules.OnlyInvariant is not { } only || i.GetType() == only)];
 
     private static Invariant[] CreateAll(SimulatedCluster cluster) =>
     [
@@ -40,6 +41,17 @@ internal sealed class Checks(SimulatedCluster cluster)
         new ImagesFirst(cluster),
         new RegistryImages(cluster),
     ];
+
+    // The other invariants assume that the state never goes back.
+    private static Invariant[] CreateForData(SimulatedCluster cluster) =>
+        [new StateLaws(cluster), new StandbyVolumes(cluster), new KeptData(cluster), new WaitingServices(cluster)];
+
+    public void Deleted(SimulatedMachine machine, string volume, IEnumerable<DataRecord> records, string how)
+    {
+        cluster.Trace.Write(machine.Name, $"{volume} is deleted {how}");
+        foreach (var invariant in _all)
+            invariant.Deleted(machine, volume, records, how);
+    }
 
     public void Applied(ClusterState before, LogEntry entry)
     {

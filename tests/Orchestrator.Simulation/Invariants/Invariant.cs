@@ -43,6 +43,11 @@ internal abstract class Invariant(SimulatedCluster cluster)
     {
     }
 
+    /// <summary>Called when records of a volume have left a machine for good, and nobody has used --force.</summary>
+    public virtual void Deleted(SimulatedMachine machine, string volume, IEnumerable<DataRecord> records, string how)
+    {
+    }
+
     /// <summary>Called several times a second.</summary>
     public virtual void Check()
     {

@@ -16,7 +16,7 @@ internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(clust
     private IEnumerable<(string Machine, string Volume)> Writers =>
         from machine in Cluster.Machines
         from container in machine.Running
-        where container.State == ContainerState.Running
+        where container.State == ContainerState.Running && !container.IsAbandoned
         from volume in SimulatedPool.VolumesOf(container.Assignment)
         select (machine.Name, volume);
 
@@ -34,6 +34,9 @@ internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(clust
 
     public override void Applied(ClusterState before, LogEntry entry)
     {
+        // KeptData counts the lost records, and knows what users have given up.
+        if (Cluster.KeepsData)
+            return;
         foreach (var change in entry.Change.Operations.Select(o => o.ChangeStandby).Where(c => c?.Promote is not null))
             foreach (var volume in entry.Result.Refusal is null ? change.Volumes : [])
                 CheckLoss(before, before.Volumes[volume.Name], change);
@@ -42,7 +45,7 @@ internal sealed class StandbyVolumes(SimulatedCluster cluster) : Invariant(clust
     public override IEnumerable<string> Unsettled() =>
         from each in StandbyGroups.Of(Cluster.Log.Newest)
         let wrong = Cluster.Log.Leader?.Work is { } work ? Wrong(each, work.Standbys()) : "no server leads"
-        where wrong is not null
+        where wrong is not null && !Cluster.KeepsData
         select $"{each.Names} on {each.OwnerId}: {wrong}";
 
     private void CheckLoss(ClusterState before, Volume volume, ChangeStandby change)

@@ -55,6 +55,9 @@ internal sealed class SimulatedContainer : IContainer
     /// <summary>Whether the agent has asked the container to stop.</summary>
     public bool IsToStop { get; set; }
 
+    /// <summary>Whether a user has given up the files that the container still writes to.</summary>
+    public bool IsAbandoned { get; set; }
+
     /// <summary>Whether the liveness and health checks fail for now, although the program is a healthy one.</summary>
     public bool IsAiling { get; set; }
 

@@ -91,6 +91,33 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
 
     public SimulatedPool Pool { get; private set; } = new();
 
+    /// <summary>Whether the leader has accepted the planned stop of the last agent.</summary>
+    public bool HasAnnouncedStop { get; set; }
+
+    public bool Uses(string volume) => Running.Any(c => SimulatedPool.AllVolumesOf(c.Assignment).Contains(volume));
+
+    /// <summary>Returns whether the agent has worked with the present leader for this time.</summary>
+    public bool IsInContact(long forMs) =>
+        Agent is { IsPaused: false, ConnectedSinceMs: { } sinceMs } agent
+        && cluster.Time.NowMs - Math.Max(sinceMs, agent.ResumedMs) >= forMs
+        && cluster.Time.NowMs - cluster.Log.SteadySinceMs >= forMs
+        && cluster.Log.Newest.Nodes.GetValueOrDefault(name)?.Status == NodeStatus.NodeReady;
+
+    /// <summary>Makes an image of the disk, and returns an action that puts it back while the machine is off.</summary>
+    public Action MakeImage()
+    {
+        var (pool, records, plane) = (Pool.Clone(), Records.ToList(), Plane);
+        return () =>
+        {
+            cluster.Trace.Write(name, $"gets an older image of its disk");
+            (Pool, Plane) = (pool.Clone(), plane);
+            Containers.Clear();
+            Records.Clear();
+            records.ForEach(record => Records.Add(record.Key, record.Value));
+            cluster.Records.NoteDamage();
+        };
+    }
+
     public long PullMs(string image) => Images.Contains(image) ? 5 : cluster.Dice.Between(50, 800);
 
     /// <summary>Returns the reason why the image cannot be pulled, or null if it can.</summary>
@@ -115,6 +142,7 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
         if (!IsOn || Agent is not null)
             return;
         cluster.Trace.Write(name, $"agent starts");
+        HasAnnouncedStop = false;
         Agent = new SimulatedAgent(cluster, this);
         Agent.Start();
     }
@@ -160,6 +188,7 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
             Data.Clear();
             Pool = new();
             Plane = null;
+            cluster.Records.NoteDamage();
         }
         StartAgent();
     }

@@ -25,7 +25,9 @@ internal sealed class SimulatedCluster
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
         HasStandbys = seed >= StandbyStory.FirstSeed;
         ExtendsLeases = seed >= LeaseStory.FirstSeed;
-        LosesOnlyServers = ExtendsLeases && Dice.Chance(20);
+        KeepsData = seed >= DataStory.FirstSeed;
+        LosesOnlyServers = ExtendsLeases && !KeepsData && Dice.Chance(20);
+        Records = new WrittenRecords(this);
         Network = new(Time, Dice);
         Log = new(this);
         User = new(this);
@@ -34,7 +36,7 @@ internal sealed class SimulatedCluster
         Repeats = Dice.Chance(50);
         for (var i = Dice.Chance(75) ? 3 : 1; i > 0; i--)
             _servers.Add(new SimulatedServer(this, $"s{_servers.Count + 1}"));
-        for (var i = Dice.Between(ExtendsLeases ? 2 : 1, 5); i > 0; i--)
+        for (var i = Dice.Between(KeepsData ? 3 : ExtendsLeases ? 2 : 1, 5); i > 0; i--)
             AddMachine();
     }
 
@@ -56,6 +58,11 @@ internal sealed class SimulatedCluster
     public bool HasStandbys { get; }
 
     public bool ExtendsLeases { get; }
+
+    /// <summary>Whether programs write records in this run, and users run the commands for volumes.</summary>
+    public bool KeepsData { get; }
+
+    public WrittenRecords Records { get; }
 
     /// <summary>Whether nothing fails in this run but the servers, all at once.</summary>
     public bool LosesOnlyServers { get; }

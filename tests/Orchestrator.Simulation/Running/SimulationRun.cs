@@ -68,7 +68,9 @@ internal static class SimulationRun
     private static long Begin(SimulatedCluster cluster)
     {
         var trouble = cluster.Dice.Between(TroubleMsMin, TroubleMsMax);
-        if (cluster.ExtendsLeases)
+        if (cluster.KeepsData)
+            new DataStory(cluster, trouble *= 3).Begin();
+        else if (cluster.ExtendsLeases)
             new LeaseStory(cluster, trouble *= 3).Begin();
         else if (cluster.HasStandbys)
             StandbyStory.Begin(cluster, trouble *= 2);
@@ -83,6 +85,8 @@ internal static class SimulationRun
 
     private static void LetGo(SimulatedCluster cluster)
     {
+        if (cluster.KeepsData)
+            Commands.Advice.Follow(cluster);
         foreach (var removal in Users.RemoveLostNode.OfHeldReplicas(cluster))
             cluster.User.Ask(removal);
         foreach (var action in Users.SteerRollout.ResumeAndPromoteAll(cluster.Log.Newest))

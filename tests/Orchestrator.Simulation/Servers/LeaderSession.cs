@@ -14,6 +14,7 @@ internal sealed class LeaderSession(SimulatedCluster cluster, LeaderWork work, R
     private readonly NodeAssignments _assignments = new(register.NodeId, Registration.Running(register));
     private ClusterView? _next;
     private StandbyOrders? _orders;
+    private DataOrders? _dataOrders;
     private bool _begun;
     private bool _pausing;
 
@@ -33,6 +34,17 @@ internal sealed class LeaderSession(SimulatedCluster cluster, LeaderWork work, R
     {
         if (_begun && !orders.Equals(_orders))
             Send(new ServerMessage { Standbys = _orders = orders });
+    }
+
+    public MachineReport Machine { get; set; } = new MachineReport();
+
+    /// <summary>Receives the machine's answer after a restore. Null: none is awaited.</summary>
+    public Action<Holdings>? AwaitsHoldings { get; set; }
+
+    public void Order(DataOrders orders)
+    {
+        if (_begun && !orders.Equals(_dataOrders))
+            Send(new ServerMessage { Data = _dataOrders = orders });
     }
 
     public void Begin(ClusterView view)

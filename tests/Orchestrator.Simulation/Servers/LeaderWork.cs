@@ -1,5 +1,6 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Copying;
 using Orchestrator.Model.Standbys;
@@ -23,6 +24,7 @@ internal sealed class LeaderWork
     private readonly Dictionary<string, LeaderSession> _sessions = new(StringComparer.Ordinal);
     private readonly List<Operation> _reports = [];
     private readonly Departures _departures;
+    private readonly SimulatedReturnWait _returns;
     private ClusterView _view;
     private bool _committingReports;
     private bool _deciding;
@@ -37,6 +39,7 @@ internal sealed class LeaderWork
         _registry = new(cluster, server, this);
         _departures = new(cluster.Time);
         _givingUp = new(cluster.Time);
+        _returns = new SimulatedReturnWait(cluster, server);
         _view = cluster.Rules.View(server.State, null, _departures);
     }
 
@@ -49,10 +52,12 @@ internal sealed class LeaderWork
 
     public void Start()
     {
-        _reconciling.Look();
+        if (_cluster.KeepsData && VolumeHold.All(_server.State) is [_, ..] releases)
+            Propose(releases, _ => { });
+        AfterReturns(_reconciling.Look);
         _registry.Look();
         if (_cluster.HasStandbys)
-            new SimulatedStandbyLoop(_cluster, _server, this).Look();
+            AfterReturns(new SimulatedStandbyLoop(_cluster, _server, this).Look);
         LookForLife();
         ReleaseLater();
     }
@@ -113,7 +118,14 @@ internal sealed class LeaderWork
         _sessions[register.NodeId] = session;
         stream.ServerTold = () => _server.Do(() => Leave(session));
         _heartbeats.Hear(register.NodeId);
-        Propose(_cluster.Rules.Registration(register, _server.State), result => Registered(session, result));
+        if (!Returns.IsDue(_server.State, register.NodeId))
+        {
+            Propose(_cluster.Rules.Registration(register, _server.State), result => Registered(session, result));
+            return;
+        }
+        session.AwaitsHoldings = holdings =>
+            Propose(Returns.InParts(register, holdings, _server.State).Single(), result => Registered(session, result));
+        session.Send(new ServerMessage { TellHoldings = new HoldingsRequest() });
     }
 
     public void Receive(LeaderSession session, AgentMessage message)
@@ -130,6 +142,9 @@ internal sealed class LeaderWork
                 },
             });
         session.Standbys = message.Standbys ?? session.Standbys;
+        session.Machine = message.Machine ?? session.Machine;
+        if (message.Holdings is { } holdings)
+            session.AwaitsHoldings?.Invoke(holdings);
         if (message.Observed is { EndpointsRevision: > 0 } confirmed)
         {
             session.Confirmations.Confirm(confirmed.EndpointsRevision);
@@ -162,9 +177,22 @@ internal sealed class LeaderWork
         }
         var periodMs = (long)HeartbeatRule.Default.Period.TotalMilliseconds;
         session.Send(new() { Registered = new() { HeartbeatPeriodMs = periodMs, ClusterMs = _server.ClusterMs } });
+        AfterReturns(() => Begin(session));
+    }
+
+    private void Begin(LeaderSession session)
+    {
         if (_server.State.Revision > _view.State.Revision)
             Show(_server.State);
         session.Begin(_view);
+    }
+
+    private void AfterReturns(Action action)
+    {
+        if (_returns.IsOver())
+            action();
+        else
+            After(ReleasePeriodMs, () => AfterReturns(action));
     }
 
     private void Show(ClusterState state)
@@ -220,7 +248,7 @@ internal sealed class LeaderWork
         var changes = _cluster.Rules.Statuses(state, _server.WallMs, silent, alive, _heartbeats.SilenceOf);
         foreach (var change in changes)
             _cluster.Trace.Write(_server.Name, $"says that {change.NodeId} is {change.Status}{(change.CutOff ? ", cut off" : "")}");
-        var givenUp = _cluster.Rules.GiveUp(_givingUp, state, _heartbeats.SilenceOf);
+        var givenUp = _returns.IsOver() ? _cluster.Rules.GiveUp(_givingUp, state, _heartbeats.SilenceOf) : [];
         IReadOnlyList<Operation> operations = [.. changes.Select(c => new Operation { SetNodeStatus = c }), .. givenUp];
         _deciding = operations.Count > 0;
         if (_deciding)

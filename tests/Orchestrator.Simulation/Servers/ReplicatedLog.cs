@@ -1,3 +1,4 @@
+using Orchestrator.Control.Membership;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Running;
 
@@ -16,6 +17,9 @@ internal sealed class ReplicatedLog(SimulatedCluster cluster)
     private readonly List<LogEntry> _entries = [];
     private readonly List<Proposal> _pending = [];
     private long? _electionMs;
+
+    // A restore takes the revision back by this number, while the list of entries goes on.
+    private ulong _undone;
 
     public IReadOnlyList<LogEntry> Entries => _entries;
 
@@ -64,6 +68,22 @@ internal sealed class ReplicatedLog(SimulatedCluster cluster)
         var candidates = cluster.Servers.Where(s => s.IsRunning && HasMajority(s)).ToList();
         if (candidates.Count > 0)
             Elect(cluster.Dice.Of<SimulatedServer>(candidates));
+    }
+
+    /// <summary>Replaces all servers by new ones, which begin with a backup of the state.</summary>
+    public void Restore(ClusterState backup)
+    {
+        foreach (var server in cluster.Servers.Where(server => server.IsUp))
+            server.Crash(machine: true);
+        _pending.Clear();
+        var snapshot = Restoring.Begin(backup).ToSnapshot().Clone();
+        snapshot.Cluster.RestoreId = $"restore{_entries.Count}";
+        var state = ClusterState.FromSnapshot(snapshot);
+        cluster.Trace.Write("all", $"the cluster is restored from revision {backup.Revision}");
+        _entries.Add(_entries[^1] with { Revision = state.Revision, Change = new Change(), State = state });
+        _undone = (ulong)_entries.Count - state.Revision;
+        foreach (var server in cluster.Servers)
+            server.CatchUp(_entries.Count);
     }
 
     private static ClusterState Found(Rules rules)
@@ -136,7 +156,7 @@ internal sealed class ReplicatedLog(SimulatedCluster cluster)
     private void Append(Proposal proposal, bool answers)
     {
         var before = Newest;
-        var revision = (ulong)_entries.Count + 1;
+        var revision = (ulong)_entries.Count + 1 - _undone;
         var (state, result) = cluster.Rules.Apply(before, proposal.Change, revision, proposal.Term, Leader!.Name);
         var entry = new LogEntry(revision, proposal.Term, proposal.DecidedIn, proposal.Change, state, result);
         _entries.Add(entry);

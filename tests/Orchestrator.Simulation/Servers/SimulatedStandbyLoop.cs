@@ -1,4 +1,5 @@
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Servers;
@@ -14,6 +15,8 @@ internal sealed class SimulatedStandbyLoop(SimulatedCluster cluster, SimulatedSe
         var orders = new NodeOrders(server.State, groups, facts);
         foreach (var nodeId in orders.NodeIds)
             work.Session(nodeId)?.Order(orders.For(nodeId));
+        foreach (var session in facts.Reports.Keys.Where(_ => cluster.KeepsData).Select(id => work.Session(id)!))
+            session.Order(NodeDataOrders.For(server.State, session.NodeId, session.Machine));
         if (new StandbyPlan(groups, facts).Next(server.State) is [var operation, ..])
             work.Propose([operation], _ => work.After(LookMs / 10, Look));
         else

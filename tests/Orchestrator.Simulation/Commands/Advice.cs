@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Users;
+
+namespace Orchestrator.Simulation.Commands;
+
+/// <summary>Reads why services wait, and runs one of the commands that the message names.</summary>
+internal static partial class Advice
+{
+    public static void Follow(SimulatedCluster cluster)
+    {
+        var state = cluster.Log.Newest;
+        foreach (var node in state.Nodes.Values.Where(node => node.Availability == Availability.Drain))
+            cluster.User.Ask(new DrainNode(node.Id, Availability.Active, null));
+        if (cluster.Dice.Of(Waiting(state), _ => true) is { } service)
+            Follow(cluster, service);
+    }
+
+    public static IEnumerable<Service> Waiting(ClusterState state) =>
+        state.Services.Values.Where(s => !s.Removing && !state.ReplicasOf(s.Id).All.Any(r => r.IsServing()));
+
+    /// <summary>Returns what <c>orc ps</c> shows for the newest replicas of the service.</summary>
+    public static string MessageOf(ClusterState state, Service service) => string.Join(
+        " | ", state.ReplicasOf(service.Id).All.OrderByDescending(replica => replica.CreatedRevision).Take(2)
+            .Select(r => $"{HeldReplica.Explain(state, r, state.NowMs)} {r.Message} {r.Observed.Message}".Trim()));
+
+    private static void Follow(SimulatedCluster cluster, Service service)
+    {
+        var message = MessageOf(cluster.Log.Newest, service);
+        cluster.Trace.Write("u", $"reads that {service.Id} waits: {message}");
+        if (cluster.Dice.Of(Command().Matches(message), _ => true) is not { } match)
+            return;
+        var (volume, nodeId) = (match.Groups["volume"].Value, match.Groups["node"].Value);
+        IEnumerable<VolumeCommand> commands = match.Groups["verb"].Value switch
+        {
+            "keep" => [new KeepCommand(volume, nodeId)],
+            "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
+            "rm --force" => [new RemoveCommand(volume, "", force: true)],
+            _ => Restores(cluster, service),
+        };
+        foreach (var command in commands)
+            CommandCall.Start(cluster, command);
+    }
+
+    // Nothing but a backup helps if the standby is lost, too.
+    private static bool HasCopy(SimulatedCluster cluster, string volume) =>
+        Model.Standbys.StandbyGroups.Find(cluster.Log.Newest, volume) is { } group
+        && cluster.Log.Leader?.Work?.Standbys().Holders(group).Any() != false;
+
+    private static IEnumerable<VolumeCommand> Restores(SimulatedCluster cluster, Service service)
+    {
+        var state = cluster.Log.Newest;
+        var volumes = VolumeNames.Pinning(service.Stack, service.Spec, 1);
+        var ready = state.Nodes.Values.Where(node => node.Status == NodeStatus.NodeReady)
+            .OrderByDescending(node =>
+                volumes.Any(name => state.Volumes.GetValueOrDefault(name)?.On(node.Id) is { LeftBehind: false }));
+        return ready.Take(1).SelectMany(_ => volumes, (node, name) => new RestoreCommand(name, node.Id));
+    }
+
+    [GeneratedRegex(@"orc volume (?<verb>keep|failover|restore|rm --force) (?<volume>[\w.-]+)( --node (?<node>n\d))?")]
+    private static partial Regex Command();
+}

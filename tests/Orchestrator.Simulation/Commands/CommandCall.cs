@@ -1,0 +1,100 @@
+using Grpc.Core;
+using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Simulation.Machines;
+using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Servers;
+
+namespace Orchestrator.Simulation.Commands;
+
+/// <summary>Runs one command on the leader. The command ends without an answer if the leadership ends.</summary>
+internal sealed class CommandCall(SimulatedCluster cluster, SimulatedServer server, LeaderWork work, string text)
+{
+    private const long PollMs = 100, PatienceMs = 30_000;
+
+    private readonly List<Operation> _releases = [];
+
+    public SimulatedCluster Cluster => cluster;
+
+    public ClusterState State => server.State;
+
+    public StandbyFacts Facts => work.Standbys();
+
+    public static void Start(SimulatedCluster cluster, VolumeCommand command)
+    {
+        if (cluster.Log.Leader is not { Work: { } work } server || !cluster.Log.IsLeader(server, work.Term))
+            return;
+        cluster.Trace.Write("u", $"orc {command.Text}");
+        var call = new CommandCall(cluster, server, work, command.Text);
+        call.Continue(command.Run(call).GetEnumerator(), () => true, PatienceMs);
+    }
+
+    public static RpcException Refusal(string why) => new RpcException(new Status(StatusCode.FailedPrecondition, why));
+
+    /// <summary>Returns the machine of a node that answers the leader's calls.</summary>
+    public SimulatedMachine Reach(string nodeId) =>
+        TryReach(nodeId) ?? throw Refusal($"node {nodeId} does not answer");
+
+    public SimulatedMachine? TryReach(string nodeId) =>
+        work.Session(nodeId) is not null && cluster.Network.ReachBoth(server.Name, nodeId)
+        && cluster.Machine(nodeId) is { Agent.IsPaused: false } machine ? machine : null;
+
+    public Func<bool> Propose(params IReadOnlyList<Operation> operations)
+    {
+        ChangeResult? result = null;
+        work.Propose(operations, answer => result = answer);
+        return () => result?.Refusal is { } refusal ? throw Refusal(refusal.Message) : result is not null;
+    }
+
+    /// <summary>Keeps replicas away from the node's files until the command ends, and stops the present ones.</summary>
+    public Func<bool> Hold(string volume, string nodeId)
+    {
+        var hold = new HoldVolume { Name = volume, NodeId = nodeId, Reason = "is used by a command", Stop = true };
+        var release = new Operation { ReleaseVolume = new ReleaseVolume { Name = volume, NodeId = nodeId } };
+        var isHeld = Propose(new Operation { HoldVolume = hold });
+        return () =>
+        {
+            if (!isHeld())
+                return false;
+            if (!_releases.Contains(release))
+                _releases.Add(release);
+            return !VolumeNames.Users(State.ReplicasOn(nodeId), volume).Any();
+        };
+    }
+
+    /// <summary>Puts files beside the node's volumes, and returns the name of their arrival.</summary>
+    public string Send(string nodeId, IEnumerable<DataRecord> records)
+    {
+        var arrival = $"arrival{cluster.Dice.Next()}";
+        Reach(nodeId).Pool.Arrived[arrival] = new SimulatedFiles(arrival, [.. records]);
+        return arrival;
+    }
+
+    private void Continue(IEnumerator<Func<bool>> steps, Func<bool> condition, long leftMs)
+    {
+        try
+        {
+            var (isReady, goesOn) = (condition(), true);
+            if (!isReady && leftMs <= 0)
+                throw Refusal("it took too long");
+            if (isReady)
+                goesOn = steps.MoveNext();
+            if (goesOn)
+                work.After(PollMs, () => Continue(steps, steps.Current, isReady ? PatienceMs : leftMs - PollMs));
+            else
+                End("done");
+        }
+        catch (RpcException refusal)
+        {
+            End(refusal.Status.Detail);
+        }
+    }
+
+    private void End(string answer)
+    {
+        cluster.Trace.Write("u", $"orc {text}: {answer}");
+        if (_releases.Count > 0)
+            work.Propose(_releases, _ => { });
+    }
+}

@@ -1,0 +1,43 @@
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Simulation.Commands;
+
+/// <summary>Removes a copy of a volume. <c>orc volume prune</c> does this for each copy without an obstacle.</summary>
+internal sealed class RemoveCommand(string name, string nodeId, bool force) : VolumeCommand
+{
+    public override string Text => $"volume rm {name} --node '{nodeId}'{(force ? " --force" : "")}";
+
+    public override IEnumerable<Func<bool>> Run(CommandCall call)
+    {
+        var (volume, copy, node) = VolumeLookup.Copy(call.State, name, nodeId);
+        var isUp = node.Status == NodeStatus.NodeReady;
+        var obstacle = call.Cluster.Rules.WhyNotDelete(call.State, volume, node.Id);
+        if (!force && (!isUp || obstacle is not null))
+            throw CommandCall.Refusal(obstacle?.ToString() ?? $"{node.Id} is down");
+        if (copy.Held.Length > 0 || VolumeNames.Users(call.State.ReplicasOn(node.Id), name).Any()
+            || (isUp && call.Reach(node.Id).Uses(name)))
+            throw CommandCall.Refusal("it is used");
+        var isWanted = call.State.Services.Values.Any(service =>
+            !service.Removing && VolumeNames.Pinning(service.Stack, service.Spec, 1).Contains(name));
+        if (force || (!isWanted && !copy.LeftBehind))
+            call.Cluster.Records.Confirm(name, [], "");
+        if (isUp)
+            RemoveFiles(call, node.Id, keepsFiles: copy.LeftBehind || obstacle is { NeedsDecision: true });
+        var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
+        yield return call.Propose(new Operation
+        {
+            ForgetVolume = new ForgetVolume { Name = name, NodeId = node.Id, Force = force, LeavesFiles = leavesFiles },
+        });
+    }
+
+    private void RemoveFiles(CommandCall call, string id, bool keepsFiles)
+    {
+        var machine = call.Reach(id);
+        if (keepsFiles)
+            machine.Pool.SetAside(name);
+        else if (machine.Pool.Files.Remove(name, out var files))
+            call.Cluster.Checks.Deleted(machine, name, files.Records, "by orc volume rm");
+    }
+}

@@ -1,0 +1,79 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Simulation.Machines;
+using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Servers;
+
+namespace Orchestrator.Simulation.Invariants;
+
+/// <summary>Each acknowledged record is there, unless a failover has lost it within <c>max_loss</c>, a disk has taken
+/// it along, or a person has given it up. Nothing without --force deletes its last good copy.</summary>
+internal sealed class KeptData(SimulatedCluster cluster) : Invariant(cluster)
+{
+    // The leader has acted on a machine's return, or on its silence, after these times.
+    private const long ContactMs = 8000, SilenceMs = 20_000;
+
+    private WrittenRecords Records => Cluster.Records;
+
+    public override void Started(SimulatedMachine machine, Assignment assignment)
+    {
+        foreach (var volume in machine.Containers[assignment.ReplicaId].IsAbandoned ? [] : VolumesOf(assignment))
+            if (Missing(machine, volume) is [_, ..] missing && !IsHidden(assignment, volume, missing))
+                throw Violation($"{assignment.ReplicaId} starts on {machine.Name} {Describe(volume, missing)}");
+    }
+
+    public override void Applied(ClusterState before, LogEntry entry)
+    {
+        foreach (var change in entry.Change.Operations.Select(o => o.ChangeStandby).Where(c => c?.Promote is not null))
+            foreach (var volume in entry.Result.Refusal is null ? change.Volumes : [])
+                if (before.Volumes[volume.Name].On(change.OwnerId) is { Held.Length: 0 } copy
+                    && !Cluster.Machine(change.OwnerId)!.HasAnnouncedStop)
+                    AllowLoss(volume.Name, copy.Standby.Policy.MaxLossMs, Cluster.Machine(change.Promote.NodeId)!);
+    }
+
+    public override void Deleted(SimulatedMachine machine, string volume, IEnumerable<DataRecord> records, string how)
+    {
+        var left = Cluster.Machines.Where(other => other == machine ? !other.IsLostForGood : !IsKnownAsLost(other))
+            .SelectMany(other => other.Pool.All(volume));
+        if (records.Intersect(Records.Owed(volume)).Except(left).Count() is > 0 and var count)
+            throw Violation($"{machine.Name} loses the last good copy of {count} records of {volume} {how}");
+    }
+
+    public override IEnumerable<string> Unsettled() =>
+        from machine in Cluster.Machines
+        from container in machine.Running
+        from volume in VolumesOf(container.Assignment)
+        let lost = Cluster.Machines.Where(m => m.IsLostForGood).SelectMany(m => m.Pool.Usable(volume))
+        let missing = Missing(machine, volume).Except(lost).ToList()
+        where missing.Count > 0
+        select $"{container.Id} runs on {machine.Name} {Describe(volume, missing)}";
+
+    private static IEnumerable<string> VolumesOf(Assignment replica) => SimulatedPool.AllVolumesOf(replica);
+
+    private List<DataRecord> Missing(SimulatedMachine machine, string volume) =>
+        [.. Records.Owed(volume).Except(machine.Pool.Files.GetValueOrDefault(volume)?.Records ?? [])];
+
+    private IEnumerable<SimulatedMachine> Holders(string volume, List<DataRecord> records) =>
+        Cluster.Machines.Where(machine => machine.Pool.Usable(volume).Intersect(records).Any());
+
+    // Only a machine that is away can show that a disk or the state is old. The service must stop when it is back.
+    // A restored cluster waits for all its nodes if the volume has a standby.
+    private bool IsHidden(Assignment replica, string volume, List<DataRecord> missing) =>
+        Holders(volume, missing).ToList() is [_, ..] holders && !holders.Exists(m => m.IsInContact(ContactMs))
+        && (Records.IsDamaged || (Records.IsRestored && (!replica.Spec.HasStandby()
+            || holders.Exists(machine => !Cluster.Log.Newest.Nodes.ContainsKey(machine.Name)))));
+
+    private bool IsKnownAsLost(SimulatedMachine machine) => Cluster.Time.NowMs - machine.OffSinceMs > SilenceMs
+        && Cluster.Log.Newest.Nodes.GetValueOrDefault(machine.Name)?.Status != NodeStatus.NodeReady;
+
+    private void AllowLoss(string volume, long allowedMs, SimulatedMachine standby)
+    {
+        var (owed, kept) = (Records.Owed(volume), standby.Pool.Usable(volume).ToHashSet());
+        var sinceMs = owed.Count > 0 ? owed[^1].AtMs - allowedMs : 0;
+        owed.RemoveAll(record => record.AtMs > sinceMs && !kept.Contains(record));
+    }
+
+    private string Describe(string volume, List<DataRecord> missing) =>
+        $"without {missing.Count} records of {volume} from {missing[0].AtMs} to {missing[^1].AtMs} ms, which are on "
+        + $"[{string.Join(' ', Holders(volume, missing).Select(machine => machine.Name))}]";
+}
