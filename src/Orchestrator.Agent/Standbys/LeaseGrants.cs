@@ -20,8 +20,8 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
     private readonly Dictionary<LeaseRecall, LeaseRecall> _answers = [];
     private StandbyOrders _orders = new StandbyOrders();
 
-    // An earlier agent may have extended a lease until this one started.
-    private long? _grantedMs = savedMs > 0 ? clocks().OwnMs : null;
+    // An earlier agent may have extended a lease until this one started. A replaced disk has no record of that.
+    private long _grantedMs = clocks().OwnMs;
     private long _savedMs = savedMs;
     private bool _hasGranted;
 
@@ -67,10 +67,10 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
         {
             var now = clocks();
             var ageMs = now.OwnMs - _grantedMs;
-            foreach (var recall in _orders.Recalls.Where(recall => ageMs is null || ageMs >= recall.WaitMs))
+            foreach (var recall in _orders.Recalls.Where(recall => ageMs >= recall.WaitMs))
                 _answers.TryAdd(recall, new LeaseRecall(recall)
                 {
-                    ExtendedMs = _hasGranted ? now.ClusterMs - ageMs!.Value : _savedMs,
+                    ExtendedMs = _hasGranted ? now.ClusterMs - ageMs : _savedMs,
                 });
             return [.. _orders.Recalls.Where(_answers.ContainsKey).Select(recall => _answers[recall])];
         }

@@ -38,10 +38,12 @@ public sealed class LeaseGrantsTests
     }
 
     [Fact]
-    public void A_node_that_has_never_extended_answers_at_once()
+    public void A_node_without_a_record_waits_from_its_start_because_its_disk_may_be_an_older_one()
     {
         var grants = Start();
         grants.Apply(s_recalled);
+        Assert.Empty(grants.Answers());
+        _nowMs += 30_000;
 
         Assert.Equal(s_recalled.Recalls, grants.Answers());
     }
