@@ -32,13 +32,21 @@ internal static class StandbyChanges
         copy.Standby.Comparison = new StandbyComparison { Process = draft.Node(copy.NodeId)?.Process ?? "" };
     }
 
-    /// <summary>Forgets that a node may extend leases, because a user has said that its machine is off.</summary>
+    /// <summary>Forgets that a node may extend leases, because a user has said that its machine is off. No answer to a
+    /// recall will tell how long the owner has written, so the loss of a failover counts until now.</summary>
     public static void ForgetExtender(Draft draft, string nodeId)
     {
-        bool IsExtended(VolumeCopy copy) => copy.Standby?.Extenders.Contains(nodeId) == true;
-        foreach (var name in draft.Volumes.Where(v => v.Copies.Any(IsExtended)).Select(v => v.Name).ToList())
-            foreach (var copy in draft.Edit(name).Copies)
-                copy.Standby?.Extenders.Remove(nodeId);
+        bool IsConcerned(VolumeCopy copy) =>
+            copy.Standby is { Extenders: [_, ..] extenders } && (copy.NodeId == nodeId || extenders.Contains(nodeId));
+        foreach (var name in draft.Volumes.Where(v => v.Copies.Any(IsConcerned)).Select(v => v.Name).ToList())
+            foreach (var copy in draft.Edit(name).Copies.Where(IsConcerned))
+            {
+                copy.Standby.Extenders.Remove(nodeId);
+                if (draft.Node(copy.NodeId) is { Status: not NodeStatus.NodeReady } owner
+                    && !LeaseExtensions.IsRecalled(copy.Standby, owner))
+                    (copy.Standby.Silence ??= new OwnerSilence()).ExtendedMs =
+                        draft.NowMs - (draft.Cluster?.ClockShiftMs ?? 0);
+            }
     }
 
     private static bool HasChanged(Draft draft, VolumeRevision seen, ChangeStandby change) =>
