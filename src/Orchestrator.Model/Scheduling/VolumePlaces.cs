@@ -68,10 +68,14 @@ internal sealed class VolumePlaces(ClusterState state)
             yield return filter;
     }
 
-    // Outdated copies are avoided by a filter, because the replica may begin on another node.
+    // Outdated copies are avoided by a filter, because the replica may begin on another node. Nobody can confirm the
+    // files of a lost node, so its replicas get the advice for a lost node.
     private DataObstacle? DoubtOf(Bound bound) => bound.Copies.Where(copy => !copy.LeftBehind)
-        .Select(copy => DataRules.WhyNotStart(state, Find(bound.Volume)!, copy))
-        .FirstOrDefault(obstacle => obstacle is not null);
+        .Select(copy => (Copy: copy, Obstacle: DataRules.WhyNotStart(state, Find(bound.Volume)!, copy)))
+        .Where(each => each.Obstacle?.Kind != DataObstacleKind.Unconfirmed || IsReady(each.Copy))
+        .Select(each => each.Obstacle).FirstOrDefault(obstacle => obstacle is not null);
+
+    private bool IsReady(VolumeCopy copy) => state.Nodes.GetValueOrDefault(copy.NodeId)?.Status == NodeStatus.NodeReady;
 
     private IEnumerable<Filter> Avoided(Service service, ServiceSpec spec, int slot, List<Bound> bound) =>
         Own(service, spec, slot)
@@ -174,7 +178,7 @@ internal sealed class VolumePlaces(ClusterState state)
         var free = bound.Select(b => b.Copies.Where(c => c.Held.Length == 0).Select(c => c.NodeId));
         var nodes = free.Aggregate((a, b) => a.Intersect(b, StringComparer.Ordinal)).Select(id => state.Nodes.GetValueOrDefault(id)).OfType<Node>().ToList();
         if (nodes.Count == 0)
-            return ([], Explanation.NoNode(string.Join(", ", bound.Select(WhereIs))));
+            return ([], Explanation.NoNode(string.Join(", ", bound.Select(WhereIs)) + AdviceToUnite(bound)));
         // A failed handover must not leave the service stopped, so it runs here again until the drain's deadline.
         if (spec.HasStandby() && nodes is [var owner] && AwaitsStandby(bound, owner, scheduler.State.NowMs))
             avoided = [.. avoided, Filter.EvenIfDrained];
@@ -195,6 +199,19 @@ internal sealed class VolumePlaces(ClusterState state)
         bound.Copies[0].Standby is not { NodeId.Length: > 0 } ? null
         : isLost ? $"; `orc volume failover {bound.Volume}` continues with its standby"
         : "; `orc volume ls` shows its standby";
+
+    // A restore or a move of a single volume can separate it from the others of its service.
+    private string AdviceToUnite(List<Bound> bound)
+    {
+        var singles = bound.Where(each => each.Copies is [{ RemovedNode: "" }]).ToList();
+        if ((singles.Find(each => IsReady(each.Copies[0])) ?? singles.FirstOrDefault())?.Copies[0] is not { } target
+            || singles.Find(each => each.Copies[0].NodeId != target.NodeId) is not { } apart)
+            return "";
+        return IsReady(apart.Copies[0])
+            ? $"; `orc volume move {apart.Volume} {HostnameOf(target)}` brings them together"
+            : $"; it waits for {HostnameOf(apart.Copies[0])}, or for `orc volume restore {apart.Volume} FILE --node "
+                + $"{(IsReady(target) ? HostnameOf(target) : "NODE")}`";
+    }
 
     private string WhereIs(Bound bound)
     {
