@@ -25,7 +25,7 @@ internal static partial class Advice
     /// <summary>Returns what <c>orc ps</c> shows for the newest replicas of the service.</summary>
     public static string MessageOf(ClusterState state, Service service) => string.Join(
         " | ", state.ReplicasOf(service.Id).All.OrderByDescending(replica => replica.CreatedRevision).Take(2)
-            .Select(r => $"{HeldReplica.Explain(state, r, state.NowMs)} {r.Message} {r.Observed.Message}".Trim()));
+            .Select(r => $"{HeldReplica.Explain(state, r, r.CreatedMs)} {r.Message} {r.Observed.Message}".Trim()));
 
     private static void Follow(SimulatedCluster cluster, Service service)
     {
@@ -38,6 +38,7 @@ internal static partial class Advice
         {
             "keep" => [new KeepCommand(volume, nodeId)],
             "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
+            "move" => [new MoveCommand(volume, nodeId)],
             "rm --force" => [new RemoveCommand(volume, "", force: true)],
             _ => Restores(cluster, service),
         };
@@ -60,6 +61,7 @@ internal static partial class Advice
         return ready.Take(1).SelectMany(_ => volumes, (node, name) => new RestoreCommand(name, node.Id));
     }
 
-    [GeneratedRegex(@"orc volume (?<verb>keep|failover|restore|rm --force) (?<volume>[\w.-]+)( --node (?<node>n\d))?")]
+    [GeneratedRegex(
+        @"orc volume (?<verb>keep|failover|restore|move|rm --force) (?<volume>[\w.-]+)(( --node)? (?<node>n\d))?")]
     private static partial Regex Command();
 }

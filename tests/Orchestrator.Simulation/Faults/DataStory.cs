@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Commands;
 using Orchestrator.Simulation.Machines;
@@ -88,7 +89,7 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
             () => SwitchOff(), () => SwitchOff(wiped: Dice.Chance(40)), () => CutOff(machine, lastsMs),
             () => Stop(machine, stop => stop.StopAgent(EndAgent)),
             () => Stop(machine, stop => stop.ShutDown(() => SwitchOff())),
-            () => RollBack(machine, lastsMs), RestoreCluster, () => Destroy(machine))();
+            () => RollBack(machine, lastsMs), RestoreCluster, () => Destroy(machine), Separate)();
     }
 
     private void Stop(SimulatedMachine machine, Action<SimulatedStop> begin)
@@ -103,7 +104,22 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
     private void CutOff(SimulatedMachine machine, int lastsMs)
     {
         foreach (var server in cluster.Servers)
-            StandbyStory.Cut(cluster, machine.Name, server.Name, Math.Min(lastsMs, untilMs - cluster.Time.NowMs));
+        {
+            StandbyStory.Cut(cluster, machine.Name, server.Name, lastsMs);
+            StandbyStory.Cut(cluster, server.Name, machine.Name, lastsMs);
+        }
+    }
+
+    // The standby extends the lease, and then forgets that.
+    private void Separate()
+    {
+        if (Dice.Of(StandbyGroups.Of(State), each => each.Standby is not null) is not { } group)
+            return;
+        var (standby, lastsMs) = (cluster.Machine(group.Record.NodeId)!, Dice.Between(8000, 25_000));
+        _images.Add((standby, standby.MakeImage()));
+        CutOff(cluster.Machine(group.OwnerId)!, lastsMs + Dice.Between(0, 20_000));
+        CutOff(standby, lastsMs);
+        After(lastsMs, () => RollBack(standby, Dice.Between(500, 5000)));
     }
 
     private void Destroy(SimulatedMachine machine)
@@ -120,7 +136,7 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
         if (images.Count == 0 || machine.IsLostForGood)
             return;
         machine.PowerOff();
-        images[Dice.Between(0, images.Count - 1)].PutBack();
+        images[Dice.Of(images.Count - 1, Dice.Between(0, images.Count - 1))].PutBack();
         After(lastsMs, () => machine.PowerOn(wiped: false));
     }
 
@@ -129,7 +145,7 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
         if (_backups.Count == 0)
             return;
         cluster.Log.Restore(Dice.Of<ClusterState>(_backups));
-        cluster.Records.IsRestored = true;
+        cluster.Records.NoteRestore();
         var delayMs = Dice.Between(500, 15_000);
         foreach (var server in cluster.Servers)
             After(delayMs, server.Restart);

@@ -66,7 +66,7 @@ internal sealed class LeaseStory(SimulatedCluster cluster, long untilMs)
             CutOff(standby, standbyMs);
         if (Dice.Chance(85))
             CutOff(owner, lastsMs);
-        if (Dice.Chance(35))
+        if (Dice.Chance(50))
         {
             standby.AreCopiesStuck = true;
             After(lastsMs, () => standby.AreCopiesStuck = false);

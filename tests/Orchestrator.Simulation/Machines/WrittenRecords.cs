@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Containers;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Machines;
@@ -14,7 +15,7 @@ internal sealed class WrittenRecords(SimulatedCluster cluster)
     public bool IsDamaged { get; private set; }
 
     /// <summary>Whether the cluster was restored from an earlier state.</summary>
-    public bool IsRestored { get; set; }
+    public bool IsRestored { get; private set; }
 
     public IEnumerable<string> Volumes => _owed.Keys;
 
@@ -44,11 +45,33 @@ internal sealed class WrittenRecords(SimulatedCluster cluster)
     public void NoteDamage()
     {
         IsDamaged = true;
-        foreach (var (volume, owed) in _owed)
+        GiveUpUnknown();
+    }
+
+    public void NoteRestore()
+    {
+        IsRestored = true;
+        GiveUpUnknown();
+    }
+
+    private void GiveUpUnknown()
+    {
+        foreach (var (volume, owed) in _owed.Where(_ => IsDamaged))
         {
-            var left = cluster.Machines.SelectMany(machine => machine.Pool.Usable(volume)).ToHashSet();
+            var left = cluster.Machines.SelectMany(machine => Findable(machine, volume)).ToHashSet();
             owed.RemoveAll(record => !left.Contains(record));
         }
+    }
+
+    // The cluster compares an owner only with the copies that it has sent in the epoch of the state.
+    private IEnumerable<DataRecord> Findable(SimulatedMachine machine, string name)
+    {
+        var (volume, pool) = (cluster.Log.Newest.Volumes.GetValueOrDefault(name), machine.Pool);
+        var files = volume?.On(machine.Name)?.LeftBehind == true ? null : pool.Files.GetValueOrDefault(name);
+        return pool.Copies.GetValueOrDefault(name) is { Good.Position: not null } copy
+            && volume?.Copies.Any(known => known.Standby?.Epoch == copy.Good.Epoch) == true
+                ? [.. files?.Records ?? [], .. copy.Records]
+                : files?.Records ?? [];
     }
 
     private void Write(SimulatedPool pool, SimulatedContainer container, string volume)
