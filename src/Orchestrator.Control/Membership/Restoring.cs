@@ -66,6 +66,9 @@ internal static class Restoring
         var snapshot = raised.ToSnapshot();
         snapshot.Cluster = raised.Cluster!.Clone();
         snapshot.Cluster.RestoreId = JoiningEndpoint.NewId();
+        // A replica that waited for a node may have run since, and its node would never start this id again.
+        foreach (var waiting in snapshot.Replicas.Where(r => r.IsLive() && !r.IsPlaced()).ToList())
+            snapshot.Replicas.Remove(waiting);
         return ClusterState.FromSnapshot(snapshot);
     }
 

@@ -19,14 +19,22 @@ internal static class AdoptedGenerations
         if (VolumeNames.Users(draft.ReplicasOn(nodeId), held.Name).Any(user => user.State() == ReplicaState.Running
             && user.Desired == DesiredState.DesiredRunning))
             IdentityChanges.Use(draft, held.Name, nodeId);
+        foreach (var user in VolumeNames.Users(draft.ReplicasOn(nodeId), held.Name).Where(MustBePlacedAnew).ToList())
+            ReplicaChanges.SetDesired(
+                draft, new SetDesired { ReplicaId = user.Id, Desired = DesiredState.DesiredShutdown });
     }
 
     /// <summary>Returns whether a replica that a machine reports may go on with the files that it has there. It must
     /// not if another copy in use has the same data, because that one is newer, or their order is unknown.</summary>
     public static bool MayGoOn(Draft draft, Replica replica) => draft.Level < FormatLevel.Fourth
         || replica.Spec.Mode == ServiceMode.Global
-        || VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Select(draft.Volume).OfType<Volume>()
-            .All(volume => volume.On(replica.NodeId) is not { } copy || !volume.RivalsOf(copy).Any());
+        || (!MustBePlacedAnew(replica)
+            && VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Select(draft.Volume).OfType<Volume>()
+                .All(volume => volume.On(replica.NodeId) is not { } copy || !volume.RivalsOf(copy).Any()));
+
+    // Only a running replica shows that no standby has taken over. Any other one may have waited since before that.
+    private static bool MustBePlacedAnew(Replica replica) =>
+        replica.Spec.HasStandby() && replica.State() < ReplicaState.Running;
 
     // Older files than those of the record stay unrecorded. The node refuses them, or replaces them by an arrival.
     private static bool IsNews(VolumeCopy? known, StoredVolume held) => known?.Identity is null
