@@ -17,7 +17,13 @@ internal sealed class KeptData(SimulatedCluster cluster) : Invariant(cluster)
 
     public override void Started(SimulatedMachine machine, Assignment assignment)
     {
-        foreach (var volume in machine.Containers[assignment.ReplicaId].IsAbandoned ? [] : VolumesOf(assignment))
+        // A replica without a lease starts before its node has heard that the cluster has given it up.
+        var container = machine.Containers[assignment.ReplicaId];
+        container.IsAbandoned |= !assignment.Spec.HasStandby()
+            && Cluster.Log.Newest.Replicas.GetValueOrDefault(container.Id)?.IsLive() != true
+            && VolumesOf(assignment).Any(name =>
+                Cluster.Log.Newest.Volumes.GetValueOrDefault(name)?.On(machine.Name) is { LeftBehind: true });
+        foreach (var volume in container.IsAbandoned ? [] : VolumesOf(assignment))
             if (Missing(machine, volume) is [_, ..] missing && !IsHidden(assignment, volume, missing))
                 throw Violation($"{assignment.ReplicaId} starts on {machine.Name} {Describe(volume, missing)}");
     }
