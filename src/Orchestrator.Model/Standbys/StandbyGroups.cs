@@ -45,8 +45,10 @@ public static class StandbyGroups
                       from mount in VolumeNames.MountsOf(service.Stack, service.Spec, user.Slot, volume.Name)
                       select (Member: (service, user.Slot), mount.Standby)).ToList();
         var asked = mounts.Select(mount => mount.Standby).OfType<StandbyPolicy>().ToList();
-        // The data of a removed stack keeps its standby. So does that of a lost node, whose last copy it may be.
-        var isKept = mounts.Count == 0 || state.Nodes.GetValueOrDefault(copy.NodeId)?.Status != NodeStatus.NodeReady;
+        // The data of a removed stack keeps its standby. So does that of a lost node or an older disk, because the
+        // standby may have its last good copy.
+        var isKept = mounts.Count == 0 || copy.Standby?.Comparison?.IsBehind == true
+            || state.Nodes.GetValueOrDefault(copy.NodeId)?.Status != NodeStatus.NodeReady;
         var policy = !IsMain(volume, copy) ? null : asked.Count > 0 ? StandbySpecs.Strictest(asked)
             : isKept && copy.Standby is { } known ? new(known.Policy) { MaxLossMs = 0 } : null;
         return new(state, copy.NodeId, [volume], [.. mounts.Select(mount => mount.Member).Distinct()], policy);

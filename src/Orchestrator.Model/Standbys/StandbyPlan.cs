@@ -14,7 +14,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     /// <summary>Each operation must be proposed alone, so that its refusal concerns no other group.</summary>
     public IReadOnlyList<Operation> Next(ClusterState state)
     {
-        var changes = groups.Select(group => Recall(group) ?? (Decide(group) is { } change ? group.Change(change) : null))
+        var changes = groups
+            .Select(group => Recall(group) ?? (Decide(group) is { } change ? group.Change(change) : null))
             .OfType<Operation>().ToLookup(operation => operation.ChangeStandby.Hold is not null);
         // A stop changes how many replicas are available, so the next one needs a new decision.
         return [.. changes[false], .. changes[true].Take(1), .. ForgetRetired(state)];
@@ -95,13 +96,13 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         _ => new OwnerComparison(group, facts).Decide() ?? Tend(group),
     };
 
-    // The record stays while it shows that the files are old, and while its extenders can keep a replica running.
-    private static bool NeedsRecord(StandbyGroup group) => group.Doubt is { Kind: DataObstacleKind.Behind }
-        || (group.Record.Extenders.Count > 0 && group.Users.Any(user => user.Spec.HasStandby()));
+    // The record has the extenders, so it must stay for as long as they can keep a replica running.
+    private static bool NeedsRecord(StandbyGroup group) =>
+        group.Record.Extenders.Count > 0 && group.Users.Any(user => user.Spec.HasStandby());
 
     // The standby may have the best copy, so it is not exchanged while the owner's files are in doubt.
-    private ChangeStandby? Tend(StandbyGroup group) =>
-        group.Copies.Any(copy => copy.Standby?.Comparison is { IsBehind: true } or { WaitsSinceMs: > 0 }) && group.HasEpochs
+    private ChangeStandby? Tend(StandbyGroup group) => group.HasEpochs
+        && group.Copies.Any(copy => copy.Standby.Comparison is { IsBehind: true } or { WaitsSinceMs: > 0 })
             ? null : Assign(group) ?? LeaseRecalls.Trim(group, facts) ?? BeginHold(group);
 
     // The replicas of a silent owner must be given up in any case, also during a hold or before a new epoch.
