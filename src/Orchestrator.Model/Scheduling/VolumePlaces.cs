@@ -187,7 +187,8 @@ internal sealed class VolumePlaces(ClusterState state)
             return ([best], null);
         var places = string.Join(" and ", nodes.Zip(refusals, (n, r) => n.Hostname + Why(n, r!)));
         var shared = DataPaths.IsPath(bound[0].Volume) ? "; if all nodes have these files, add x-orc-shared" : "";
-        var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready)) ?? WayOut(refusals);
+        var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready))
+            ?? AdviceForFile(bound[0], refusals) ?? WayOut(refusals);
         return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
     }
 
@@ -212,6 +213,12 @@ internal sealed class VolumePlaces(ClusterState state)
             : $"; it waits for {HostnameOf(apart.Copies[0])}, or for `orc volume restore {apart.Volume} FILE --node "
                 + $"{(IsReady(target) ? HostnameOf(target) : "NODE")}`";
     }
+
+    // `orc volume move` copies only directories.
+    private static string? AdviceForFile(Bound bound, IReadOnlyList<Filter?> refusals) =>
+        bound.Copies[0].Kind == PathKind.PathChangedFile && refusals.Contains(Filter.NotDrained)
+            ? $"; activate the node, or copy the file to the others and run `orc volume rm --force {bound.Volume}`"
+            : null;
 
     private string WhereIs(Bound bound)
     {
