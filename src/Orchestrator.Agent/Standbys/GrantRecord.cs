@@ -9,7 +9,8 @@ internal sealed class GrantRecord(string path)
 {
     private readonly Lock _lock = new Lock();
 
-    /// <summary>Returns 0 if there was no extension. A file that cannot be read counts as one of unknown time.</summary>
+    /// <summary>Returns 0 if there was no extension. A file that cannot be read counts as one of unknown time.
+    /// </summary>
     public long Load()
     {
         try

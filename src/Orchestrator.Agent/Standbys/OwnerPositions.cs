@@ -35,7 +35,8 @@ internal sealed class OwnerPositions(VolumeStore volumes)
         var directory = volumes.Snapshots.DirectoryOf(volume);
         Committed(volume);
         volumes.Pool.EnsureSubvolume(directory);
-        ExtendedAttributes.Set(directory, Attribute, Encoding.UTF8.GetBytes(SnapshotPositions.Advance(Read(volume), Run)));
+        var position = SnapshotPositions.Advance(Read(volume), Run);
+        ExtendedAttributes.Set(directory, Attribute, Encoding.UTF8.GetBytes(position));
     }
 
     /// <summary>Notes that the snapshot exists, with which the count has reached the disk.</summary>

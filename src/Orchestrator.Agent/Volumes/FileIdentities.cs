@@ -35,10 +35,11 @@ internal sealed class FileIdentities(VolumeStore volumes)
     public void Write(Assignment replica)
     {
         var directories = replica.Identities.Keys.Any(DataPaths.IsPath) ? volumes.Paths.All : [];
+        // A path on a file server or an unchanged file is no data of this node.
+        bool IsData(string name) =>
+            !DataPaths.IsPath(name) || replica.FoundVolumes.ContainsKey(name) || directories.Any(d => d.Path == name);
         foreach (var (name, identity) in replica.Identities)
-            // A path on a file server or an unchanged file is no data of this node.
-            if ((!DataPaths.IsPath(name) || replica.FoundVolumes.ContainsKey(name) || directories.Any(d => d.Path == name))
-                && Find(name) is { } found && !identity.Equals(found.Identity))
+            if (IsData(name) && Find(name) is { } found && !identity.Equals(found.Identity))
                 TryWrite(found, identity);
     }
 

@@ -15,7 +15,8 @@ namespace Orchestrator.Agent.Volumes;
 /// <param name="time">Paces the loop.</param>
 /// <param name="logger">Gets the failures.</param>
 internal sealed class NodeData(
-    VolumeStore volumes, Func<IEnumerable<string>> tiedFiles, Func<bool> poolWantsRoom, TimeProvider time, ILogger logger)
+    VolumeStore volumes, Func<IEnumerable<string>> tiedFiles, Func<bool> poolWantsRoom, TimeProvider time,
+    ILogger logger)
 {
     private const int StoredMost = 2000;
     private const long TendMs = 2000, ReadMs = 30_000;

@@ -46,7 +46,8 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
 
     public static (Node Node, ReplacedFiles Files) Find(ClusterState state, LeaderWork work, string id) =>
         All(state, work).FindAll(found => found.Files.Id == id) is [var first, ..] ? first
-            : throw Refusals.NotFound($"no connected node has the replaced files '{id}'; `orc volume replaced` lists them");
+            : throw Refusals.NotFound(
+                $"no connected node has the replaced files '{id}'; `orc volume replaced` lists them");
 
     private static VolumeCall Removal(ReplacedFiles files) =>
         new VolumeCall { Name = files.Volume, Verb = VolumeVerb.VolumeRemove, ReplacedId = files.Id };

@@ -21,9 +21,13 @@ internal static class VolumeLookup
         DataPaths.IsPath(name) ? DataPaths.Normalize(name) : name.Replace('/', '_');
 
     /// <summary>Returns the name of the volume that gets the files of another one.</summary>
-    public static string CheckTarget(string to, string source) =>
-        NameOf(to) is var name && name != source && char.IsAsciiLetterOrDigit(name[0]) && Names.ResourceError(name) is null
-            ? name : throw Refusals.Invalid($"--to: got \"{to}\"; expected the name of another volume, such as test_data");
+    public static string CheckTarget(string to, string source)
+    {
+        var name = NameOf(to);
+        if (name == source || !char.IsAsciiLetterOrDigit(name[0]) || Names.ResourceError(name) is not null)
+            throw Refusals.Invalid($"--to: got \"{to}\"; expected the name of another volume, such as test_data");
+        return name;
+    }
 
     public static Volume Volume(ClusterState state, string name) => Find(state, name)
         ?? throw Refusals.NotFound($"the cluster has no volume '{name}': {(state.Volumes.IsEmpty ? "it has none yet" : "`orc volume ls` lists them")}");

@@ -30,13 +30,14 @@ internal sealed class VolumeRecovery(
         var target = request.To.Length > 0 ? VolumeLookup.CheckTarget(request.To, files.Volume) : files.Volume;
         if (DataPaths.IsPath(target))
         {
-            var start = StartOf(request, target, node, files);
-            await transfers.RestoreAsync(start, ReadAsync(work, node, files, cancellation), responses, caller, cancellation);
+            var tar = ReadAsync(work, node, files, cancellation);
+            await transfers.RestoreAsync(StartOf(request, target, node, files), tar, responses, caller, cancellation);
             return;
         }
-        var parts = (request.To.Length > 0 ? [files] : Together(work, node, files)).ConvertAll(each => new RestorePart(
-            Read(each), node, RestorePlace.Of(store.State, StartOf(request, each == files ? target : each.Volume, node, each)),
-            each.ReplacedMs));
+        RestorePart PartOf(ReplacedFiles each, string volume) => new RestorePart(
+            Read(each), node, RestorePlace.Of(store.State, StartOf(request, volume, node, each)), each.ReplacedMs);
+        var parts = request.To.Length > 0 ? [PartOf(files, target)]
+            : Together(work, node, files).ConvertAll(each => PartOf(each, each.Volume));
         await rewind.RestoreAsync(parts, request.Stop, responses, caller, cancellation);
     }
 
@@ -65,7 +66,8 @@ internal sealed class VolumeRecovery(
         return [files, .. others.OfType<ReplacedFiles>()];
     }
 
-    private static VolumeCall Read(ReplacedFiles files) => new VolumeCall { Name = files.Volume, ReplacedId = files.Id };
+    private static VolumeCall Read(ReplacedFiles files) =>
+        new VolumeCall { Name = files.Volume, ReplacedId = files.Id };
 
     private static async IAsyncEnumerable<VolumeData> ReadAsync(
         LeaderWork work, Node node, ReplacedFiles files, [EnumeratorCancellation] CancellationToken cancellation)

@@ -18,7 +18,8 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        await RestoreAsync(await PlanAsync(request, caller, cancellation), request.Stop, responses, caller, cancellation);
+        var parts = await PlanAsync(request, caller, cancellation);
+        await RestoreAsync(parts, request.Stop, responses, caller, cancellation);
     }
 
     /// <summary>Copies all parts, and then puts them in place in a single change.</summary>

@@ -54,8 +54,11 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null)
     internal void Stamp(string path, string arrival, DataStamp stamp)
     {
         lock (_lock)
-            if ((Find(path) ?? new PathRecord(path, InodeOf(path), Now)) is var known && (known.Arrival ?? "") == arrival)
+        {
+            var known = Find(path) ?? new PathRecord(path, InodeOf(path), Now);
+            if ((known.Arrival ?? "") == arrival)
                 Save(known with { Stamp = stamp });
+        }
     }
 
     /// <summary>Receives files beside the present ones. <see cref="Settle"/> later replaces these.</summary>

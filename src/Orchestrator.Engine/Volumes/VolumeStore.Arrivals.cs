@@ -168,7 +168,8 @@ public sealed partial class VolumeStore
                 + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead");
         if (EpochIn(arrival) is null)
             KeepAs(PoolSnapshot.Replaced, name);
-        else if (!IsPooled(name) || !Directory.Exists(PathOf(name)) || !IsUnchanged(name, Copies.Find(name)?.Snapshot ?? ""))
+        else if (!IsPooled(name) || !Directory.Exists(PathOf(name))
+            || !IsUnchanged(name, Copies.Find(name)?.Snapshot ?? ""))
             KeepAs(PoolSnapshot.Unsent, name);
         SetAside(name, "other files have arrived");
         DurableFile.Rename(arrived, DirectoryOf(name));

@@ -121,7 +121,7 @@ public sealed class ExistingData
     private void Add(string path, Node node, PathKind kind) =>
         Found.Add(new FoundPath { Path = path, NodeId = node.Id, Kind = kind });
 
-    private IEnumerable<VolumeCopy> CopiesOf(string path) => _state.Volumes.GetValueOrDefault(path)?.Copies ?? [];
+    private List<VolumeCopy> CopiesOf(string path) => [.. _state.Volumes.GetValueOrDefault(path)?.Copies ?? []];
 
     private bool IsRecorded(Writer writer, string path) => writer.Nodes.Exists(node => IsRecordedOn(node, path))
         || CopiesOf(path).Any(copy => !copy.LeftBehind && !_state.Nodes.ContainsKey(copy.NodeId));

@@ -36,11 +36,12 @@ internal static class LeaseRecalls
     /// <summary>Records that all extenders have obeyed, so that the owner's replicas can be given up.</summary>
     public static ChangeStandby? Complete(StandbyGroup group, StandbyFacts facts)
     {
-        if (group.Owner is not { } owner
-            || group.Copies.All(copy => copy.Standby.Extenders.Count == 0 || LeaseExtensions.IsRecalled(copy.Standby, owner)))
+        if (group.Owner is not { } owner || group.Copies.Select(copy => copy.Standby)
+            .All(standby => standby.Extenders.Count == 0 || LeaseExtensions.IsRecalled(standby, owner)))
             return null;
         var answers = group.Copies.SelectMany(copy => copy.Standby.Extenders).Distinct()
-            .SelectMany(nodeId => For(group, nodeId), (nodeId, recall) => AnswerOf(group, facts, nodeId, recall)).ToList();
+            .SelectMany(nodeId => For(group, nodeId), (nodeId, recall) => AnswerOf(group, facts, nodeId, recall))
+            .ToList();
         if (answers.Contains(null))
             return null;
         var silence = group.Record.Silence.Clone();
@@ -52,10 +53,11 @@ internal static class LeaseRecalls
     private static long? AnswerOf(StandbyGroup group, StandbyFacts facts, string nodeId, LeaseRecall recall)
     {
         // An upgrade that was taken back leaves an agent that neither extends leases nor answers.
-        if (group.State.Nodes.GetValueOrDefault(nodeId) is { Status: NodeStatus.NodeReady, Description.ExtendsLeases: false })
+        if (group.State.Nodes.GetValueOrDefault(nodeId)
+            is { Status: NodeStatus.NodeReady, Description.ExtendsLeases: false })
             return 0;
         return facts.Reports.GetValueOrDefault(nodeId)?.Recalled.FirstOrDefault(answer =>
-            (answer.Volume, answer.NodeRevision) == (recall.Volume, recall.NodeRevision) && answer.WaitMs >= recall.WaitMs)
-            ?.ExtendedMs;
+            (answer.Volume, answer.NodeRevision) == (recall.Volume, recall.NodeRevision)
+            && answer.WaitMs >= recall.WaitMs)?.ExtendedMs;
     }
 }

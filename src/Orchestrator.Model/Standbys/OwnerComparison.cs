@@ -41,7 +41,8 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
         if (next.Process == group.Owner!.Process)
             return next;
         var isComplete = own is not null && HasFilesOf(own, copy)
-            && (group.Standby?.Status != NodeStatus.NodeReady || facts.On(group.Record.NodeId, volume.Name) is not null);
+            && (group.Standby?.Status != NodeStatus.NodeReady
+                || facts.On(group.Record.NodeId, volume.Name) is not null);
         if (isComplete || (next.WaitsSinceMs > 0 && facts.ClusterMs - next.WaitsSinceMs > PatienceMs))
             (next.Process, next.WaitsSinceMs) = (group.Owner.Process, 0);
         else if (next.WaitsSinceMs == 0)

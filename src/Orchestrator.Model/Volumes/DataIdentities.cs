@@ -51,5 +51,6 @@ public static class DataIdentities
 
     private static string MarkOf(DataIdentity identity) => identity.Lineage.LastOrDefault("");
 
-    private static bool IsMark(string text) => text.Length is > 0 and <= TextMost && text.All(char.IsAsciiLetterOrDigit);
+    private static bool IsMark(string text) =>
+        text.Length is > 0 and <= TextMost && text.All(char.IsAsciiLetterOrDigit);
 }

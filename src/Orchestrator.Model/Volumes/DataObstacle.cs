@@ -19,8 +19,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
     public string Problem => Kind switch
     {
         DataObstacleKind.Outdated => $"{Node} has only old files of volume {Volume}",
-        DataObstacleKind.Rival =>
-            $"volume {Volume} has a copy on {Node} and another on {Named}, and each may have writes that the other lacks",
+        DataObstacleKind.Rival => $"volume {Volume} has a copy on {Node} and another on {Named}, and each may have "
+            + "writes that the other lacks",
         DataObstacleKind.Unconfirmed => $"volume {Volume} on {Node} may be outdated, because the cluster was restored, "
             + $"and a newer copy may be on {Named}, which has not returned",
         DataObstacleKind.Uncompared => $"volume {Volume} on {Node} is being compared with its standby",
@@ -45,7 +45,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
         _ => "this takes a few seconds",
     };
 
-    private string Named => string.Join(" and ", Others.Take(NamedMost)) + (Others.Count > NamedMost ? " and more" : "");
+    private string Named =>
+        string.Join(" and ", Others.Take(NamedMost)) + (Others.Count > NamedMost ? " and more" : "");
 
     private string Failover => $"`orc volume failover {Volume}`";
 

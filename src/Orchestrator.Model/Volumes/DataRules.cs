@@ -21,7 +21,8 @@ public static class DataRules
             return null;
         if (standby.Comparison is { IsBehind: true })
             return Obstacle(
-                DataObstacleKind.Behind, state.Nodes.GetValueOrDefault(standby.NodeId)?.Hostname ?? "its former standby");
+                DataObstacleKind.Behind,
+                state.Nodes.GetValueOrDefault(standby.NodeId)?.Hostname ?? "its former standby");
         return state.Nodes.GetValueOrDefault(copy.NodeId) is { Status: NodeStatus.NodeReady } owner
             && owner.Process != (standby.Comparison?.Process ?? "") ? Obstacle(DataObstacleKind.Uncompared) : null;
     }

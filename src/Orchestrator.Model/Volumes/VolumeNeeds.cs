@@ -16,7 +16,8 @@ public static class VolumeNeeds
         var recorded = copy.Users.Concat(waiting).Select(user => state.Services.GetValueOrDefault(user.ServiceId));
         // A restored volume has no users until the first replica is placed, and a job has none between its runs.
         var coming = copy.LeftBehind ? [] : state.Services.Values.Where(service => service.Run is null
-            && (IsAdopted(state, copy) || !current.Exists(c => c.IsOf(service.Id))) && Mounts(state, service, volume.Name));
+            && (IsAdopted(state, copy) || !current.Exists(c => c.IsOf(service.Id)))
+            && Mounts(state, service, volume.Name));
         return recorded.Concat(coming).Where(service => service is { Removing: false }).Select(service => service!.Id)
             .Distinct(StringComparer.Ordinal);
     }

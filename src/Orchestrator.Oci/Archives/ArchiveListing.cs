@@ -21,7 +21,9 @@ public static class ArchiveListing
                 yield return (NameOf(entry), content, entry.Mode & ModesWithoutSetId);
     }
 
+#pragma warning disable CA1416 // This method of the project Linux only handles text, so it works on each system.
     public static string NameOf(TarEntry entry) => ByteName.Clean(entry.DisplayName);
+#pragma warning restore CA1416
 
     public static string OfFile(ReadOnlySpan<byte> sha256) => $"file {Convert.ToHexStringLower(sha256[..HashBytes])}";
 

@@ -60,7 +60,8 @@ internal static class RecoveryCommands
     {
         var (volume, node) = (VolumeTransferCommands.Volume(), VolumeTransferCommands.Node());
         var id = new Argument<string>("ID") { Description = "id from `orc volume replaced`" };
-        var (to, stops) = (Flag.Text("--to", "VOLUME", "put the files into another volume"), VolumeTransferCommands.Stop());
+        var to = Flag.Text("--to", "VOLUME", "put the files into another volume");
+        var stops = VolumeTransferCommands.Stop();
         var command = new Command("recover", "Bring back files that the cluster has replaced")
         {
             volume, id, to, node, stops,

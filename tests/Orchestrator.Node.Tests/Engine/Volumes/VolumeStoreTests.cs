@@ -44,6 +44,9 @@ public sealed class VolumeStoreTests : IDisposable
         _store.Settle("to", "a1");
         Check(_store.PathOf("to"), source);
         Assert.Equal(["from", "to"], _store.Names.Order());
+        var kept = Assert.Single(_store.ReplacedFiles.List()).Id;
+        Assert.Equal("in charge", File.ReadAllText(Path.Combine(_store.ReplacedFiles.PathOf(kept), "old")));
+        _store.ReplacedFiles.Delete(kept);
         Assert.Equal(2, Directory.GetFileSystemEntries(Path.Combine(_directory, "volumes")).Length);
     }
 
