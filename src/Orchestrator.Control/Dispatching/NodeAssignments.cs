@@ -276,6 +276,8 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         Slot = held.Slot,
         Desired = DesiredState.DesiredRunning,
         Spec = held.Spec,
+        // The backup may have the service under an earlier name, whose replica must not write beside this one.
+        ServiceRemoved = true,
     };
 
     private static TemplateValues ValuesOf(ClusterState state, Replica replica) =>
