@@ -118,5 +118,6 @@ internal sealed class KeptCopies(SimulatedAgent agent)
         && agent.Cluster.Network.ReachBoth(agent.NodeId, order.PeerId)
         && agent.Cluster.Machine(order.PeerId) is { Agent: { IsPaused: false } other } owner
         && other.Copies.OwnedFor(agent.NodeId, order) is not null
+        && !(order.Handover > 0 && agent.Cluster.KeepsData && order.Volumes.Any(volume => owner.Uses(volume.Name)))
         && order.Volumes.All(volume => owner.Pool.TrySettle(volume.Name, volume.Arrival));
 }

@@ -36,8 +36,8 @@ internal static partial class Advice
         var (volume, nodeId) = (match.Groups["volume"].Value, match.Groups["node"].Value);
         IEnumerable<VolumeCommand> commands = match.Groups["verb"].Value switch
         {
-            "keep" => [new KeepCommand(volume, nodeId)],
-            "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
+            "keep" when HasFiles(cluster, volume, nodeId) => [new KeepCommand(volume, nodeId)],
+            "keep" or "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
             "move" => [new MoveCommand(volume, nodeId)],
             "rm --force" => [new RemoveCommand(volume, "", force: true)],
             _ => Restores(cluster, service),
@@ -45,6 +45,10 @@ internal static partial class Advice
         foreach (var command in commands)
             CommandCall.Start(cluster, command);
     }
+
+    // The refusal of `orc volume keep` names the other ways if the node has no files.
+    private static bool HasFiles(SimulatedCluster cluster, string volume, string nodeId) =>
+        cluster.Machine(nodeId)!.Pool.Files.ContainsKey(volume);
 
     // Nothing but a backup helps if the standby is lost, too.
     private static bool HasCopy(SimulatedCluster cluster, string volume) =>
