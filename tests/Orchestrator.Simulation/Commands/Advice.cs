@@ -38,7 +38,8 @@ internal static partial class Advice
         {
             "keep" when HasFiles(cluster, volume, nodeId) => [new KeepCommand(volume, nodeId)],
             "keep" or "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
-            "move" => [new MoveCommand(volume, nodeId)],
+            "move" when IsWhereRecorded(cluster, volume) => [new MoveCommand(volume, nodeId)],
+            "move" => [new RestoreCommand(volume, "")],
             "rm --force" => [new RemoveCommand(volume, "", force: true)],
             _ => Restores(cluster, service),
         };
@@ -46,7 +47,11 @@ internal static partial class Advice
             CommandCall.Start(cluster, command);
     }
 
-    // The refusal of `orc volume keep` names the other ways if the node has no files.
+    private static bool IsWhereRecorded(SimulatedCluster cluster, string name) =>
+        cluster.Log.Newest.Volumes.GetValueOrDefault(name)?.Copies.Any(copy => !copy.LeftBehind
+            && cluster.Machine(copy.NodeId)!.Pool.Files.GetValueOrDefault(name)?.Arrival == copy.Arrival) == true;
+
+    // A command for missing files is refused, and the refusal names the other ways.
     private static bool HasFiles(SimulatedCluster cluster, string volume, string nodeId) =>
         cluster.Machine(nodeId)!.Pool.Files.ContainsKey(volume);
 

@@ -70,6 +70,8 @@ internal sealed class LeaseStory(SimulatedCluster cluster, long untilMs)
         {
             standby.AreCopiesStuck = true;
             After(lastsMs, () => standby.AreCopiesStuck = false);
+            if (Dice.Chance(50))
+                After(standbyMs - 2000, () => Destroy(owner, Dice.Of(100, 30_000)));
         }
         for (var count = Dice.Between(0, 2); count > 0; count--)
             After(Math.Max(0, standbyMs - Dice.Wait(6000)), () => Strike(owner, standby));
@@ -100,17 +102,16 @@ internal sealed class LeaseStory(SimulatedCluster cluster, long untilMs)
                 break;
             case 6 or 7:
                 foreach (var machine in new[] { owner, standby }.Where(_ => Dice.Chance(60)))
-                    Destroy(machine);
+                    Destroy(machine, Dice.Between(1000, 30_000));
                 break;
         }
     }
 
-    private void Destroy(SimulatedMachine machine)
+    private void Destroy(SimulatedMachine machine, int removedMs)
     {
         machine.IsLostForGood = true;
         machine.PowerOff();
-        if (Dice.Chance(50))
-            After(Dice.Between(1000, 15_000), () => cluster.User.Ask(new RemoveLostNode(machine.Name)));
+        After(removedMs, () => cluster.User.Ask(new RemoveLostNode(machine.Name)));
     }
 
     private void TakeServersAway(int lastsMs)

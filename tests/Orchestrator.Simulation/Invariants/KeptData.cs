@@ -32,9 +32,9 @@ internal sealed class KeptData(SimulatedCluster cluster) : Invariant(cluster)
     {
         foreach (var change in entry.Change.Operations.Select(o => o.ChangeStandby).Where(c => c?.Promote is not null))
             foreach (var volume in entry.Result.Refusal is null ? change.Volumes : [])
-                if (before.Volumes[volume.Name].On(change.OwnerId) is { Held.Length: 0 } copy
+                if (before.Volumes[volume.Name].On(change.OwnerId) is { Held.Length: 0 }
                     && !Cluster.Machine(change.OwnerId)!.HasAnnouncedStop)
-                    AllowLoss(volume.Name, copy.Standby.Policy.MaxLossMs, Cluster.Machine(change.Promote.NodeId)!);
+                    AllowLoss(volume.Name, MaxLossMs(before), Cluster.Machine(change.Promote.NodeId)!);
     }
 
     public override void Deleted(SimulatedMachine machine, string volume, IEnumerable<DataRecord> records, string how)
@@ -53,6 +53,11 @@ internal sealed class KeptData(SimulatedCluster cluster) : Invariant(cluster)
         let missing = Missing(machine, volume).Except(lost).ToList()
         where missing.Count > 0
         select $"{container.Id} runs on {machine.Name} {Describe(volume, missing)}";
+
+    // The specs count, because the volume's record follows them only while its owner is ready.
+    private static long MaxLossMs(ClusterState state) => state.Services.Values
+        .SelectMany(service => service.Spec.Container.Mounts, (_, mount) => mount.Standby?.MaxLossMs ?? 0)
+        .DefaultIfEmpty().Max();
 
     private static IEnumerable<string> VolumesOf(Assignment replica) => SimulatedPool.AllVolumesOf(replica);
 

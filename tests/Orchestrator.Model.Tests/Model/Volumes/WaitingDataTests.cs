@@ -1,0 +1,63 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Tests.Model.Standbys;
+using Xunit;
+using static Orchestrator.Tests.Model.Volumes.DataCluster;
+
+namespace Orchestrator.Tests.Model.Volumes;
+
+/// <summary>A service waits while its files are in doubt, and its message names a command that can work.</summary>
+public sealed class WaitingDataTests
+{
+    [Fact]
+    public void A_replica_that_has_not_started_does_not_confirm_its_files_after_a_restore()
+    {
+        var cluster = new StandbyStory().Cluster;
+        var (backup, known) = (cluster.State, cluster.Live("db")[0]);
+        cluster.RestoreAlone(backup);
+        cluster.ReturnFrom(backup, "a");
+        var waiting = new FoundReplica
+        {
+            ReplicaId = "waiting", ServiceId = known.ServiceId, Stack = known.Stack, Service = known.Service, Slot = 1,
+            Spec = known.Spec, Observed = new Observed { State = ReplicaState.Assigned },
+        };
+
+        cluster.Do(new Operation { AdoptReplica = new AdoptReplica { NodeId = "a", Replica = waiting } });
+
+        Assert.DoesNotContain("waiting", cluster.State.Replicas.Keys);
+        Assert.Equal(DataObstacleKind.Unconfirmed, cluster.WhyNotStart("a")?.Kind);
+    }
+
+    [Fact]
+    public void A_restored_cluster_does_not_offer_the_files_of_a_node_that_is_down()
+    {
+        var cluster = new StandbyStory().Cluster;
+        var backup = cluster.State;
+        cluster.RestoreAlone(backup);
+        cluster.ReturnFrom(backup, "b");
+        cluster.Do(new Operation { OrphanReplica = new OrphanReplica { ReplicaId = cluster.Live("db")[0].Id } });
+
+        cluster.Settle(120_000);
+
+        Assert.Contains("which is down; `orc volume failover", cluster.Live("db")[0].Message);
+    }
+
+    [Fact]
+    public void Volumes_of_one_service_on_two_nodes_name_the_move_that_unites_them()
+    {
+        var cluster = Start(Specs.Service("db").Mount("data").Mount("log"));
+        cluster.Do(new Operation
+        {
+            HoldVolume = new HoldVolume { Name = Log, NodeId = "a", Reason = "is being moved", Stop = true },
+        });
+        cluster.Settle();
+
+        cluster.Do(new Operation
+        {
+            ReleaseVolume = new ReleaseVolume { Name = Log, NodeId = "a", MovedTo = "b", Arrival = "move" },
+        });
+        cluster.Settle();
+
+        Assert.EndsWith($"`orc volume move {Log} a` brings them together", cluster.Live("db")[0].Message);
+    }
+}
