@@ -13,7 +13,11 @@ public static class NodeDataOrders
                 && !copy.Identity.Equals(found.Identity) && IsOf(copy, found)
             select new StoredVolume(found) { Identity = copy.Identity },
         },
-        Deletable = { report.Replaced.Where(files => !MayBeLast(state, files)).Select(files => files.Id) },
+        Deletable =
+        {
+            report.Replaced.Where(files => !MayBeLast(state, files) && !IsMissing(state, nodeId, report, files.Volume))
+                .Select(files => files.Id),
+        },
     };
 
     /// <summary>Returns the identities that a replica's node checks, and writes beside the files.</summary>
@@ -26,6 +30,11 @@ public static class NodeDataOrders
     public static bool MayBeLast(ClusterState state, ReplacedFiles files) =>
         state.Volumes.GetValueOrDefault(files.Volume) is { } volume
         && DataRules.IsEndangered(state, volume, files.Identity);
+
+    // A restored cluster can expect the volume on a node that has only its replaced files.
+    private static bool IsMissing(ClusterState state, string nodeId, MachineReport report, string name) =>
+        state.Volumes.GetValueOrDefault(name)?.On(nodeId) is { Filled: true, LeftBehind: false }
+        && report.Volumes.All(found => found.Name != name);
 
     // A record without an arrival accepts all files, because it may have been made for a volume that existed already.
     private static bool IsOf(VolumeCopy copy, StoredVolume found) =>
