@@ -29,7 +29,8 @@ public static class StandbyPlaces
         (from member in @group.Members
          from name in VolumeNames.Pinning(member.Service.Stack, member.Service.Spec, member.Slot)
          where !@group.Has(name) && !VolumeNames.IsOfSlot(name)
-             && @group.State.Volumes.GetValueOrDefault(name)?.On(@group.OwnerId)?.IsOnlyHere() == true
+             && @group.State.Volumes.GetValueOrDefault(name)?.On(@group.OwnerId) is { LeftBehind: false } copy
+             && copy.IsOnlyHere()
          select $"{member.Service.Id} also needs {name}, which has no standby").FirstOrDefault();
 
     /// <summary>Returns the id of the node that shall be the standby, or an empty text if there is none.</summary>
