@@ -61,8 +61,18 @@ internal sealed class KeptData(SimulatedCluster cluster) : Invariant(cluster)
 
     private static IEnumerable<string> VolumesOf(Assignment replica) => SimulatedPool.AllVolumesOf(replica);
 
-    private List<DataRecord> Missing(SimulatedMachine machine, string volume) =>
-        [.. Records.Owed(volume).Except(machine.Pool.Files.GetValueOrDefault(volume)?.Records ?? [])];
+    private List<DataRecord> Missing(SimulatedMachine machine, string volume)
+    {
+        var own = machine.Pool.Files.GetValueOrDefault(volume);
+        // A restored cluster can make a volume anew that an absent node has. Both stay, and neither is the older one.
+        var unrelated = Cluster.Machines.Where(other => Records.IsRestored && IsInUse(other, volume))
+            .Select(other => other.Pool.Files.GetValueOrDefault(volume)).OfType<SimulatedFiles>()
+            .Where(files => files.Identity is { } theirs && own?.Identity is { } ours && theirs.Id != ours.Id);
+        return [.. Records.Owed(volume).Except(own?.Records ?? []).Except(unrelated.SelectMany(f => f.Records))];
+    }
+
+    private bool IsInUse(SimulatedMachine machine, string volume) =>
+        Cluster.Log.Newest.Volumes.GetValueOrDefault(volume)?.On(machine.Name) is { LeftBehind: false };
 
     private IEnumerable<SimulatedMachine> Holders(string volume, List<DataRecord> records) =>
         Cluster.Machines.Where(machine => machine.Pool.Usable(volume).Intersect(records).Any());
