@@ -14,13 +14,16 @@ public sealed class DirectoryPlan(
 {
     public const string Directory = "directory";
 
+    private static readonly string[] s_journalEndings = ["-wal", ".wal", "-journal", ".journal"];
+
     private readonly List<string> _beganEmpty =
         [.. mounted.Where(directory => !sent.Keys.Any(name => IsBelow(name, directory)))];
 
     /// <summary>Returns an entry that was sent and has another content now. Owners, modes and times do not count,
     /// because many images change them at each start.</summary>
     public string? FindChanged() =>
-        sent.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => contentOf(name) != sent[name].Content);
+        sent.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => contentOf(name) != sent[name].Content)
+        ?? FindJournaled();
 
     /// <summary>Returns the entries to write, with directories before their content. An empty one is removed.</summary>
     /// <param name="offered">The entries of the new version.</param>
@@ -69,6 +72,14 @@ public sealed class DirectoryPlan(
         let isDirectory = (edit.Value.Content.Length > 0 ? edit.Value : old)?.Content == Directory
         orderby edit.Key.StartsWith('.')
         select $"{VerbOf(old, edit.Value)} {edit.Key}{(isDirectory ? "/" : "")}";
+
+    // A database such as SQLite writes into a journal first. Its file has changed then, although the bytes have not.
+    private string? FindJournaled() =>
+        (from directory in sent.Where(entry => entry.Value.Content == Directory).Select(entry => entry.Key).Append("")
+         from added in entriesOf(directory).Where(name => !sent.ContainsKey(name))
+         from ending in s_journalEndings
+         where added.EndsWith(ending, StringComparison.Ordinal) && sent.ContainsKey(added[..^ending.Length])
+         select added[..^ending.Length]).Order(StringComparer.Ordinal).FirstOrDefault();
 
     private static string VerbOf(ListedFile? old, ListedFile next) => (old, next.Content) switch
     {

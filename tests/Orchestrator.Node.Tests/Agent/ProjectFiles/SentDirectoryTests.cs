@@ -53,6 +53,8 @@ public sealed class SentDirectoryTests : IDisposable
     [InlineData("", "d/n=x")]
     [InlineData("", "d/n>../../outside/c")]
     [InlineData("", "e/own=x")]
+    [InlineData("", "a-wal=x")]
+    [InlineData("", "d/c-journal=x")]
     public void Nothing_is_touched_if_a_container_has_changed_a_file_or_is_in_the_way(string removed, string written)
     {
         Fill(First);
