@@ -173,12 +173,18 @@ public sealed partial class VolumeStore
     /// <returns>The directory of the arrival, or null if it is no promotion, or this node lacks its copy.</returns>
     private string? Promote(string name, string arrival)
     {
-        if (EpochIn(arrival) is not { } epoch || Copies.BeginPromotion(name, epoch) is not { } snapshot)
+        if (EpochIn(arrival) is not { } epoch || IsOlderThanPromoted(name, arrival)
+            || Copies.BeginPromotion(name, epoch) is not { } snapshot)
             return null;
         Pool.Open();
         Clone(name, snapshot, arrival);
         return Aside(arrival, Arrived);
     }
+
+    // The arrival ends with the snapshot that the leader has seen here. An owner of an earlier release may have named a
+    // later snapshot by a clock that was set back, but then the node has both.
+    private bool IsOlderThanPromoted(string name, string arrival) => arrival.Split('-', 5) is [_, _, _, _, var promoted]
+        && string.CompareOrdinal(Copies.Find(name)?.Snapshot, promoted) < 0 && !Snapshots.Has(name, promoted);
 
     private static ulong? EpochIn(string arrival) => arrival.Split('-') is ["standby", var number, ..]
         && ulong.TryParse(number, CultureInfo.InvariantCulture, out var epoch) ? epoch : null;

@@ -8,6 +8,8 @@ namespace Orchestrator.Model.Applying;
 /// <summary>Records the standby of a group of volumes, and promotes it.</summary>
 internal static class StandbyChanges
 {
+    private const int SnapshotNameMost = 64;
+
     public static Refusal? Apply(Draft draft, ChangeStandby change)
     {
         if (draft.Level < FormatLevel.Third)
@@ -127,6 +129,9 @@ internal static class StandbyChanges
             return Refuse.Conflict($"volume {volume.Name}: its node {owner.Hostname} is back");
         var policy = copy.Standby.Policy;
         var arrival = FormattableString.Invariant($"standby-{copy.Standby.Epoch}-{draft.Revision}-{index}");
+        // A disk that goes back to its time as the standby has an older copy of this epoch.
+        if (draft.Level >= FormatLevel.Fourth && promotion.Snapshot.Length is > 0 and <= SnapshotNameMost)
+            arrival += $"-{promotion.Snapshot}";
         copy.Held = "is being promoted";
         var move = new ReleaseVolume
         {

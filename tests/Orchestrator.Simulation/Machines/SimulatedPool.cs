@@ -103,6 +103,7 @@ internal sealed class SimulatedPool
     private SimulatedFiles? Promote(string volume, string arrival) =>
         Copies.GetValueOrDefault(volume) is { Good.IsPromoted: false } copy
         && arrival.StartsWith($"standby-{copy.Good.Epoch}-", StringComparison.Ordinal)
+        && long.Parse(copy.Good.Snapshot) >= long.Parse(arrival.Split('-').ElementAtOrDefault(4) ?? "0")
             ? new SimulatedFiles(arrival, copy.Records)
             : null;
 }

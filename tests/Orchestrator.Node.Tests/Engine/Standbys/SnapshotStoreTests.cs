@@ -53,6 +53,18 @@ public sealed class SnapshotStoreTests : IDisposable
         Assert.Throws<IOException>(() => Commit(good));
     }
 
+    [Fact]
+    public async Task A_disk_that_went_back_to_its_time_as_the_standby_promotes_no_older_copy()
+    {
+        var good = await BeginAsync();
+        var (promoted, _) = await WriteAsync("second", good);
+
+        Assert.Throws<ContainerException>(() => _standby.Settle(Name, $"standby-7-9-0-{promoted}"));
+
+        _standby.Settle(Name, $"standby-7-9-0-{good}");
+        Assert.Equal("first", Read(_standby.PathOf(Name)));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
