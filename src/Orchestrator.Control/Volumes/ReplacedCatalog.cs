@@ -14,8 +14,12 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
     {
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
-        return Show(All(store.State, work).Where(
-            found => request.Volume.Length == 0 || found.Files.Volume == VolumeLookup.NameOf(request.Volume)));
+        var all = All(store.State, work).FindAll(
+            found => request.Volume.Length == 0 || found.Files.Volume == VolumeLookup.NameOf(request.Volume));
+        // A mistyped name must not look like a volume of which nothing is kept.
+        if (all.Count == 0 && request.Volume.Length > 0)
+            VolumeLookup.Volume(store.State, request.Volume);
+        return Show(all);
     }
 
     public async Task<ListReplacedFilesResponse> RemoveAsync(
@@ -23,6 +27,8 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
     {
         var work = await leader.CurrentAsync(cancellation);
         var found = Find(store.State, work, request.Id);
+        if (request.Volume.Length > 0)
+            CheckVolume(found.Files, request.Volume);
         await new VolumeStreams(work.Streams).AskAsync(found.Node, Removal(found.Files), cancellation);
         return Show([found]);
     }
@@ -48,6 +54,13 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
         All(state, work).FindAll(found => found.Files.Id == id) is [var first, ..] ? first
             : throw Refusals.NotFound(
                 $"no connected node has the replaced files '{id}'; `orc volume replaced` lists them");
+
+    public static void CheckVolume(ReplacedFiles files, string volume, string advice = "")
+    {
+        if (files.Volume != VolumeLookup.NameOf(volume))
+            throw Refusals.Invalid(
+                $"the replaced files {files.Id} are those of volume {files.Volume}, and not of {volume}{advice}");
+    }
 
     private static VolumeCall Removal(ReplacedFiles files) =>
         new VolumeCall { Name = files.Volume, Verb = VolumeVerb.VolumeRemove, ReplacedId = files.Id };

@@ -24,9 +24,7 @@ internal sealed class VolumeRecovery(
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
         var (node, files) = ReplacedCatalog.Find(store.State, work, request.Id);
-        if (files.Volume != VolumeLookup.NameOf(request.Name))
-            throw Refusals.Invalid($"the replaced files {files.Id} are those of volume {files.Volume}, and not of "
-                + $"{request.Name}; --to puts them into another volume");
+        ReplacedCatalog.CheckVolume(files, request.Name, "; --to puts them into another volume");
         var target = request.To.Length > 0 ? VolumeLookup.CheckTarget(request.To, files.Volume) : files.Volume;
         if (DataPaths.IsPath(target))
         {

@@ -48,7 +48,8 @@ internal static class RecoveryCommands
             if (parse.GetValue(remove) is { } id)
                 return session.Say(
                     await session.Api.RemoveReplacedFilesAsync(
-                        new RemoveReplacedFilesRequest { Id = id }, cancellationToken: stop),
+                        new RemoveReplacedFilesRequest { Id = id, Volume = parse.GetValue(volume) ?? "" },
+                        cancellationToken: stop),
                     $"replaced files {id} removed");
             var list = await session.Api.ListReplacedFilesAsync(
                 new ListReplacedFilesRequest { Volume = parse.GetValue(volume) ?? "" }, cancellationToken: stop);

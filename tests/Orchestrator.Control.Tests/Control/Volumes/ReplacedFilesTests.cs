@@ -13,12 +13,13 @@ public sealed class ReplacedFilesTests
         await using var cluster = await StartAsync();
         await cluster.ReportReplacedAsync("b", Files("new", Data, 2), Files("bad id", Data, 3), Files("log", Log, 4));
         await cluster.ReportReplacedAsync("c", Files("old", Data, 1));
-        async Task RemoveAsync(string id) => await cluster.Api.RemoveReplacedFilesAsync(
-            new RemoveReplacedFilesRequest { Id = id }, cancellationToken: Stop);
+        async Task RemoveAsync(string id, string volume = "") => await cluster.Api.RemoveReplacedFilesAsync(
+            new RemoveReplacedFilesRequest { Id = id, Volume = volume }, cancellationToken: Stop);
 
         Assert.Equal([("old", "c"), ("new", "b")], (await ListAsync(cluster)).Select(f => (f.Id, f.Hostname)));
         // A node takes a removal without an id for that of the volume itself.
         Assert.Contains("no connected node has", await RefusalAsync(() => RemoveAsync("")));
+        Assert.Contains($"and not of {Log}", await RefusalAsync(() => RemoveAsync("new", Log)));
         await RemoveAsync("new");
 
         Assert.Equal("new", Assert.Single(cluster["b"].Got(VolumeVerb.VolumeRemove)).ReplacedId);
