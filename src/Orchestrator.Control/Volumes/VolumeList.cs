@@ -46,8 +46,10 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var obstacle = DataRules.WhyNotDelete(store.State, volume, node.Id);
         if (obstacle is not null && !request.Force)
             throw Refusals.Precondition(obstacle.ToString());
-        // The cluster can be wrong about which files are old, so these stay for a while.
-        var keepsFiles = copy.LeftBehind || obstacle is { NeedsDecision: true };
+        // The cluster can be wrong about which files are old, so these stay for a while. A user who names no node may
+        // have meant the old files, and not the volume.
+        var keepsFiles = copy.LeftBehind || obstacle is { NeedsDecision: true }
+            || (request.Node.Length == 0 && volume.Copies.Count > 1);
         // If the node has lost the files, the standby's snapshots are all that is left, so they stay for some days.
         var isLost = work.Sessions.Standbys().On(node.Id, volume.Name) is { HasFiles: false } && !copy.LeftBehind;
         // An agent of an earlier release knows no paths, and has no record of one to remove.

@@ -64,6 +64,20 @@ public sealed class LastCopyTests
     }
 
     [Fact]
+    public async Task A_removal_without_a_node_keeps_the_files_if_the_old_ones_may_have_been_meant()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.AddRivalAsync();
+        await cluster.DoAsync(cluster.State.Volumes.Keys.Select(
+            name => new Operation { KeepVolume = new KeepVolume { Name = name, NodeId = "a" } }));
+        await RemoveStackAsync(cluster);
+
+        await RemoveAsync(cluster, "");
+
+        Assert.True(Assert.Single(cluster["a"].Got(VolumeVerb.VolumeRemove)).KeepsFiles);
+    }
+
+    [Fact]
     public async Task The_standby_of_a_lost_owner_leaves_only_by_force()
     {
         await using var cluster = await StartAsync(losesOwner: true);
