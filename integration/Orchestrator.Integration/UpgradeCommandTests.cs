@@ -84,7 +84,7 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     {
         await StartReleaseAsync(LastRelease);
         var config = Directory.CreateDirectory(Path.Combine(_lab.Laptop, "config")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(config, "settings"), "sent\n");
+        File.WriteAllText(Path.Combine(config, "settings"), "sent\n");
         (await _lab.ApplyAsync(Data)).Succeeded();
         (await _lab.OrcAsync("exec", "upgraded/db", "sh", "-c", "echo row >/data/table")).Succeeded();
         (await _lab.OrcAsync("exec", "upgraded/app", "sh", "-c", "echo own | tee /data/a >/config/b")).Succeeded();

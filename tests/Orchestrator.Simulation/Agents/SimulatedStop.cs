@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Model;
 
@@ -13,7 +14,7 @@ internal sealed class SimulatedStop(SimulatedAgent agent)
     private IEnumerable<ReplicaRunner> Writers =>
         agent.Replicas.All.Where(replica => replica.Assignment.Spec.HasStandby() && replica.MayWrite);
 
-    private IList<StandbyOrder> Owned => agent.Copies.Orders.Owned;
+    private RepeatedField<StandbyOrder> Owned => agent.Copies.Orders.Owned;
 
     public void StopAgent(Action end) => Announce(PlannedStop.StopAgent, end);
 

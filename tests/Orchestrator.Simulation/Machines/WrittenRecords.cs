@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
@@ -64,7 +65,7 @@ internal sealed class WrittenRecords(SimulatedCluster cluster)
     }
 
     // The cluster compares an owner only with the copies that it has sent in the epoch of the state.
-    private IEnumerable<DataRecord> Findable(SimulatedMachine machine, string name)
+    private ImmutableList<DataRecord> Findable(SimulatedMachine machine, string name)
     {
         var (volume, pool) = (cluster.Log.Newest.Volumes.GetValueOrDefault(name), machine.Pool);
         var files = volume?.On(machine.Name)?.LeftBehind == true ? null : pool.Files.GetValueOrDefault(name);
