@@ -53,8 +53,6 @@ public sealed class SentDirectoryTests : IDisposable
     [InlineData("", "d/n=x")]
     [InlineData("", "d/n>../../outside/c")]
     [InlineData("", "e/own=x")]
-    [InlineData("", "a-wal=x")]
-    [InlineData("", "d/c-journal=x")]
     public void Nothing_is_touched_if_a_container_has_changed_a_file_or_is_in_the_way(string removed, string written)
     {
         Fill(First);
@@ -70,6 +68,21 @@ public sealed class SentDirectoryTests : IDisposable
         Assert.Equal("1", File.ReadAllText(Assert.Single(Directory.GetFiles($"{_top}/outside"))));
         var facts = Directories.Examine(Config, ListingOf(Second))!;
         Assert.Equal((removed, removed.Length == 0), (facts.Changed, facts.Obstacle.Length > 0));
+    }
+
+    [Theory]
+    [InlineData("a-wal=x", "a")]
+    [InlineData("d/c-journal=x", "d/c")]
+    public void A_file_with_a_journal_counts_as_changed(string journal, string changed)
+    {
+        Fill(First);
+        Write(journal);
+        var before = Tree();
+
+        Update(Second);
+
+        Assert.Equal(before, Tree());
+        Assert.Equal(changed, Directories.Examine(Config, ListingOf(Second))!.Changed);
     }
 
     [Fact]

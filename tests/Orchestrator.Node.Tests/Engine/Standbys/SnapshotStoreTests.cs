@@ -130,6 +130,11 @@ public sealed class SnapshotStoreTests : IDisposable
 
         _owner.Snapshots.DeleteAll(Name);
         _owner.Pool.TendFile();
+        Assert.True(_owner.Pool.Exists);
+
+        foreach (var replaced in _owner.ReplacedFiles.List())
+            _owner.ReplacedFiles.Delete(replaced.Id);
+        _owner.Pool.TendFile();
 
         Assert.False(_owner.Pool.Exists);
         Assert.Equal("first", Read(_owner.PathOf(Name)));

@@ -17,6 +17,6 @@ public sealed class PowerFailureTests
         calls.Find("fsync", "/volumes>");
         calls.Find("rename", ".arrived\"", "/to\"");
         calls.Find("fsync", "/volumes>");
-        calls.Find("unlink", ".old/");
+        calls.Find("unlink", ".removed/");
     }
 }
