@@ -31,9 +31,7 @@ public static class StandbyHealth
            select new Finding
            {
                Subject = "standby", About = each.Volumes[0].Name, Stack = each.Volumes[0].Stack,
-               Problem = $"volume {each.Names}: {problem}",
-               Remedy = each.IsOwnerReady ? "see docs/guides/standby.md#problems"
-                   : $"wait for {each.OwnerName}, or run orc volume failover {each.Volumes[0].Name}",
+               Problem = $"volume {each.Names}: {problem}", Remedy = RemedyFor(each),
            },
         .. from each in StandbyGroups.Of(state)
            let problem = each.Policy is null ? null : LoneServer.ProblemOf(state, each.Specs, each.Owner, each.Standby)
@@ -48,6 +46,15 @@ public static class StandbyHealth
            from snapshot in pooled.Unsent.TakeLast(1)
            select Unsent(state, report.Key, pooled.Name, snapshot),
     ];
+
+    private static string RemedyFor(StandbyGroup group)
+    {
+        if (group.IsOwnerReady)
+            return "see docs/guides/standby.md#problems";
+        var wayOut = group.Standby is null ? "restore a backup with orc volume restore --node"
+            : $"run orc volume failover {group.Volumes[0].Name}";
+        return $"wait for {group.OwnerName}, or {wayOut}";
+    }
 
     private static Finding Unsent(ClusterState state, string nodeId, string volume, string snapshot) => new()
     {

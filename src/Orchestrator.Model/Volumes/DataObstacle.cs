@@ -36,7 +36,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
     {
         DataObstacleKind.Rival => $"choose one with {Keep(Node)} or {Keep(Others[0])}",
         DataObstacleKind.Unconfirmed => $"start {Named}, or continue with these files by {Keep(Node)}",
-        DataObstacleKind.Behind => $"{Failover} continues with the newer copy, and {Keep(Node)} with the older files",
+        DataObstacleKind.Behind => $"{Failover} continues with the newer copy, and {Keep(Node)} with the older files; "
+            + $"the failover needs {Named} to be up",
         DataObstacleKind.Foreign or DataObstacleKind.Outdated => $"{Keep(Node)} continues with them"
             + (CanFailOver ? $", and {Failover} with the standby's copy" : ""),
         DataObstacleKind.Needed => "use --force to remove it anyway, and they will begin with an empty one",

@@ -116,7 +116,7 @@ internal static class ClusterVolumes
     {
         { Copy: { LeftBehind: true, RemovedNode.Length: > 0 } } => "(old files, if the machine still has them: its node was removed)",
         { Copy.RemovedNode.Length: > 0 } => "(its node was removed: services wait for the machine, or for a backup)",
-        { Doubt.Length: > 0 } => $"({volume.Doubt})",
+        { Doubt.Length: > 0 } when volume.Standby?.Problem != volume.Doubt => $"({volume.Doubt})",
         { Copy.LeftBehind: true } => "(old files: the volume is elsewhere, or was given up)",
         { Copy.Held.Length: > 0 } => $"({volume.Copy.Held})",
         { UsedBy.Count: > 0 } => string.Join(", ", volume.UsedBy),
