@@ -33,6 +33,8 @@ internal sealed class OrderlyStop(
     private async Task HandOverAsync(long endMs)
     {
         lease.Close();
+        if (await standby.TryNoteShutdownAsync() is { } problem)
+            logger.LogWarning("the shutdown cannot be recorded with the copies of volumes: {Problem}", problem);
         var isAnnounced = await TryAnnounceAsync(PlannedStop.StopMachine);
         if (standby.Owned.Count == 0)
             return;

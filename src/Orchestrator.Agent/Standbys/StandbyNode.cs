@@ -46,6 +46,10 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
         _ordered.Writer.TryWrite(true);
     }
 
+    /// <summary>Returns the message of a failure, or null.</summary>
+    public Task<string?> TryNoteShutdownAsync() =>
+        StandbyParts.TryAsync(() => Task.Run(parts.Volumes.Copies.NoteShutdown));
+
     public StandbyReport Report() => new StandbyReport
     {
         Volumes = { _stored.Select(Describe) }, Obstacle = _obstacle ?? "", Arrivals = { _arrivals },
@@ -192,7 +196,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
         if (parts.Volumes.Copies.Find(name) is { } copy && parts.Snapshots.Has(name, copy.Snapshot))
         {
             (volume.Epoch, volume.Snapshot, volume.FreshMs) = (copy.Epoch, copy.Snapshot, copy.FreshMs);
-            volume.CopyPosition = copy.Position ?? "";
+            (volume.CopyPosition, volume.IsBeforeShutdown) = (copy.Position ?? "", copy.IsBeforeShutdown);
         }
         // The position is unknown while the pool cannot be mounted.
         if (info is not null && parts.Volumes.Pool.Exists == parts.Volumes.Pool.IsOpen)

@@ -10,6 +10,7 @@ public sealed class CopyLedger(string path)
 {
     private readonly Lock _lock = new();
     private volatile ImmutableDictionary<string, GoodCopy> _copies = Load(path);
+    private bool _isShuttingDown;
 
     public GoodCopy? Find(string volume) => _copies.GetValueOrDefault(volume);
 
@@ -59,8 +60,21 @@ public sealed class CopyLedger(string path)
                 Save(_copies.Remove(volume));
     }
 
+    /// <summary>Marks all copies, also those that still arrive, as the last ones before a shutdown.</summary>
+    public void NoteShutdown()
+    {
+        lock (_lock)
+        {
+            _isShuttingDown = true;
+            if (!_copies.IsEmpty)
+                Save(_copies);
+        }
+    }
+
     private void Save(ImmutableDictionary<string, GoodCopy> copies)
     {
+        if (_isShuttingDown)
+            copies = copies.ToImmutableDictionary(c => c.Key, c => c.Value with { IsBeforeShutdown = true });
         DurableFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(copies, LedgerJson.Default.Copies));
         _copies = copies;
     }

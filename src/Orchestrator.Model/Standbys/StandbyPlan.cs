@@ -28,7 +28,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             is { } obstacle ? obstacle
         : facts.CopyOn(standby.Id, group) is not { } copy ? $"{standby.Hostname} has no complete copy"
         : group.Policy is not { MaxLossMs: > 0 and var allowedMs } ? "x-orc-standby has no max_loss"
-        : Unfenced(group) is { } unfenced ? unfenced
+        : (Unfenced(group) ?? MayBeBooting(group, facts, copy)) is { } reason ? reason
         : facts.LossMs(group, copy) is var lossMs && lossMs > allowedMs
             ? $"up to {Amount.Time(lossMs)} of writes would be lost, and max_loss is {Amount.Time(allowedMs)}"
         : null;
@@ -37,6 +37,11 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     private static string? AwaitsOwner(StandbyGroup group) => group.Doubt?.Problem
         ?? (group.Owner?.PlannedStop is null or PlannedStop.StopNone ? null
             : "its agent was stopped in order, and the last writes are only there");
+
+    // An owner cannot announce its shutdown while no server runs, but the standby remembers its own.
+    private static string? MayBeBooting(StandbyGroup group, StandbyFacts facts, PooledVolume copy) =>
+        copy.IsBeforeShutdown && !facts.SilenceOf(group.OwnerId).WasHeard
+            ? "its standby was shut down in order, and the last writes may be only on the owner" : null;
 
     public static string? Unfenced(StandbyGroup group) => group.Specs.Where(spec => !spec.IsFenced())
         .Select(spec => $"{spec.Name} mounts it without x-orc-standby, so a cut-off node would not stop it")
@@ -134,8 +139,10 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             || facts.CopyOn(group.Record.NodeId, group) is not null
             || (group.Standby is not null && facts.On(group.Record.NodeId, group).Count() < group.Volumes.Count))
             return null;
-        return facts.Holders(group).Select(holder => holder.Node).FirstOrDefault() is { } node
-            ? new ChangeStandby { Assign = new VolumeStandby { Policy = group.Policy, NodeId = node.Id } } : null;
+        // Without a holder the record names no standby, so that no message advises a failover.
+        var nodeId = facts.Holders(group).Select(holder => holder.Node.Id).FirstOrDefault("");
+        return nodeId == group.Record.NodeId ? null
+            : new ChangeStandby { Assign = new VolumeStandby { Policy = group.Policy, NodeId = nodeId } };
     }
 
     private ChangeStandby? FailOver(StandbyGroup group) =>

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine.Standbys;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Tests.Agent.Replicas;
@@ -71,6 +72,8 @@ public sealed class OrderlyStopTests
             return stopping.IsCompleted;
         });
         await stopping;
+        lab.Engine.Volumes.Copies.CommitFirst("followed", new GoodCopy(1, "late", 0));
+        Assert.Equal(shutsDown, lab.Engine.Volumes.Copies.Find("followed")!.IsBeforeShutdown);
         await ended.CancelAsync();
     }
 

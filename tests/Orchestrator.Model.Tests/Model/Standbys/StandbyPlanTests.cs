@@ -49,6 +49,40 @@ public sealed class StandbyPlanTests
         Assert.Equal(owner == "b" ? "b" : "", Assert.Single(_cluster.Live("db")).NodeId);
     }
 
+    [Theory]
+    [InlineData(false, "a")]
+    [InlineData(true, "b")]
+    public void A_standby_that_was_shut_down_waits_for_an_owner_that_the_leader_never_heard(bool heard, string owner)
+    {
+        Start(Database(600_000));
+        Report(2000, copy => copy.IsBeforeShutdown = true);
+        _silence = new Silence(heard, 0);
+        _cluster.PowerOff("a");
+
+        _cluster.Skip(60_000);
+        Pass(60_000);
+
+        Assert.Equal(owner, Group.OwnerId);
+    }
+
+    [Fact]
+    public void No_failover_is_advised_until_a_node_shows_a_copy()
+    {
+        Start(Database(0));
+        Report(100, copy => copy.Epoch = 0);
+        _cluster.PowerOff("a");
+        _cluster.Skip(60_000);
+        Pass(60_000);
+        Assert.Null(Group.Standby);
+        Assert.Contains("restore a backup", Assert.Single(StandbyHealth.Findings(_cluster.State, Facts)).Remedy);
+
+        foreach (var copy in _reports["b"].Volumes)
+            copy.Epoch = Group.Record.Epoch;
+        Pass(0);
+
+        Assert.Equal("b", Group.Record.NodeId);
+    }
+
     [Fact]
     public void An_election_after_the_loss_of_the_owner_does_not_prevent_the_failover()
     {
