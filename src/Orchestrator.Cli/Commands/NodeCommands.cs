@@ -114,6 +114,7 @@ internal static class NodeCommands
             v.Standby is { HasLagMs: true }
             ? $"volume {v.Name} was on the removed node; `orc volume failover {v.Name}` continues with its standby"
             : $"volume {v.Name} was on the removed node, and the services that use it wait for it; "
+            + (v.Standby is null ? "" : $"if a node has a copy, `orc volume failover {v.Name}` finds it; otherwise ")
             + "restore a backup with "
             + $"`orc volume restore {v.Name} FILE --node NODE`, or let them begin with an empty volume by `orc volume "
             + $"rm --force {v.Name}`"));
