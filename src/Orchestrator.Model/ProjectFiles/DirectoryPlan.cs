@@ -7,7 +7,7 @@ namespace Orchestrator.Model.ProjectFiles;
 /// <param name="sent">The entries that the cluster has put there.</param>
 /// <param name="contentOf">Returns the content of an entry on the disk, as in <see cref="ListedFile"/>.</param>
 /// <param name="entriesOf">Returns the paths of the entries in a directory on the disk.</param>
-/// <param name="mounted">The inner directories that services mount to write there.</param>
+/// <param name="mounted">The inner paths that services mount to write there.</param>
 public sealed class DirectoryPlan(
     IReadOnlyDictionary<string, ListedFile> sent, Func<string, string> contentOf,
     Func<string, IEnumerable<string>> entriesOf, IReadOnlyList<string> mounted)
@@ -16,8 +16,12 @@ public sealed class DirectoryPlan(
 
     private static readonly string[] s_journalEndings = ["-wal", ".wal", "-journal", ".journal"];
 
+    // A service can also mount a single file of the directory, and that file has not begun empty.
     private readonly List<string> _beganEmpty =
-        [.. mounted.Where(directory => !sent.Keys.Any(name => IsBelow(name, directory)))];
+    [
+        .. mounted.Where(path => sent.GetValueOrDefault(path) is null or { Content: Directory })
+            .Where(directory => !sent.Keys.Any(name => IsBelow(name, directory))),
+    ];
 
     /// <summary>Returns an entry that was sent and has another content now. Owners, modes and times do not count,
     /// because many images change them at each start.</summary>

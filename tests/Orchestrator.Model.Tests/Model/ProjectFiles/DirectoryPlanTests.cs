@@ -1,0 +1,18 @@
+using Orchestrator.Model;
+using Orchestrator.Model.ProjectFiles;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.ProjectFiles;
+
+public sealed class DirectoryPlanTests
+{
+    [Fact]
+    public void A_file_with_a_mount_of_its_own_gets_its_edits()
+    {
+        var sent = new Dictionary<string, ListedFile> { ["a"] = new ListedFile { Content = "1" } };
+        var offered = new Dictionary<string, ListedFile> { ["a"] = new ListedFile { Content = "2" } };
+        var plan = new DirectoryPlan(sent, name => sent[name].Content, _ => [], mounted: ["a"]);
+
+        Assert.Equal(["changed a"], plan.Describe(plan.Edits(offered, [""])));
+    }
+}
