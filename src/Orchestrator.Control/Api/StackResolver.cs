@@ -33,10 +33,11 @@ internal sealed class StackResolver(
         var contents = StackSecrets.Seal(spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart);
         warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
         warnings.AddRange(StandbyRules.Warnings(spec, state));
-        warnings.AddRange(ImportWarnings.Of(state, spec));
         var confinement = Confine(caller, state);
         var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
         confinement.Check(spec);
+        // A spec equals the stored one only when its mounts have their files.
+        warnings.AddRange(ImportWarnings.Of(state, spec));
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer);
     }
 
