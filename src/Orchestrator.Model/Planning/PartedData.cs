@@ -46,11 +46,19 @@ public static class PartedData
         where !user.OfSlot || spec.Mode == ServiceMode.Global || user.Slot <= Math.Max(1, spec.Replicas)
         select (user.Slot, volume.Name, copy);
 
-    private static string Parted(ServiceSpec spec, MountedData old, MountedData? next, string node) =>
-        next is null ? $"{Beginning(spec, old, $" on {node}")}; to keep the data, mount it again"
-        : $"{Beginning(spec, old, $" on {node}")}, because it now mounts {next.Describe()}; to keep the data, undo "
-            + $"this change, or copy it: `orc volume snapshot {old.Volume} -o data.tar --node {node}`, then `orc "
-            + $"volume restore {next.Volume} data.tar --node {node} --stop`";
+    private static string Parted(ServiceSpec spec, MountedData old, MountedData? next, string node)
+    {
+        var beginning = Beginning(spec, old, $" on {node}");
+        if (next is null)
+            return $"{beginning}; to keep the data, mount it again";
+        // A restore would replace a directory by its own part, or a part by the whole.
+        if (DataPaths.IsPath(old.Volume) && DataPaths.Overlap(old.Volume, next.Volume))
+            return $"{beginning} at the same place, because it now mounts {next.Describe()}; the files stay where "
+                + "they are, and the service sees them as before if you undo this change";
+        return $"{beginning}, because it now mounts {next.Describe()}; to keep the data, undo this change, or copy "
+            + $"it: `orc volume snapshot {old.Volume} -o data.tar --node {node}`, then `orc volume restore "
+            + $"{next.Volume} data.tar --node {node} --stop`";
+    }
 
     private static string Beginning(ServiceSpec spec, MountedData old, string where) =>
         $"service {spec.Name} will no longer see its data in {old.Describe()}{where}";

@@ -45,6 +45,19 @@ public sealed class PartedDataTests
         Assert.Empty(Apply(s_specs[after]()));
     }
 
+    [Theory]
+    [InlineData("/p/c", "/p/c/sub", false)]
+    [InlineData("/p/c/sub", "/p/c", false)]
+    [InlineData("/p/c", "/p/c2", true)]
+    public void No_restore_is_advised_between_a_directory_and_its_part(string before, string after, bool isAdvised)
+    {
+        Apply(Db(new MountSpec { Type = MountType.Bind, Source = before }));
+
+        var warning = Assert.Single(Apply(Db(new MountSpec { Type = MountType.Bind, Source = after })));
+
+        Assert.Equal(isAdvised, warning.Contains("orc volume restore", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_service_that_gets_a_named_volume_is_told_where_its_data_stays()
     {
