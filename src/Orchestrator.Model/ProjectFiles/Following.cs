@@ -111,14 +111,19 @@ public sealed class Following(
                 + "returns, unless a container has changed the files there";
     }
 
+    private string OtherCause(Node node, string changed) => OverlappingMounts.On(state, offer, node)
+        .FirstOrDefault(path => DataPaths.IsWithin($"{offer.Path}/{changed}", path)) is { } other
+        ? $", by a container or by an apply that mounted {other}" : "";
+
     private string WhyMissed(Node node) => FactsOf(node) switch
     {
         null when IsSilent(node) => $"node {node.Hostname} does not answer, so the edits in {offer.Path} may not have "
             + "arrived; `orc plan` shows it when the node is back",
-        null => $"{offer.Path} is data on {node.Hostname}, because its files are not those that were sent; "
+        null => OverlappingMounts.Explain(state, offer, node)
+            ?? $"{offer.Path} is data on {node.Hostname}, because its files are not those that were sent; "
             + Sending.Copy,
         { Changed.Length: > 0 } facts => $"{offer.Path} is data on {node.Hostname}, because {facts.Changed} was "
-            + $"changed there; {Sending.Copy}",
+            + $"changed there{OtherCause(node, facts.Changed)}; {Sending.Copy}",
         { Obstacle.Length: > 0 } facts => $"the edits in {offer.Path} have not arrived: {InTheWay(node, facts)}",
         _ => $"the edits in {offer.Path} have not arrived on {node.Hostname}; run `orc rollout restart` for the "
             + "service, while no other replica has these files open for writing",

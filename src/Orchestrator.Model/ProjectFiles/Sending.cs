@@ -32,6 +32,10 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     private bool IsDirectory => offer.Delivery == Delivery.WritableDirectory
         && (version is not null || Current?.Delivery != Delivery.WritableFile);
 
+    // A read-only copy says nothing about the way in which the directory on the disk began.
+    private bool IsMountedOnDisk => _mounts.Exists(mount =>
+        DataPaths.Of(mount) == offer.Path && mount.Files?.Delivery != Delivery.ReadOnlyDirectory);
+
     private bool IsOnSomeNode => _findings.Contains(NodePath.PathOwn);
 
     private bool IsOnAllNodes => _findings.Count > 0 && _findings.TrueForAll(path => path == NodePath.PathOwn);
@@ -53,7 +57,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     private SendingDecision DecideDirectory()
     {
         var follows = state.FormatLevel >= FormatLevel.Fourth;
-        if (IsFilled && Seed is null && _mounts.Exists(mount => DataPaths.Of(mount) == offer.Path))
+        if (IsFilled && Seed is null && IsMountedOnDisk)
             return With(null, version is null || IsOnSomeNode ? null : BeganEmpty(offer.Path));
         if (IsFilled && Seed is not null && !follows)
             return With(Seed, version is null || version == Seed.Version || IsOnSomeNode ? null : TooEarly);
@@ -64,10 +68,14 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
         if (version is null || IsOnSomeNode)
             return With(Offered ?? Seed);
         if (IsFilled)
-            return With(Offered, $"{offer.Path} has files on the cluster, which are replaced only if they were sent "
-                + "and no container has changed one");
+            return With(Offered, FindOverlap() ?? $"{offer.Path} has files on the cluster; edits and new files arrive "
+                + "only if these were sent for this path, and no container has changed one");
         return With(Offered) with { Edits = Seed is null ? FirstFiles() : [] };
     }
+
+    private string? FindOverlap() => state.Nodes.Values
+        .Where(node => answers.FindingOf(node, offer.Path) == NodePath.PathDelivered)
+        .Select(node => OverlappingMounts.Explain(state, offer, node)).FirstOrDefault(reason => reason is not null);
 
     private List<string> FirstFiles()
     {

@@ -30,7 +30,12 @@ public static class SentMounts
         var (old, now) = (Of(before).ToLookup(f => f.Path), Of(after).ToLookup(f => f.Path));
         return from path in old.Union(now).Select(files => files.Key).Distinct().Order(StringComparer.Ordinal)
                where !old[path].SequenceEqual(now[path])
-               let change = !old.Contains(path) ? "sent" : now.Contains(path) ? "changed" : "not sent"
+               let change = !old.Contains(path) ? Arrival(now[path].First())
+                   : now.Contains(path) ? "changed" : "not sent"
                select $"files of {path}: {change}";
     }
+
+    // Only a node knows whether it takes the files of a writable path, and a warning tells if it does not.
+    private static string Arrival(SentFiles files) =>
+        files.Delivery is Delivery.WritableDirectory or Delivery.WritableFile ? "offered to the nodes" : "sent";
 }

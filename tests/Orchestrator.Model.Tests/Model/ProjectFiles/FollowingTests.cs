@@ -20,16 +20,7 @@ public sealed class FollowingTests
 
     public FollowingTests()
     {
-        var web = Specs.Service("web").Bind(Config);
-        web.Container.Mounts[0].Files = new SentFiles { Path = Config, Delivery = _offer.Delivery, Version = "v1" };
-        var put = Specs.Put(Specs.Stack("shop", web));
-        put.PutStack.Secrets.Add(new Secret
-        {
-            Kind = SecretKind.ProjectFiles, Stack = "shop", Name = Config, Version = "v1", KeyId = "key",
-            Sealed = Google.Protobuf.ByteString.CopyFromUtf8("sealed"),
-        });
-        _nodes.Cluster.Do(put);
-        _nodes.Cluster.Settle();
+        Mount(Config, Delivery.WritableDirectory, "v1");
         _node = _nodes.NodeOf("web");
     }
 
@@ -104,6 +95,60 @@ public sealed class FollowingTests
         Say(new DirectoryFacts { Version = "v0", Changed = changed, EditCount = 1 });
 
         Assert.Contains(reason, Decide("v1").Missed[$"{Config} on {_node}"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_directory_follows_again_after_a_time_as_a_read_only_copy()
+    {
+        Mount(Config, Delivery.ReadOnlyDirectory, "v2");
+        Say(new DirectoryFacts { Version = "v1", Edits = { "changed a.conf" }, EditCount = 1 });
+
+        var decision = Decide("v2");
+
+        Assert.Equal(("v2", Delivery.WritableDirectory), (decision.Files?.Version, decision.Files?.Delivery));
+        Assert.Equal(["changed a.conf"], decision.Edits);
+        Assert.Empty(decision.Warnings);
+    }
+
+    [Theory]
+    [InlineData("/p/config/sub")]
+    [InlineData("/p")]
+    public void A_narrower_or_wider_mount_is_told_which_files_it_keeps(string path)
+    {
+        var reason = $"{path} keeps the files that {_node} has from a mount of {Config}; the files of this machine";
+        (_offer.Path, _offer.Sources[0]) = (path, path);
+        _nodes.Say(_node, path, NodePath.PathDelivered, new PathFacts());
+
+        Assert.Contains(reason, Assert.Single(Decide("v2").Warnings), StringComparison.Ordinal);
+        Mount(path, Delivery.WritableDirectory, "v2");
+        Assert.Contains(reason, Assert.Single(Decide("v3").Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("sub/s", true)]
+    [InlineData("a.conf", false)]
+    public void A_change_may_come_from_an_apply_that_mounted_a_part(string changed, bool isInPart)
+    {
+        Mount($"{Config}/sub", Delivery.WritableDirectory, "v2");
+        Say(new DirectoryFacts { Version = "v1", Changed = changed });
+
+        var warning = Assert.Single(Decide("v3").Warnings);
+
+        Assert.Equal(isInPart, warning.Contains($"an apply that mounted {Config}/sub", StringComparison.Ordinal));
+    }
+
+    private void Mount(string path, Delivery delivery, string version)
+    {
+        var web = Specs.Service("web").Bind(path, readOnly: delivery == Delivery.ReadOnlyDirectory);
+        web.Container.Mounts[0].Files = new SentFiles { Path = path, Delivery = delivery, Version = version };
+        var put = Specs.Put(Specs.Stack("shop", web));
+        put.PutStack.Secrets.Add(new Secret
+        {
+            Kind = SecretKind.ProjectFiles, Stack = "shop", Name = path, Version = version, KeyId = "key",
+            Sealed = Google.Protobuf.ByteString.CopyFromUtf8("sealed"),
+        });
+        _nodes.Cluster.Do(put);
+        _nodes.Cluster.Settle();
     }
 
     private void Say(DirectoryFacts? facts) =>
