@@ -157,15 +157,20 @@ public sealed partial class VolumeStore
     private string? FindArrived(string name, string arrival) =>
         new[] { Aside(arrival, Arrived), Aside(name, Arrived) }.FirstOrDefault(d => Directory.Exists(d) && VolumeInfo.Load(d).Arrival == arrival);
 
+    private string ExplainMissing(string name) => Find(name) is not null && !IsPooled(name)
+        ? $"the files of volume {name} on this machine are not those that the cluster knows, perhaps because the disk "
+            + $"was rolled back; restore a backup with `orc volume restore {name}`, or continue with these files by "
+            + $"`orc volume keep {name}`"
+        : $"the data of volume {name} should be on this machine, but it is missing, perhaps because the disk was "
+            + $"replaced; restore a backup with `orc volume restore {name}`, or give up the data with `orc volume "
+            + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead";
+
     private void Receive(string name, string arrival)
     {
         if (Find(name) is { } known && (arrival.Length == 0 || known.Arrival == arrival))
             return;
         if (arrival.Length == 0 || (FindArrived(name, arrival) ?? Promote(name, arrival)) is not { } arrived)
-            throw new ContainerException(
-                $"the data of volume {name} should be on this machine, but it is missing, perhaps because the disk was "
-                + $"replaced; restore a backup with `orc volume restore {name}`, or give up the data with `orc volume "
-                + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead");
+            throw new ContainerException(ExplainMissing(name));
         if (EpochIn(arrival) is null)
             KeepAs(PoolSnapshot.Replaced, name);
         else if (!IsPooled(name) || !Directory.Exists(PathOf(name))

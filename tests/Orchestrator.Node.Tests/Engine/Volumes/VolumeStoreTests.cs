@@ -31,6 +31,16 @@ public sealed class VolumeStoreTests : IDisposable
     }
 
     [Fact]
+    public void Files_from_before_an_arrival_are_not_called_missing()
+    {
+        Ensure("old");
+
+        var refusal = Assert.Throws<ContainerException>(() => _store.Settle("old", "a1"));
+
+        Assert.EndsWith("`orc volume keep old`", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_volume_arrives_as_it_was_and_takes_its_place_only_when_it_is_said_to_be_the_one()
     {
         var source = Ensure("from");
