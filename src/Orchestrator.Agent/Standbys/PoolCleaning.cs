@@ -42,8 +42,10 @@ internal sealed class PoolCleaning(StandbyParts parts)
     /// </param>
     public void MakeRoom(StandbyOrders orders, IReadOnlyList<OwnedGroup> owned, long wantedBytes)
     {
-        var (freeBytes, reserveBytes) = (Snapshots.SettledFreeBytes, parts.Volumes.Pool.ReserveBytes);
-        var isTight = freeBytes < reserveBytes + Math.Max(reserveBytes, wantedBytes + wantedBytes / 8);
+        var reserveBytes = parts.Volumes.Pool.ReserveBytes;
+        var neededBytes = reserveBytes + Math.Max(reserveBytes, wantedBytes + wantedBytes / 8);
+        var freeBytes = Snapshots.ConfirmFreeBytes(neededBytes);
+        var isTight = freeBytes < neededBytes;
         if (!isTight && !IsOverBudget(freeBytes - parts.Volumes.Pool.FreeBytes))
             return;
         HashSet<string> bases = [.. owned.SelectMany(group => group.Bases)];

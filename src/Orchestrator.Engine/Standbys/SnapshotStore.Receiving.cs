@@ -5,6 +5,8 @@ namespace Orchestrator.Engine.Standbys;
 // This part of SnapshotStore receives snapshots from other nodes.
 public sealed partial class SnapshotStore
 {
+    private const int ReadingsMost = 20, ReadingMs = 50;
+
     private static readonly TimeSpan s_freeing = TimeSpan.FromSeconds(30);
 
     private readonly List<long> _freeBeforeReceiving = [];
@@ -17,6 +19,21 @@ public sealed partial class SnapshotStore
             lock (_lock)
                 return _freeBeforeReceiving.Append(pool.FreeBytes).Max();
         }
+    }
+
+    /// <summary>Returns <see cref="SettledFreeBytes"/>, and reads it again if a shortage may be false. After a
+    /// deletion, btrfs reports too little room for a moment, and that must cost no further snapshot.</summary>
+    public long ConfirmFreeBytes(long neededBytes)
+    {
+        var freeBytes = SettledFreeBytes;
+        for (var readings = 1; readings < ReadingsMost; readings++)
+        {
+            if (freeBytes >= neededBytes || pool.UnusedBytes < neededBytes)
+                break;
+            Thread.Sleep(ReadingMs);
+            freeBytes = Math.Max(freeBytes, SettledFreeBytes);
+        }
+        return freeBytes;
     }
 
     /// <summary>Receives a snapshot, which is on the disk afterwards. A failure leaves nothing behind.</summary>

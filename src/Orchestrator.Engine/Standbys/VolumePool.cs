@@ -28,6 +28,10 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
 
     public long FreeBytes => (long)FileSystem.Space(directory).AvailableBytes;
 
+    /// <summary>Unlike <see cref="FreeBytes"/>, this includes room that btrfs is rearranging, or that only its own
+    /// structures can use.</summary>
+    public long UnusedBytes => (long)FileSystem.Space(directory).FreeBytes;
+
     /// <summary>The room that the content takes from the machine's disk. It is 0 if the size is given.</summary>
     public long TakenBytes => fixedBytes == 0 && _file.Exists ? TotalBytes - FreeBytes : 0;
 
