@@ -47,6 +47,7 @@ public sealed partial class SnapshotStore
         using var pin = Pin(snapshot);
         pool.EnsureSubvolume(directory);
         VolumePool.DeleteSubvolume(path);
+        pool.CheckRoom();
         using var counted = CountAsUnfinished();
         await File.WriteAllBytesAsync(path + Partial, [], cancellation);
         try
