@@ -37,7 +37,7 @@ internal sealed class FileTurns(Func<IReadOnlyList<ReplicaRunner>> all, TimeProv
                 report(told = words);
             // If the servers want both replicas to run, the older one does not end by itself, and the next one would
             // wait for ever. So stop the older one.
-            if (time.GetElapsedTime(since) >= Patience)
+            if (time.GetElapsedTime(since) >= Patience && !next.Assignment.ServiceRemoved)
                 found.Before.StopForSuccessor();
             await Task.Delay(s_pause, time, cancellationToken);
         }
@@ -48,8 +48,13 @@ internal sealed class FileTurns(Func<IReadOnlyList<ReplicaRunner>> all, TimeProv
         lock (_lock)
         {
             foreach (var other in all())
-                if ((SoleUse.Clash(next.Assignment, other.Assignment, other.IsForgotten) ?? next.SharedWith(other)) is { } file && other.MayWrite)
+            {
+                // The table changes these two assignments in the opposite order.
+                var before = other.Assignment;
+                var file = SoleUse.Clash(next.Assignment, before, other.IsForgotten) ?? next.SharedWith(other);
+                if (file is not null && other.MayWrite)
                     return (other, file);
+            }
             next.Begin();
             return null;
         }

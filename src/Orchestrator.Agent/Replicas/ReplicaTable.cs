@@ -41,7 +41,8 @@ internal sealed class ReplicaTable
     {
         lock (_lock)
         {
-            foreach (var assignment in assignments.Put)
+            // A waiting replica must learn that its service is removed before the one in its way loses that mark.
+            foreach (var assignment in assignments.Put.OrderByDescending(each => each.ServiceRemoved))
                 Put(assignment);
             foreach (var id in NoLongerAssigned(assignments, _runners.Keys))
                 _runners[id].Remove(wasGivenUp: assignments.Whole);

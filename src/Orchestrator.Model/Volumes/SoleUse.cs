@@ -27,7 +27,9 @@ public static class SoleUse
     /// have had the same slot, so <paramref name="next"/> must not write to its files at the same time.</param>
     public static string? Clash(Assignment next, Assignment before, bool isForgotten = false)
     {
-        var isSuccessor = isForgotten || before.ServiceRemoved || (next.ServiceId == before.ServiceId && next.Slot == before.Slot);
+        // The replica of a removed service can be the one that starts, if it had to wait until after the rename.
+        var isSuccessor = isForgotten || before.ServiceRemoved || next.ServiceRemoved
+            || (next.ServiceId == before.ServiceId && next.Slot == before.Slot);
         return next.ReplicaId == before.ReplicaId || (next.Spec.VolumeOverlap && before.Spec.VolumeOverlap) || !isSuccessor
             ? null
             : Files(next).FirstOrDefault(file => Files(before).Any(other => DataPaths.Overlap(file, other)));

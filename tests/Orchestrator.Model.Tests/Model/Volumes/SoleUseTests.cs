@@ -69,6 +69,16 @@ public sealed class SoleUseTests
     }
 
     [Fact]
+    public void A_replica_of_a_removed_service_does_not_start_beside_its_successor()
+    {
+        var spec = Specs.Service("db").Mount("data");
+        var removed = Replica("old", spec);
+        removed.ServiceRemoved = true;
+
+        Assert.Equal("shop_data", SoleUse.Clash(removed, Replica("new", spec, service: "shop/database")));
+    }
+
+    [Fact]
     public void Whatever_follows_a_removed_service_on_its_volume_waits_for_it()
     {
         var spec = Specs.Service("db").Mount("data");
