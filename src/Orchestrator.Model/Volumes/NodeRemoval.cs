@@ -18,8 +18,15 @@ public static class NodeRemoval
 
     /// <summary>Returns the reason why the node must stay unless the user insists, or null if there is none. The
     /// operations check the volumes that the node has itself.</summary>
-    public static string? Obstacle(ClusterState state, Node node) =>
-        LastCopies(state, node.Id).FirstOrDefault()?.ToString();
+    public static string? Obstacle(ClusterState state, Node node)
+    {
+        if (LastCopies(state, node.Id).ToList() is not [var first, .. var rest])
+            return null;
+        // A user who insists after this refusal sees no other one, so it names all that the node takes along.
+        var own = Kept(state, node, force: true).Where(volume => !volume.On(node.Id)!.LeftBehind);
+        var others = rest.Select(obstacle => obstacle.Volume).Union(own.Select(volume => volume.Name)).ToList();
+        return others.Count == 0 ? $"{first}" : $"{first}; the node also has data of {string.Join(", ", others)}";
+    }
 
     /// <summary>Returns the volumes of which the node has only a copy or old files, which may be the last good ones.
     /// </summary>

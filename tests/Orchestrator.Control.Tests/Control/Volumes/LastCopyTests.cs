@@ -87,7 +87,9 @@ public sealed class LastCopyTests
         await LeaveAsync(force: false);
         await cluster.LoseOwnerAsync();
 
-        Assert.EndsWith("`orc volume failover shop_data`", await RefusalAsync(() => LeaveAsync(force: false)));
+        Assert.EndsWith(
+            "`orc volume failover shop_data`; the node also has data of shop_log",
+            await RefusalAsync(() => LeaveAsync(force: false)));
         var replicas =
             await cluster.Api.ListReplicasAsync(new ListReplicasRequest { Node = "b" }, cancellationToken: Stop);
         Assert.Equal(2, replicas.LastCopies.Count);

@@ -59,6 +59,8 @@ public sealed class HandoverCopyTests
 
         Assert.Equal((0, 0), (_story.OrdersOf("a").Retired.Count, _story.OrdersOf("a").Spare.Count));
         var state = _story.Cluster.State;
-        Assert.EndsWith("`orc volume failover shop_data`", NodeRemoval.Obstacle(state, state.Nodes["a"]));
+        Assert.EndsWith(
+            "`orc volume failover shop_data`; the node also has data of shop_log",
+            NodeRemoval.Obstacle(state, state.Nodes["a"]));
     }
 }

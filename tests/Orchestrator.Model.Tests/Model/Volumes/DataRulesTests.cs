@@ -40,6 +40,21 @@ public sealed class DataRulesTests
     }
 
     [Fact]
+    public void The_refusal_to_remove_a_node_names_all_its_data()
+    {
+        var cluster = Start(Specs.Service("db").Mount("data").Mount("log"));
+        cluster.Move("b");
+        var cache = Specs.Service("cache").Mount("own").With(service => service.Constraints.Add("node.hostname==a"));
+        cluster.Apply(Specs.Service("db").Mount("data").Mount("log"), cache);
+        cluster.Settle();
+        cluster.PowerOff("b");
+
+        var refusal = NodeRemoval.Obstacle(cluster.State, cluster.State.Nodes["a"]);
+
+        Assert.EndsWith("; the node also has data of shop_log, shop_own", refusal);
+    }
+
+    [Fact]
     public void The_loss_of_another_slot_does_not_keep_old_files()
     {
         _cluster.Move("b");
