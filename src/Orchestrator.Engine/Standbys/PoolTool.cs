@@ -6,6 +6,7 @@ namespace Orchestrator.Engine.Standbys;
 internal sealed class PoolTool : IDisposable
 {
     private const int ErrorMost = 200;
+    private const string Aftermath = "ERROR: failed to read stream from kernel";
     private static readonly string[] s_places = ["/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
     private readonly Process _process;
@@ -71,9 +72,13 @@ internal sealed class PoolTool : IDisposable
         using var errors = _process.StandardError;
         var last = "";
         while (await errors.ReadLineAsync() is { } line)
-            last = line.Length == 0 ? last : Shorten(line);
+            last = line.Length == 0 || (last.Length > 0 && IsAftermath(line)) ? last : Shorten(line);
         return last;
     }
+
+    // A second thread of btrfs send can complain after the real error, and the exit can cut its line off.
+    private static bool IsAftermath(string line) =>
+        line.StartsWith(Aftermath, StringComparison.Ordinal) || Aftermath.StartsWith(line, StringComparison.Ordinal);
 
     // The cause comes after the path, which can be very long.
     private static string Shorten(string line) =>
