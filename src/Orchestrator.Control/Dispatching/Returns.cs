@@ -78,12 +78,20 @@ internal static class Returns
             .. holdings.Volumes.Where(v => !DataPaths.IsPath(v.Name) || state.FormatLevel >= FormatLevel.Third)
                 .Chunk(PartVolumes).Select(
                     v => new Operation { AdoptVolumes = new() { NodeId = register.NodeId, Volumes = { v } } }),
+            .. Missing(register.NodeId, holdings, state),
             .. holdings.Replicas.Where(r => IsNew(state, r)).Select(r => Adopt(register.NodeId, r, holdings.Networks)),
             .. Copies(register.NodeId, holdings.Manifests.ToHashSet(StringComparer.Ordinal), state),
             .. usual.Where(o => o.SetNodeStatus is not null),
             new Operation { EndReturn = new() { NodeId = register.NodeId } },
         ];
     }
+
+    // A volume with a standby may have moved away after the backup, so no message may offer its files on this node.
+    private static IEnumerable<Operation> Missing(string nodeId, Holdings holdings, ClusterState state) =>
+        state.Volumes.Values.Where(volume => volume.On(nodeId) is { Filled: true, LeftBehind: false })
+            .Select(volume => volume.Name).Except(holdings.Volumes.Select(held => held.Name))
+            .Where(name => !DataPaths.IsPath(name)).Chunk(PartVolumes)
+            .Select(part => new Operation { AdoptVolumes = new AdoptVolumes { NodeId = nodeId, Missing = { part } } });
 
     // Copies of images in the cluster's registry may have moved to other machines after the backup. So the record is
     // corrected for each machine. Otherwise a machine would delete images that no other one has.

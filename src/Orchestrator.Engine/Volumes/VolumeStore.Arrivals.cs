@@ -163,7 +163,8 @@ public sealed partial class VolumeStore
             + $"`orc volume keep {name}`"
         : $"the data of volume {name} should be on this machine, but it is missing, perhaps because the disk was "
             + $"replaced; restore a backup with `orc volume restore {name}`, or give up the data with `orc volume "
-            + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead";
+            + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead"
+            + (Snapshots.List(name) is [] ? "" : $", or `orc volume restore {name} --at 0s` for its newest snapshot");
 
     private void Receive(string name, string arrival)
     {

@@ -16,6 +16,16 @@ internal static class AdoptedVolumes
                 AdoptedGenerations.Put(draft, adopt.NodeId, held);
             else
                 Put(draft, adopt.NodeId, held);
+        foreach (var name in adopt.Missing)
+            NoteMissing(draft, name, adopt.NodeId, true);
+        foreach (var held in adopt.Volumes)
+            NoteMissing(draft, held.Name, adopt.NodeId, false);
+    }
+
+    private static void NoteMissing(Draft draft, string name, string nodeId, bool isMissing)
+    {
+        if (draft.Level >= FormatLevel.Fourth && draft.Volume(name)?.On(nodeId)?.IsMissing == !isMissing)
+            draft.Edit(name).On(nodeId)!.IsMissing = isMissing;
     }
 
     // Agents of earlier releases keep no identities, so only the arrival tells that files are newer than the backup.

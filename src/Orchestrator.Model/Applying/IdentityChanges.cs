@@ -33,7 +33,7 @@ internal static class IdentityChanges
     {
         if (draft.Level < FormatLevel.Fourth)
             return;
-        copy.RestoreId = draft.Cluster?.RestoreId ?? "";
+        (copy.RestoreId, copy.IsMissing) = (draft.Cluster?.RestoreId ?? "", false);
         copy.Identity = earlier.OfType<DataIdentity>().ToList() is [_, ..] known
             ? DataIdentities.Next(OriginOf(draft, copy), known) : null;
     }

@@ -12,6 +12,9 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
     /// <summary>True if the volume has a standby, with which it can continue.</summary>
     public bool CanFailOver { get; init; }
 
+    /// <summary>True if the node no longer has the files, so that only their snapshots are left.</summary>
+    public bool IsMissing { get; init; }
+
     /// <summary>True if the obstacle stays until a user has chosen a copy.</summary>
     public bool NeedsDecision =>
         Kind is DataObstacleKind.Rival or DataObstacleKind.Unconfirmed or DataObstacleKind.Behind;
@@ -21,6 +24,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
         DataObstacleKind.Outdated => $"{Node} has only old files of volume {Volume}",
         DataObstacleKind.Rival => $"volume {Volume} has a copy on {Node} and another on {Named}, and each may have "
             + "writes that the other lacks",
+        DataObstacleKind.Unconfirmed when IsMissing => $"volume {Volume} is no longer on {Node}, because the cluster "
+            + $"was restored, and it may have moved to {Named}, which has not returned",
         DataObstacleKind.Unconfirmed => $"volume {Volume} on {Node} may be outdated, because the cluster was restored, "
             + $"and a newer copy may be on {Named}, which has not returned",
         DataObstacleKind.Uncompared => $"volume {Volume} on {Node} is being compared with its standby",
@@ -35,6 +40,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
     public string Remedy => Kind switch
     {
         DataObstacleKind.Rival => $"choose one with {Keep(Node)} or {Keep(Others[0])}",
+        DataObstacleKind.Unconfirmed when IsMissing =>
+            $"start {Named}, or continue with the newest snapshot by `orc volume restore {Volume} --at 0s`",
         DataObstacleKind.Unconfirmed => $"start {Named}, or continue with these files by {Keep(Node)}",
         DataObstacleKind.Behind => $"{Failover} continues with the newer copy, and {Keep(Node)} with the older files; "
             + $"the failover needs {Named} to be up",

@@ -16,7 +16,10 @@ public static class DataRules
         if (copy.Identity is null)
             return null;
         if (Awaited(state, copy) is [_, ..] awaited)
-            return Obstacle(DataObstacleKind.Unconfirmed, awaited.Select(node => node.Hostname));
+            return Obstacle(DataObstacleKind.Unconfirmed, awaited.Select(node => node.Hostname)) with
+            {
+                IsMissing = copy.IsMissing,
+            };
         if (copy.Standby is not { } standby || standby.Arrival != copy.Arrival)
             return null;
         if (standby.Comparison is { IsBehind: true })

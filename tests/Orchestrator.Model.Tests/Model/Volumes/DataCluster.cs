@@ -106,8 +106,10 @@ internal static class DataCluster
     /// <summary>Lets a node return to a restored cluster, with its files and perhaps its replicas of that state.
     /// </summary>
     public static void ReturnFrom(
-        this FakeCluster cluster, ClusterState state, string node, bool runs = false, bool hasIdentities = true)
+        this FakeCluster cluster, ClusterState state, string node, bool runs = false, bool hasIdentities = true,
+        string? lacks = null)
     {
+        var files = state.FilesOn(node).Where(volume => volume.Name != lacks);
         var running = state.ReplicasOn(node).All.Values.Where(replica => runs && replica.IsLive()).ToList();
         var register = new Register
         {
@@ -117,7 +119,7 @@ internal static class DataCluster
         var holdings = new Holdings
         {
             NodeNumber = state.Nodes[node].Number,
-            Volumes = { state.FilesOn(node).Select(v => hasIdentities ? v : new StoredVolume(v) { Identity = null }) },
+            Volumes = { files.Select(v => hasIdentities ? v : new StoredVolume(v) { Identity = null }) },
             Replicas =
             {
                 running.Select(r => new FoundReplica

@@ -43,6 +43,23 @@ public sealed class WaitingDataTests
     }
 
     [Fact]
+    public void A_restored_cluster_offers_a_snapshot_if_the_files_have_left_their_node()
+    {
+        var cluster = new StandbyStory().Cluster;
+        var backup = cluster.State;
+        cluster.RestoreAlone(backup);
+
+        cluster.ReturnFrom(backup, "a", lacks: Data);
+
+        Assert.EndsWith($"by `orc volume restore {Data} --at 0s`", cluster.WhyNotStart("a")?.Remedy);
+        var log = DataRules.WhyNotStart(cluster.State, cluster.State.Volumes[Log], cluster.Copy("a", Log));
+        Assert.EndsWith($"by `orc volume keep {Log} --node a`", log?.Remedy);
+        cluster.Do(new Operation { HoldVolume = new HoldVolume { Name = Data, NodeId = "a", Reason = "is restored" } });
+        cluster.Do(new Operation { PutVolume = new PutVolume { Name = Data, NodeId = "a", Arrival = "snapshot" } });
+        Assert.False(cluster.Copy("a").IsMissing);
+    }
+
+    [Fact]
     public void Volumes_of_one_service_on_two_nodes_name_the_move_that_unites_them()
     {
         var cluster = Start(Specs.Service("db").Mount("data").Mount("log"));
