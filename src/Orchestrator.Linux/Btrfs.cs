@@ -106,7 +106,7 @@ public static unsafe class Btrfs
 
     private static byte[] Arguments() => new byte[ArgumentBytes];
 
-    // One call returns the ids of the subvolume and of its directory, and the other takes them in the opposite order.
+    // The kernel lists the id of a subvolume before that of its directory, but this call takes the directory first.
     private static string PathOf(string parent, byte[] ids)
     {
         var arguments = Arguments();

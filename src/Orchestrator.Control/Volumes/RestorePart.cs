@@ -2,7 +2,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Volumes;
 
-/// <summary>One of the volumes that go back together.</summary>
+/// <summary>A volume that is restored together with the others of its group.</summary>
 /// <param name="Read">Names a snapshot or replaced files.</param>
 /// <param name="Source">The node that has them.</param>
 /// <param name="Place">The volume and the node that get them.</param>

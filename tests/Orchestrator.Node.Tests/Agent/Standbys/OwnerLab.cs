@@ -11,7 +11,7 @@ using Orchestrator.Transport;
 
 namespace Orchestrator.Tests.Agent.Standbys;
 
-/// <summary>One run of an agent that owns the volume "data" in a real pool. The test is its standby.</summary>
+/// <summary>Runs the owner of the volume "data" in a real pool. The test acts as its standby.</summary>
 internal sealed class OwnerLab : IAsyncDisposable
 {
     private static readonly CertificateAuthority s_authority = CertificateAuthority.Create("c");
