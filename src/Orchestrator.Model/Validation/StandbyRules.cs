@@ -90,9 +90,19 @@ public static class StandbyRules
         [] => state.Nodes.IsEmpty || state.Nodes.Values.Any(node => node.Description.KeepsStandbys) ? null
             : string.Join("; ", state.Nodes.Values.Select(Obstacle).Take(NamedMost)),
         [_] => null,
-        _ => $"volume {volume} has different files on several nodes, so it cannot have a standby; remove all but one "
-            + $"with `orc volume rm --force --node NODE {volume}`",
+        var copies => SeveralCopiesError(state, state.Volumes[volume], copies),
     };
+
+    private static string? SeveralCopiesError(ClusterState state, Volume volume, List<VolumeCopy> copies)
+    {
+        if (copies.Exists(copy => copy.Standby is not null && (copy.Users.Count > 0 || volume.RivalsOf(copy).Any())))
+            return null;
+        var rival = copies.Select(copy => DataRules.WhyNotStart(state, volume, copy))
+            .FirstOrDefault(obstacle => obstacle?.Kind == DataObstacleKind.Rival);
+        return rival?.ToString() ?? $"volume {volume.Name} has different files on several nodes, so it cannot have a "
+            + "standby; `orc volume ls` shows which ones are used, and `orc volume rm --force --node NODE "
+            + $"{volume.Name}` removes the others";
+    }
 
     private static List<VolumeCopy> Used(ClusterState state, string volume) =>
         [.. state.Volumes.GetValueOrDefault(volume)?.Copies.Where(c => c is { LeftBehind: false, Filled: true }) ?? []];

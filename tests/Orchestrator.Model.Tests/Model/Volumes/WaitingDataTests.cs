@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Validation;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Model.Standbys;
 using Xunit;
@@ -57,6 +58,26 @@ public sealed class WaitingDataTests
         cluster.Do(new Operation { HoldVolume = new HoldVolume { Name = Data, NodeId = "a", Reason = "is restored" } });
         cluster.Do(new Operation { PutVolume = new PutVolume { Name = Data, NodeId = "a", Arrival = "snapshot" } });
         Assert.False(cluster.Copy("a").IsMissing);
+    }
+
+    [Fact]
+    public void A_rival_copy_blocks_no_update_of_a_service_with_a_standby()
+    {
+        var cluster = new StandbyStory().Cluster;
+        cluster.AddRival("c");
+
+        Assert.Empty(StandbyRules.Errors(cluster.State.Stacks["shop"].Spec, cluster.State));
+    }
+
+    [Fact]
+    public void A_volume_with_a_rival_gets_a_standby_after_a_choice_that_deletes_nothing()
+    {
+        var cluster = Start();
+        cluster.AddRival("c");
+
+        var errors = StandbyRules.Errors(new StackSpec { Name = "shop", Services = { WithStandby() } }, cluster.State);
+
+        Assert.EndsWith($"or `orc volume keep {Data} --node c`", Assert.Single(errors));
     }
 
     [Fact]
