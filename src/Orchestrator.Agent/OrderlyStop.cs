@@ -5,6 +5,7 @@ using Orchestrator.Agent.Session;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent;
 

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.IO.Hashing;
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Backups;
 

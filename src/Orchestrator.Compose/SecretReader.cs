@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
 
 namespace Orchestrator.Compose;
 

@@ -2,7 +2,7 @@ using Orchestrator.Compose.Builds;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose;
 

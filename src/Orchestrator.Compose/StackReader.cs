@@ -2,8 +2,7 @@ using System.Text.RegularExpressions;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose;
 

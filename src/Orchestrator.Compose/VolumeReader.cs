@@ -2,7 +2,6 @@ using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
 using Orchestrator.Model.Templating;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Compose;
 

@@ -7,7 +7,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Audit;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control;

@@ -7,8 +7,8 @@ using Orchestrator.Agent;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Http.Serving;
-using Orchestrator.Model.Scheduling;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 using Orchestrator.Transport;
 

@@ -4,7 +4,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Examining;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Setup;
 using Orchestrator.Transport;
 using Orchestrator.Upgrading;

@@ -1,6 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Display;
 

@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Trust;
 
 namespace Orchestrator.Http;
 

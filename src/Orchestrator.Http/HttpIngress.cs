@@ -13,7 +13,7 @@ using Orchestrator.Http.Options;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Http;
 

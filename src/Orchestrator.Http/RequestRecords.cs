@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Orchestrator.Http.Http1;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
 using Prometheus;
 
 namespace Orchestrator.Http;

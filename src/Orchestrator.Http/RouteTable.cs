@@ -1,7 +1,7 @@
 using System.Net;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Http;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
 
 namespace Orchestrator.Local;
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Local;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.ResponseCompression;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 using Orchestrator.Web.HttpApi;
 using IPNetwork = System.Net.IPNetwork;

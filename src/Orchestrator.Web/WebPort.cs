@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Web;

@@ -4,10 +4,11 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Simulation;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Bench.Scale;
 

@@ -4,7 +4,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Local;
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Docker;
 

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Endpoints;
 

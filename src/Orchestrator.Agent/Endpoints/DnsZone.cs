@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using Orchestrator.Model;
-using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Endpoints;
 

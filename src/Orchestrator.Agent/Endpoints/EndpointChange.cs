@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
 
 namespace Orchestrator.Agent.Endpoints;
 

@@ -3,7 +3,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
 
 namespace Orchestrator.Agent.Endpoints;
 

@@ -1,7 +1,8 @@
 using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Endpoints;
 

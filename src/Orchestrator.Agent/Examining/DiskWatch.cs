@@ -3,7 +3,7 @@ using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Examining;

@@ -12,7 +12,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Agent.Examining;
 
 /// <summary>
-/// Gathers the facts for <see cref="Model.Examining.MachineChecks"/>. It tries out features of the kernel and undoes
+/// Gathers the facts for <see cref="Model.Doctor.MachineChecks"/>. It tries out features of the kernel and undoes
 /// each trial, so the machine stays as it was.
 /// </summary>
 /// <param name="dataDirectory">The data directory of the agent that runs here or will run here.</param>
@@ -136,7 +136,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         try
         {
             using var nftables = new Nftables();
-            return [.. Model.Examining.FirewallReading.Drops(nftables.Run("list ruleset")), .. LegacyDrops()];
+            return [.. Model.Doctor.FirewallReading.Drops(nftables.Run("list ruleset")), .. LegacyDrops()];
         }
         catch (NftablesException)
         {
@@ -152,7 +152,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         try
         {
             using var program = System.Diagnostics.Process.Start(new System.Diagnostics.ProcessStartInfo("iptables-legacy", "-S") { RedirectStandardOutput = true })!;
-            return Model.Examining.LegacyRules.Drops(program.StandardOutput.ReadToEnd());
+            return Model.Doctor.LegacyRules.Drops(program.StandardOutput.ReadToEnd());
         }
         catch (System.ComponentModel.Win32Exception)
         {

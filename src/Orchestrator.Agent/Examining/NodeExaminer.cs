@@ -1,6 +1,6 @@
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Examining;

@@ -5,7 +5,7 @@ using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Http;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Networking;
 

@@ -5,7 +5,7 @@ using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
 
 namespace Orchestrator.Agent.Networking;
 

@@ -3,8 +3,8 @@ using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Http;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Agent.Networking;
 

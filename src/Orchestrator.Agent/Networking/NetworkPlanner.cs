@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Specs;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Networking;

@@ -1,8 +1,8 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Agent.ProjectFiles;

@@ -6,7 +6,7 @@ using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Agent.ProjectFiles;

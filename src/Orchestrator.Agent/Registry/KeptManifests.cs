@@ -55,7 +55,7 @@ internal sealed class KeptManifests
         get
         {
             lock (_lock)
-                return [.. _all.Where(m => m.Value.MediaType == Model.Copying.MadeImages.MediaType).Select(m => m.Key)];
+                return [.. _all.Where(m => m.Value.MediaType == Model.Images.MadeImages.MediaType).Select(m => m.Key)];
         }
     }
 

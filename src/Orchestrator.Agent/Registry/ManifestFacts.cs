@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Model;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
 using Digest = Orchestrator.Oci.Digest;

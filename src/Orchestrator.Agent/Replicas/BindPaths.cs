@@ -4,7 +4,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Replicas;
 

@@ -5,7 +5,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Local;
 using Orchestrator.Model;
-using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 

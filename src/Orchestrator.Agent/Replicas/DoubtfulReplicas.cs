@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Replicas;
 

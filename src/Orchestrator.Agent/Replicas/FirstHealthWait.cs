@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Replicas;
 

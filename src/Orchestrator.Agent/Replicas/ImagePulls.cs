@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Session;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
 
 namespace Orchestrator.Agent.Replicas;
 

@@ -1,6 +1,5 @@
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
 
 namespace Orchestrator.Agent.Replicas;
 

@@ -3,6 +3,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Replicas;

@@ -13,7 +13,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
-using Orchestrator.Model.Sidecars;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Runtime;
 using Digest = Orchestrator.Oci.Digest;

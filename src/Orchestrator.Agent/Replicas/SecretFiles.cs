@@ -3,7 +3,7 @@ using Grpc.Core;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Agent.Replicas;

@@ -1,6 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
-using Orchestrator.Model.Sidecars;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Replicas;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
-using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Session;

@@ -9,7 +9,7 @@ using Orchestrator.Engine.Copying;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Session;
 

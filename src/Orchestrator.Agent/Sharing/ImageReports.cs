@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Engine.Images;
 using Orchestrator.Model;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
 using Orchestrator.Oci.Content;
 
 namespace Orchestrator.Agent.Sharing;

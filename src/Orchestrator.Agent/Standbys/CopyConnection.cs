@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Standbys;

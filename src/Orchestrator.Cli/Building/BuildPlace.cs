@@ -2,7 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
+using Orchestrator.Model.Images;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Cli.Building;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 

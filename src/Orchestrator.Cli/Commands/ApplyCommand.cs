@@ -4,7 +4,7 @@ using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Commands;
 

@@ -4,6 +4,7 @@ using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Trust;
 
 namespace Orchestrator.Cli.Commands;
 

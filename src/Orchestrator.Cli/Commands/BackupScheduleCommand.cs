@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Cli.Commands;
 

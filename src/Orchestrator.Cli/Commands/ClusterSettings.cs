@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -77,7 +77,7 @@ internal static class ClusterSettings
             case ["node-logins", "all" or "needed"]:
                 update.NeededLoginsOnly = setting.EndsWith("needed", StringComparison.Ordinal);
                 return true;
-            case ["subnet-pool", var pool] when pool.Length == 0 || Model.Allocating.SubnetPool.IsValid(pool):
+            case ["subnet-pool", var pool] when pool.Length == 0 || Model.Networks.SubnetPool.IsValid(pool):
                 update.SubnetPool = pool;
                 return true;
             case ["traefik-labels", var mode] when mode.Length == 0 || RouteFacts.LabelModes.Contains(mode):

@@ -6,7 +6,7 @@ using Grpc.Core;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Commands;

@@ -5,7 +5,7 @@ using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Cli.Commands;

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Commands;
 

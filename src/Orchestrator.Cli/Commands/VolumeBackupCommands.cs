@@ -3,7 +3,7 @@ using System.Globalization;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Cli.Commands;
 

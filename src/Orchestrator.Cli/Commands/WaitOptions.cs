@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Waiting;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Commands;
 

@@ -2,8 +2,9 @@ using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Logins;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Cli.ProjectFiles;

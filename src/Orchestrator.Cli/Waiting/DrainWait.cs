@@ -1,8 +1,7 @@
 using System.Globalization;
 using Grpc.Core;
 using Orchestrator.Model;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Waiting;
 

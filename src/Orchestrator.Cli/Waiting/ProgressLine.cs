@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Waiting;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Waiting;
 

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Waiting;
 

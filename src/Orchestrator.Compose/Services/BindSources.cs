@@ -1,8 +1,8 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Templating;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Compose.Services;
 

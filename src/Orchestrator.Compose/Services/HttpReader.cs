@@ -1,7 +1,7 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 using Orchestrator.Passwords;
 
 namespace Orchestrator.Compose.Services;

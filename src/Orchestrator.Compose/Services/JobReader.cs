@@ -1,6 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Jobs;
 
 namespace Orchestrator.Compose.Services;
 

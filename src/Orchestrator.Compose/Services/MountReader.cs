@@ -1,6 +1,7 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Compose.Services;

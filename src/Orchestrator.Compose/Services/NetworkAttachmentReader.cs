@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Networks;
 
 namespace Orchestrator.Compose.Services;
 

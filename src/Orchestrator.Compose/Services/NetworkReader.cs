@@ -1,7 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 

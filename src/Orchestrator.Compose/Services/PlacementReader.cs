@@ -2,7 +2,7 @@ using System.Globalization;
 using Google.Protobuf.Collections;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
-using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 

@@ -127,7 +127,7 @@ internal static class RouteOptionReader
     {
         // The message leaves the value out, because somebody may have written a password here.
         var name = field.Written("the name of a secret");
-        if (name is not null && !Model.Validation.SecretRules.IsName(name))
+        if (name is not null && !Model.Secrets.SecretRules.IsName(name))
             field.Refuse("expected the name of a secret of this file");
         return new() { Name = name ?? "" };
     }

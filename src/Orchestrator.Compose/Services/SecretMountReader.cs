@@ -1,6 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
 
 namespace Orchestrator.Compose.Services;
 

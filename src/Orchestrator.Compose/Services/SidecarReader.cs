@@ -1,6 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
-using Orchestrator.Model.Sidecars;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Traefik;
 

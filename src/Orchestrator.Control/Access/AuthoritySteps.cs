@@ -4,7 +4,7 @@ using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Access;

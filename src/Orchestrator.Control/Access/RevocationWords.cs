@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Access;

@@ -2,7 +2,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Indexes;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Access;

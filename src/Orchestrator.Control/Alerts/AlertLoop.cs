@@ -5,6 +5,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 
 namespace Orchestrator.Control.Alerts;

@@ -8,7 +8,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
-using Orchestrator.Model.Reporting;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Alerts;
 

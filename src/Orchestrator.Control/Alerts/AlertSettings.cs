@@ -4,8 +4,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
-using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Alerts;
 

@@ -5,8 +5,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 

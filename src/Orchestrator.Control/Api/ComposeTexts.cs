@@ -3,8 +3,8 @@ using Orchestrator.Compose;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Control.Api;
 

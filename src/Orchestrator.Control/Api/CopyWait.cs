@@ -1,6 +1,6 @@
 using Orchestrator.Control.Store;
-using Orchestrator.Model;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

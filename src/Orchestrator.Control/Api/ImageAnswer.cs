@@ -1,6 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Planning;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Api;

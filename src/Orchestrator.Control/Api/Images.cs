@@ -1,8 +1,8 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
-using Orchestrator.Model.Planning;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 

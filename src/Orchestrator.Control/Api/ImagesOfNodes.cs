@@ -1,7 +1,7 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
-using Orchestrator.Model.Planning;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Api;

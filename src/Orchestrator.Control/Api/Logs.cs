@@ -5,6 +5,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

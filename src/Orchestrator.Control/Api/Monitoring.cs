@@ -9,7 +9,8 @@ using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

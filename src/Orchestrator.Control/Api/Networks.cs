@@ -2,8 +2,9 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

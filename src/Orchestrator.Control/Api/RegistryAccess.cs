@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

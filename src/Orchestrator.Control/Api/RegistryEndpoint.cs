@@ -3,7 +3,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 

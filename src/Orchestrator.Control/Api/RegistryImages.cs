@@ -1,9 +1,9 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
-using Orchestrator.Model.Indexes;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

@@ -1,10 +1,11 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
-using Orchestrator.Model.Explaining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Api;

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Planning;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

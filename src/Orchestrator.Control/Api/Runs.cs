@@ -4,8 +4,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Api;

@@ -3,8 +3,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Api;

@@ -3,8 +3,8 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Restoring;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

@@ -1,7 +1,9 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Planning;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Api;

@@ -6,9 +6,12 @@ using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Api;

@@ -2,6 +2,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Planning;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Api;
 

@@ -4,8 +4,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Users;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Control.Api;
 

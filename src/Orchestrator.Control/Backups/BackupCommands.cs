@@ -3,7 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Backups;

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Backups;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Control.Backups;
 

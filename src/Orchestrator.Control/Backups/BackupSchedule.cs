@@ -2,7 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Control.Backups;
 

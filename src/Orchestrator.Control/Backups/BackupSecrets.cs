@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 

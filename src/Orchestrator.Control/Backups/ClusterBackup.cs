@@ -5,6 +5,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Xml;
 using System.Xml.Linq;
-using Orchestrator.Model.Reporting;
+using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;
 

@@ -5,6 +5,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 

@@ -3,7 +3,8 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 

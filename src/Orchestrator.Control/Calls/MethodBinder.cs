@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Orchestrator.Control.Store;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
 

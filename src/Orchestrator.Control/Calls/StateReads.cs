@@ -1,5 +1,5 @@
 using Orchestrator.Control.Store;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
 

@@ -3,7 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Model;
-using Orchestrator.Model.Indexes;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Certificates;

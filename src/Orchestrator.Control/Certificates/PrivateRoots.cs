@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Trust;
 
 namespace Orchestrator.Control.Certificates;
 

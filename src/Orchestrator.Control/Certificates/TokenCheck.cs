@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Model;
-using Orchestrator.Model.Indexes;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Certificates;

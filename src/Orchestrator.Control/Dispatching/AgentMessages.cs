@@ -4,7 +4,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Reporting;
 
 namespace Orchestrator.Control.Dispatching;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 

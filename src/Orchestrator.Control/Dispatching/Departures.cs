@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 

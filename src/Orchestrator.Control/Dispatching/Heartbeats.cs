@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 

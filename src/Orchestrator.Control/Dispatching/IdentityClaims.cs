@@ -3,7 +3,7 @@ using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Fencing;
 
 namespace Orchestrator.Control.Dispatching;

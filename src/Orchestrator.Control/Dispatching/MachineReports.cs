@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Reporting;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Dispatching;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
-using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Indexes;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
 using Orchestrator.Model.Volumes;
 

@@ -3,8 +3,8 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Orchestrator.Model;
 using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 

@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Dispatching;

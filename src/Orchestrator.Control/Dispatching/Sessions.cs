@@ -6,6 +6,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
 

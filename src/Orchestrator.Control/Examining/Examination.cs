@@ -4,11 +4,12 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
-using Orchestrator.Model.Explaining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Reporting;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Transport;
 

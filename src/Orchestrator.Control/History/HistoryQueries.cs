@@ -4,7 +4,7 @@ using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.History;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.History;
 

@@ -3,9 +3,10 @@ using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.History;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.History;
 

@@ -4,7 +4,8 @@ using System.Text;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.HttpApi;

@@ -3,7 +3,9 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.HttpApi;

@@ -5,6 +5,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.HttpApi;

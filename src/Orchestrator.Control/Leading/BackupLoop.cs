@@ -3,7 +3,7 @@ using Orchestrator.Control.Backups;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Control.Leading;
 

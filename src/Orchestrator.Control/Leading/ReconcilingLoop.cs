@@ -4,6 +4,7 @@ using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Leading;
 

@@ -2,7 +2,8 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Sharing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Leading;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Leading;
 

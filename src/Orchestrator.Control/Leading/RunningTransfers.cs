@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Leading;
 

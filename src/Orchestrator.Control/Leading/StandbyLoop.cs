@@ -3,6 +3,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Leading;
 

@@ -7,7 +7,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Control.Leading;
 

@@ -6,7 +6,6 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;

@@ -12,7 +12,8 @@ using Orchestrator.Control.HttpApi;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;

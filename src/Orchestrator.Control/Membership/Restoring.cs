@@ -1,6 +1,7 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;

@@ -4,7 +4,7 @@ using Orchestrator.Control.Access;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Prometheus;
 
 namespace Orchestrator.Control.Metrics;

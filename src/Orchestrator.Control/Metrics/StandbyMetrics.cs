@@ -1,6 +1,7 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Metrics;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Ordering;
 

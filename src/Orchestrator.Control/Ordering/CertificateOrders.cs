@@ -7,8 +7,10 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Ordering;

@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Policies;

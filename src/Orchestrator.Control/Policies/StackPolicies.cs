@@ -2,7 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Policies;
 

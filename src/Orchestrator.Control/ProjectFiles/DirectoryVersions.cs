@@ -2,7 +2,8 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.ProjectFiles;
 

@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using Grpc.Core;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.ProjectFiles;
 

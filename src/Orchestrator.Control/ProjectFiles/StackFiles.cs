@@ -5,8 +5,9 @@ using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.ProjectFiles;
 

@@ -5,8 +5,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.ProjectFiles;
 
 namespace Orchestrator.Control.ProjectFiles;

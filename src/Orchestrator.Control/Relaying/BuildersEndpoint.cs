@@ -2,7 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
+using Orchestrator.Model.Images;
 
 namespace Orchestrator.Control.Relaying;
 

@@ -6,8 +6,8 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Relaying;
 

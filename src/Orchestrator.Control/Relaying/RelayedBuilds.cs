@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Policies;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Relaying;

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Relaying;
 

@@ -4,6 +4,7 @@ using Orchestrator.Control.Audit;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 
 namespace Orchestrator.Control.Roles;

@@ -6,7 +6,7 @@ using Orchestrator.Control.Audit;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Roles;

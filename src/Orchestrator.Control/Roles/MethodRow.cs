@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Roles;

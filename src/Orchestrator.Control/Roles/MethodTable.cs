@@ -3,9 +3,10 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.History;
-using Orchestrator.Model.Planning;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
-using static Orchestrator.Model.Users.Right;
+using static Orchestrator.Model.State.Right;
 
 namespace Orchestrator.Control.Roles;
 

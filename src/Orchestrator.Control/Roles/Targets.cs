@@ -2,9 +2,9 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Roles;

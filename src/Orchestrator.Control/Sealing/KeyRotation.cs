@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Applying;
+using Orchestrator.Model.Secrets;
 
 namespace Orchestrator.Control.Sealing;
 

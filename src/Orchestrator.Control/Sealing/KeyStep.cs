@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Sealing;
 

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Sealing;

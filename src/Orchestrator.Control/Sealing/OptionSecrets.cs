@@ -1,7 +1,8 @@
 using System.Text;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Trust;
 using Orchestrator.Passwords;
 
 namespace Orchestrator.Control.Sealing;

@@ -2,7 +2,8 @@ using System.Text;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Sealing;

@@ -2,7 +2,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Trust;
 
 namespace Orchestrator.Control.Sealing;
 

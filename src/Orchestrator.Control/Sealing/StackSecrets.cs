@@ -1,8 +1,9 @@
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Sealing;
 

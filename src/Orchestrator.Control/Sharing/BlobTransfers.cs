@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
 
 namespace Orchestrator.Control.Sharing;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 using Orchestrator.Oci.Sharing;
 using Digest = Orchestrator.Oci.Digest;
 

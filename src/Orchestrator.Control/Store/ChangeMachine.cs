@@ -2,6 +2,7 @@ using System.Buffers;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store;
 

@@ -1,7 +1,7 @@
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Orchestrator.Linux;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store;
 

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store;
 

@@ -3,8 +3,9 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Users;

@@ -4,8 +4,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Policies;
 
 namespace Orchestrator.Control.Users;
 

@@ -1,8 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Reporting;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Policies;
 using Orchestrator.Transport;
 using OtpNet;
 using QRCoder;

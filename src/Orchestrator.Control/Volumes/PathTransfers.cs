@@ -1,7 +1,8 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 

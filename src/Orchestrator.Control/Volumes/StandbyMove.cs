@@ -3,9 +3,9 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Volumes;
 

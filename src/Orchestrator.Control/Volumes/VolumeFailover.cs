@@ -3,8 +3,9 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;

@@ -1,9 +1,8 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
-using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Volumes;
 

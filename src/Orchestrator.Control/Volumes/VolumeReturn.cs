@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
-using Orchestrator.Model.Applying;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 

@@ -5,7 +5,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
-using Orchestrator.Model.Users;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Volumes;
 

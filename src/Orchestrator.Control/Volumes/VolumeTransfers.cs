@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Model;
-using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
 using static Orchestrator.DockerApi.Swarm.ComposeValues;
 
 namespace Orchestrator.DockerApi.Swarm;

@@ -7,7 +7,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
 
 namespace Orchestrator.DockerApi.Swarm;
 

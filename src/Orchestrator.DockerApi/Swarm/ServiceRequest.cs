@@ -5,7 +5,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Oci;
 using static Orchestrator.DockerApi.Swarm.ComposeValues;
 

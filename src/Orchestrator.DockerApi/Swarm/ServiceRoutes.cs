@@ -5,7 +5,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
-using Orchestrator.Model.Planning;
+using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.DockerApi.Swarm;
 

@@ -1,6 +1,7 @@
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model;
+using Orchestrator.Model.Secrets;
 
 namespace Orchestrator.DockerApi.Swarm;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Local;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
 
 namespace Orchestrator.DockerApi.Swarm;
 

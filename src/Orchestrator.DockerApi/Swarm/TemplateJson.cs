@@ -4,8 +4,8 @@ using Orchestrator.DockerApi.Containers;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Model;
-using Orchestrator.Model.Networks;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.DockerApi.Swarm;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
 
 namespace Orchestrator.Http.Http1;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Http.Options;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Http.Http1;
 using Orchestrator.Model;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Http.Options;
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Orchestrator.Http.Http1;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Http.Options;
 

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
-using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Local.UseCases;
 

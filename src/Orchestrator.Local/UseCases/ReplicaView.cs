@@ -1,7 +1,7 @@
 using Orchestrator.Display;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
-using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Local.UseCases;

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Reporting;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Alerts;
 

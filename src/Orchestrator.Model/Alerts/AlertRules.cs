@@ -1,5 +1,3 @@
-using Orchestrator.Model.Rules;
-
 namespace Orchestrator.Model.Alerts;
 
 /// <summary>Decides which findings are the same problem, and which alerts a channel must get.</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Model.Reporting;
-
 namespace Orchestrator.Model.Alerts;
 
 /// <summary>Turns the findings of <c>orc doctor</c> into alerts. A problem must last for a while, and must be gone for

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Autoscaling;
 
 /// <summary>The average load of a service's replicas, in percent. 100 percent is the reservation of a replica. Without

@@ -1,5 +1,5 @@
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Endpoints;
 

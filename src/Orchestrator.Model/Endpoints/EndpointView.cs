@@ -1,6 +1,5 @@
-using Orchestrator.Model.Networks;
-using Orchestrator.Model.Routes;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Endpoints;

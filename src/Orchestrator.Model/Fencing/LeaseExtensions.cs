@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Fencing;

@@ -1,3 +1,6 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Fencing;
 
 /// <summary>Finds services with a standby that stop while the only server is away, because no standby can extend their

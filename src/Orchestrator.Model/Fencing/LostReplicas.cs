@@ -1,3 +1,6 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Fencing;
 
 /// <summary>Finds replicas whose node is down, but which are not replaced yet because they may still run there. All

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.Fencing;
 
 /// <summary>A pause of this machine, as virtual machines can have. The machine's clocks stop meanwhile, so only a

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Fencing;
 
 /// <summary>Detects that many nodes fell silent together. They are probably cut off rather than dead, so their replicas

@@ -1,5 +1,3 @@
-using Orchestrator.Model.Rules;
-
 namespace Orchestrator.Model.History;
 
 /// <summary>The names under which metrics are kept. Replicas count by their slots, and runs by their jobs, so that a

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Model.Alerts;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Planning;
-using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 
 namespace Orchestrator.Model.History;

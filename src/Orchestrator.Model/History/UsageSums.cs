@@ -1,4 +1,5 @@
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.History;
 

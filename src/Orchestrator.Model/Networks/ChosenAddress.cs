@@ -1,6 +1,5 @@
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Applying;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Networks;
 

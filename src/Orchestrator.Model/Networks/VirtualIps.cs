@@ -1,5 +1,4 @@
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Networks;
 

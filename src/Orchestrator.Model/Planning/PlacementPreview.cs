@@ -1,5 +1,7 @@
 using System.Globalization;
+using Orchestrator.Model.Placement;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Planning;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Policies;
 

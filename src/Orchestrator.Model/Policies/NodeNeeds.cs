@@ -1,9 +1,8 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Model.Rules;
-using Orchestrator.Model.Sidecars;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
-using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Policies;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.ProjectFiles;
 

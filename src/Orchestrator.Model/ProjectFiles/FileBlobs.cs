@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.ProjectFiles;
 
 /// <summary>The large archives of project files. Each is recorded as a manifest of the cluster's registry, so that it

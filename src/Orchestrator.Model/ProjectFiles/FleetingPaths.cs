@@ -1,5 +1,5 @@
-using Orchestrator.Model.Rules;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.ProjectFiles;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.ProjectFiles;
 

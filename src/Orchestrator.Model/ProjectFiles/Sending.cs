@@ -1,5 +1,6 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.ProjectFiles;
 

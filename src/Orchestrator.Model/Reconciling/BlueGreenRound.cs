@@ -1,6 +1,5 @@
-using Orchestrator.Model.Indexes;
-using Orchestrator.Model.Rules;
-using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

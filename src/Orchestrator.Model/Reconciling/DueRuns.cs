@@ -1,5 +1,6 @@
 using System.Globalization;
-using Orchestrator.Model.Applying;
+using Orchestrator.Model.Jobs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

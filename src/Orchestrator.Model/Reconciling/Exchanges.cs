@@ -1,4 +1,5 @@
-using Orchestrator.Model.Explaining;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

@@ -1,5 +1,4 @@
-using Orchestrator.Model.Indexes;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

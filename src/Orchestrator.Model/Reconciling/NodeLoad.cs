@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Reconciling;
 
 /// <summary>The load of a node.</summary>

@@ -1,4 +1,5 @@
-using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;

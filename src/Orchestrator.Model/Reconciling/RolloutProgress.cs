@@ -1,7 +1,7 @@
 using System.Globalization;
-using Orchestrator.Model.Applying;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

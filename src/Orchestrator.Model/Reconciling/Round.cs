@@ -1,7 +1,8 @@
-using Orchestrator.Model.Applying;
-using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

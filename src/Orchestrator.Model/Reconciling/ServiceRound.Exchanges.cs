@@ -1,4 +1,4 @@
-using Orchestrator.Model.Explaining;
+using Orchestrator.Model.Placement;
 
 namespace Orchestrator.Model.Reconciling;
 

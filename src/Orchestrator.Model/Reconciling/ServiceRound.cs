@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Orchestrator.Model.Applying;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Indexes;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;

@@ -1,7 +1,5 @@
 using System.Globalization;
-using Orchestrator.Model.Explaining;
-using Orchestrator.Model.Indexes;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
 

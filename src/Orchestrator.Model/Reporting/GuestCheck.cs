@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Reporting;
 
 /// <summary>Limits what a node may report about containers that users run there by hand.</summary>

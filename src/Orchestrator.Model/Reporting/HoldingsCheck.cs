@@ -1,8 +1,4 @@
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Networks;
-using Orchestrator.Model.Rules;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reporting;

@@ -1,4 +1,5 @@
-using Orchestrator.Model.Applying;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reporting;

@@ -1,5 +1,5 @@
-using Orchestrator.Model.Allocating;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reporting;
 

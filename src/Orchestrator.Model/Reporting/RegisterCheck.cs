@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reporting;
 

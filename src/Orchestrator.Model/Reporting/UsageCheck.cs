@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Reporting;
 
 /// <summary>Limits what a node may report about load: only its own replicas, and the services whose HTTP routes it

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Routes;
 
 /// <summary>Finds the services that the URLs of <c>forward_auth</c> name.</summary>

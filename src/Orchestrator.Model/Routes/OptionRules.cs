@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Google.Protobuf.Collections;
-using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Specs;
 using Errors = System.Collections.Generic.IEnumerable<Orchestrator.Model.Routes.OptionError>;
 
 namespace Orchestrator.Model.Routes;

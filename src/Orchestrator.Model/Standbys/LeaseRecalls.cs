@@ -1,4 +1,5 @@
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Standbys;
 

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.Standbys;
 
 /// <summary>Chooses the snapshots that stay. The steps between them grow with their age.</summary>

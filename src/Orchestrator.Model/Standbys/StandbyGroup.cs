@@ -1,4 +1,4 @@
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Standbys;

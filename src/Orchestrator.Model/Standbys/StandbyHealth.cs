@@ -1,5 +1,6 @@
 using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Standbys;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Rules;
-using Orchestrator.Model.Scheduling;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Standbys;

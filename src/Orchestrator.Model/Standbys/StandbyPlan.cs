@@ -1,5 +1,6 @@
-using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Standbys;

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Standbys;
 

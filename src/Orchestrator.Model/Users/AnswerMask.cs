@@ -1,6 +1,7 @@
 using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Users;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Users;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Google.Protobuf.Collections;
-using Orchestrator.Model.Indexes;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Users;
 

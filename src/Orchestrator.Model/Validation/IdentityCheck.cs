@@ -1,4 +1,4 @@
-using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Validation;
 

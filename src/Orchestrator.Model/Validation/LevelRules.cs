@@ -1,4 +1,5 @@
-using Orchestrator.Model.Sidecars;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Validation;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Model.Scheduling;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Validation;
 

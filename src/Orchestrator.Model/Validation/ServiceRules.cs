@@ -1,5 +1,10 @@
 using System.Globalization;
-using Orchestrator.Model.Sidecars;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Jobs;
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Validation;
 

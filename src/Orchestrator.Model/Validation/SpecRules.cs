@@ -1,4 +1,8 @@
 using System.Globalization;
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Validation;
 

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Finds out what it means if a user chooses the files of one node for a volume.</summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Reports the volumes whose services wait until a user has chosen a copy.</summary>

@@ -1,3 +1,6 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Decides which files of a volume are the right ones. Each part that starts a replica with data, or deletes

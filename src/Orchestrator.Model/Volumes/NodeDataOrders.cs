@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Tells a node the identities of its files, and which replaced files it may delete.</summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Removes a node from the cluster, but remembers which data it has. Otherwise its services could begin with

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Volumes;
 

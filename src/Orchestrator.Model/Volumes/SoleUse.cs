@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Finds files on a node that two replicas of one slot, such as db.1, must not write to at the same time. For

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Indexes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Volumes;

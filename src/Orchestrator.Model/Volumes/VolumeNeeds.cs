@@ -1,4 +1,6 @@
 using System.Globalization;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Volumes;
 

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Volumes;
 
 /// <summary>Another stack whose volume has the same name by accident. For example, volume "eu_data" of stack "shop" is

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
-using Orchestrator.Model.Building;
+using Orchestrator.Model.Images;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Web.HttpApi;

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Model.Reporting;
+using Orchestrator.Model;
 
 namespace Orchestrator.Web.HttpApi;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli;

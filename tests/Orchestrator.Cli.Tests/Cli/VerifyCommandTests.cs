@@ -1,6 +1,7 @@
 using Orchestrator.Backups;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
+using Orchestrator.Model.Status;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli;

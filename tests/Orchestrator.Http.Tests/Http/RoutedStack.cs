@@ -5,7 +5,7 @@ using Orchestrator.Compose;
 using Orchestrator.Http;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Specs;
 using Xunit;
 
 namespace Orchestrator.Tests.Http;

@@ -1,5 +1,5 @@
 using Orchestrator.Backups;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using CsCheck;
 using Orchestrator.Compose;
-using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;

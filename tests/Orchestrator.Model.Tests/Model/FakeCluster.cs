@@ -1,11 +1,12 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model;

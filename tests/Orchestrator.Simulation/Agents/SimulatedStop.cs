@@ -1,6 +1,7 @@
 using Google.Protobuf.Collections;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Simulation.Agents;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Bugs;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Applying;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Bugs;
 

@@ -2,6 +2,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Bugs;
 

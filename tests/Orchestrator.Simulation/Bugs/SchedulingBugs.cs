@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Bugs;
 

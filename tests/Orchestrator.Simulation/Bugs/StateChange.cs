@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Applying;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Bugs;
 

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Users;

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;

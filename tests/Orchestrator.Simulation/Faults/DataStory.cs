@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Commands;
 using Orchestrator.Simulation.Machines;

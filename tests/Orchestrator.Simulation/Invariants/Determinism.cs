@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;
 

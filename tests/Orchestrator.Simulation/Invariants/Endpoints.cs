@@ -1,5 +1,7 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;

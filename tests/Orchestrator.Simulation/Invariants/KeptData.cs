@@ -1,4 +1,6 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;

@@ -1,5 +1,7 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;
 

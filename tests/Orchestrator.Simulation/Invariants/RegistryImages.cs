@@ -1,5 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Copying;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;

@@ -1,8 +1,8 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
-using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reconciling;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
 

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;
 using Orchestrator.Simulation.Users;

@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Machines;
 using Orchestrator.Simulation.Running;
 using Orchestrator.Simulation.Servers;

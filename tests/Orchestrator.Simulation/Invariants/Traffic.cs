@@ -1,6 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Invariants;

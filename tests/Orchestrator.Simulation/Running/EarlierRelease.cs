@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Simulation.Running;
 

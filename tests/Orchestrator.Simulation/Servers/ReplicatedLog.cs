@@ -1,5 +1,6 @@
 using Orchestrator.Control.Membership;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Servers;

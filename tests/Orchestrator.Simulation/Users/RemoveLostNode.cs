@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Simulation.Running;
 

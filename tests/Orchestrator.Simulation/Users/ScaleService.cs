@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Users;

@@ -1,4 +1,4 @@
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Users;

@@ -43,7 +43,7 @@ internal static class ClusterVolumes
     {
         var unused = (await ListAsync(session, [], sizes: true, cancellation)).Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy.Held.Length == 0 && v.Copy.RemovedNode.Length == 0).ToList();
         // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
-        unused.RemoveAll(v => Model.Volumes.DataPaths.IsPath(v.Name));
+        unused.RemoveAll(v => Model.Specs.DataPaths.IsPath(v.Name));
         session.Warn(unused.Where(v => v.Doubt.Length > 0).Select(v => $"not pruned: {v.Doubt}").Distinct());
         unused.RemoveAll(v => v.Doubt.Length > 0);
         foreach (var volume in unused)

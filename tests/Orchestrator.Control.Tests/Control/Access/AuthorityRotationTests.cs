@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control;
 using Orchestrator.Model;
-using Orchestrator.Model.Schedules;
+using Orchestrator.Model.Backups;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Transport;
 using Xunit;

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Api;
 using Orchestrator.Model;
-using Orchestrator.Model.Sharing;
+using Orchestrator.Model.Images;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Model;
 using Xunit;

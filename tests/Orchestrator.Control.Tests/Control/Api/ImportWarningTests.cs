@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Model;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;

@@ -3,11 +3,12 @@ using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
 using Xunit;
-using static Orchestrator.Tests.Model.Copying.Pushes;
+using static Orchestrator.Tests.Model.Images.Pushes;
 using ApiClient = Orchestrator.Model.Api.ApiClient;
 
 namespace Orchestrator.Tests.Control.Api;

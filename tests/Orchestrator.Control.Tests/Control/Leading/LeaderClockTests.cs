@@ -1,6 +1,7 @@
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;
 

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Backups;
 using Orchestrator.Model;
-using Orchestrator.Model.Applying;
+using Orchestrator.Model.Secrets;
 using Orchestrator.Tests.Control.Users;
 using Orchestrator.Transport;
 using Xunit;

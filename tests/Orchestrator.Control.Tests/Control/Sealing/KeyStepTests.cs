@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Control.Sealing;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Sealing;

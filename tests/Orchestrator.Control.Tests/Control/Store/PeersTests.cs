@@ -4,7 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Orchestrator.Backups;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Peers;
-using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

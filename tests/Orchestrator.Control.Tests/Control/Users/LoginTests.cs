@@ -3,7 +3,6 @@ using Grpc.Core;
 using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Users;
 using Orchestrator.Model;
-using Orchestrator.Model.Verdicts;
 using Orchestrator.Transport;
 using OtpNet;
 using Xunit;

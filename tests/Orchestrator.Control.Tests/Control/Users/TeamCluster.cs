@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Control;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Transport;

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;

@@ -1,7 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Standbys;
-using Orchestrator.Model.Validation;
 using Orchestrator.Tests.Model.Standbys;
 using Orchestrator.Tests.Model.Volumes;
 using Xunit;

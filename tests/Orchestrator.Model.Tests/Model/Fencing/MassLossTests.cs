@@ -1,6 +1,7 @@
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Fencing;

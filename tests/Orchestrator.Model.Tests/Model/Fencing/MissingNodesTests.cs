@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Fencing;

@@ -1,7 +1,8 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
-using Orchestrator.Model.Fencing;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Planning;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Fencing;

@@ -1,6 +1,6 @@
 using CsCheck;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Specs;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Networks;

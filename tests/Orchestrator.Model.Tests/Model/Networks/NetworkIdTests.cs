@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Networks;

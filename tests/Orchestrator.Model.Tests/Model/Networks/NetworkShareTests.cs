@@ -1,7 +1,8 @@
 using CsCheck;
 using Orchestrator.Model;
-using Orchestrator.Model.Allocating;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Networks;

@@ -1,5 +1,5 @@
 using CsCheck;
-using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Specs;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Networks;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using CsCheck;
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Reconciling;

@@ -1,7 +1,6 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Explaining;
 using Orchestrator.Model.Reconciling;
-using Orchestrator.Model.Rules;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Reconciling;

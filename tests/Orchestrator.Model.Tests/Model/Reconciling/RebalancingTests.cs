@@ -1,5 +1,6 @@
 using CsCheck;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Reconciling;

@@ -1,5 +1,4 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Reconciling;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Reconciling;

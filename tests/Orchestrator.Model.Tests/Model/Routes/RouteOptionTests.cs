@@ -1,7 +1,8 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Examining;
-using Orchestrator.Model.Planning;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Validation;
 using Xunit;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Model.Volumes;

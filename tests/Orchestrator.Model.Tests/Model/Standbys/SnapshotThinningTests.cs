@@ -1,5 +1,5 @@
 using CsCheck;
-using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Xunit;
 

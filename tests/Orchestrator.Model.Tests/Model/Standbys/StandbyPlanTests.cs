@@ -1,7 +1,7 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Planning;
 using Orchestrator.Model.Standbys;
-using Orchestrator.Model.Validation;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Standbys;

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Standbys;

@@ -1,7 +1,7 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Planning;
-using Orchestrator.Model.Verdicts;
-using Orchestrator.Model.Volumes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Status;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Volumes;

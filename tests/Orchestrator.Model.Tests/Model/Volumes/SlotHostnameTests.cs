@@ -1,6 +1,7 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Planning;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Volumes;
 using Xunit;
 

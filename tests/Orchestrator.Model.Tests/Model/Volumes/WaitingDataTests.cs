@@ -1,5 +1,5 @@
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Model.Standbys;
 using Xunit;

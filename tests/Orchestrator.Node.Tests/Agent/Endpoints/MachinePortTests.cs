@@ -4,7 +4,7 @@ using Orchestrator.Agent.Endpoints;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Tests.Engine.Networks;
 using Xunit;
 

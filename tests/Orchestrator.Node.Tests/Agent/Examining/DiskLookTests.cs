@@ -1,6 +1,6 @@
 using Orchestrator.Agent.Examining;
 using Orchestrator.Linux;
-using Orchestrator.Model.Examining;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Tests.Engine.Networks;
 using Xunit;
 

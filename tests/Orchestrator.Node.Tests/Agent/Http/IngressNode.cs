@@ -9,7 +9,7 @@ using Orchestrator.Agent.Http;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Model;
-using Orchestrator.Model.Validation;
+using Orchestrator.Model.Routes;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent.Http;

@@ -1,7 +1,7 @@
 using System.Net;
 using CsCheck;
 using Orchestrator.Engine.Networks;
-using Orchestrator.Model.Allocating;
+using Orchestrator.Model.Specs;
 using Xunit;
 
 namespace Orchestrator.Tests.Engine.Networks;

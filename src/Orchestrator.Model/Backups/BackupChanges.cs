@@ -1,0 +1,71 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Backups;
+
+/// <summary>Applies changes of the backup schedules, and records the results of backups.</summary>
+internal static class BackupChanges
+{
+    public static Refusal? Apply(Draft draft, Operation operation)
+    {
+        if (draft.Level < FormatLevel.Second)
+            return Refuse.Conflict(BackupTimes.LevelError);
+        if (draft.Cluster?.Clone() is not { } next)
+            return Refuse.NotFound("cluster: there is none yet");
+        var refusal = operation.KindCase switch
+        {
+            Operation.KindOneofCase.SetBackupPlan => SetPlan(next.Backups ??= new(), operation.SetBackupPlan.Plan),
+            Operation.KindOneofCase.ReportBackup => ReportCluster(next, operation.ReportBackup.Backup),
+            Operation.KindOneofCase.PutVolumeSchedule => PutSchedule(next, operation.PutVolumeSchedule),
+            _ => ReportVolume(next, operation.ReportVolumeBackup),
+        };
+        if (refusal is null)
+            draft.Put(next);
+        return refusal;
+    }
+
+    private static Refusal? SetPlan(BackupRecord record, BackupPlan? plan)
+    {
+        if (plan is not null && BackupTimes.Error(plan) is { } error)
+            return Refuse.Invalid(error);
+        (record.Plan, record.Failed) = (plan?.Clone(), null);
+        return null;
+    }
+
+    private static Refusal? ReportCluster(Cluster cluster, ClusterBackupReport report)
+    {
+        Report(cluster.Backups ??= new(), report);
+        cluster.Backups.HasOldAuthority &= cluster.Backups.Done?.AuthorityStep != cluster.AuthorityStep;
+        return null;
+    }
+
+    private static Refusal? PutSchedule(Cluster cluster, VolumeSchedule put)
+    {
+        var all = cluster.VolumeSchedules.Where(s => (s.Volume, s.Node) != (put.Volume, put.Node)).ToList();
+        if (put.Record?.Plan is not null)
+        {
+            if (VolumeSchedules.Error(put, cluster) is { } error)
+                return Refuse.Invalid(error);
+            all.Add(put.Clone());
+        }
+        cluster.VolumeSchedules.Clear();
+        cluster.VolumeSchedules.AddRange(
+            all.OrderBy(s => s.Volume, StringComparer.Ordinal).ThenBy(s => s.Node, StringComparer.Ordinal));
+        return null;
+    }
+
+    // A user may have ended the schedule while the backup ran. The report is then dropped.
+    private static Refusal? ReportVolume(Cluster cluster, ReportVolumeBackup report)
+    {
+        if (VolumeSchedules.Find(cluster, report.Schedule.Volume, report.Schedule.Node) is { } schedule)
+            Report(schedule.Record, report.Backup);
+        return null;
+    }
+
+    private static void Report(BackupRecord record, ClusterBackupReport report)
+    {
+        if (report.Error.Length > 0)
+            record.Failed = report.Clone();
+        else
+            (record.Done, record.Failed) = (report.Clone(), report.Name.Length > 0 ? null : record.Failed);
+    }
+}

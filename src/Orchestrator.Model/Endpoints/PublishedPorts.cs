@@ -1,0 +1,35 @@
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Endpoints;
+
+internal static class PublishedPorts
+{
+    public static Refusal? Conflict(Draft draft, string stack, ServiceSpec spec)
+    {
+        var own = ServiceIds.Of(stack, spec.Name);
+        foreach (var other in draft.Services.Where(s => s.Id != own && !s.Removing))
+            foreach (var port in spec.Ports)
+                if (HeldBy(other).Any(p => Ports.Clash(port, p, sameService: false)))
+                    return Refuse.Conflict($"service {spec.Name} of stack {stack}: port {Ports.Name(port)} is already published by "
+                        + $"service {other.Name} of stack {other.Stack}; publish another port");
+        return null;
+    }
+
+    /// <summary>Refuses HTTP routes that conflict with routes or published ports of other services.</summary>
+    public static Refusal? RouteConflict(IEnumerable<Service> services, string stack, ServiceSpec spec)
+    {
+        if (spec.Http.Count + spec.Ports.Count == 0)
+            return null;
+        var own = ServiceIds.Of(stack, spec.Name);
+        var clash = services.Where(s => s.Id != own && !s.Removing)
+            .SelectMany(s => SpecsOf(s).Select(held => HttpRoutes.Clash(spec, held, $"service {s.Name} of stack {s.Stack}"))).FirstOrDefault(c => c is not null);
+        return clash is null ? null : Refuse.Conflict($"service {spec.Name} of stack {stack}: {clash}");
+    }
+
+    private static IEnumerable<PortSpec> HeldBy(Service service) => SpecsOf(service).SelectMany(s => s.Ports);
+
+    private static IEnumerable<ServiceSpec> SpecsOf(Service service) => service.HasNoTraffic()
+        && service.VersionWithTraffic() is { } old ? [service.Spec, old.Spec] : [service.Spec];
+}

@@ -1,0 +1,14 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Images;
+
+/// <summary>Finds the nodes that have content of the cluster's registry.</summary>
+public static class ContentHolders
+{
+    /// <param name="registry">The registry.</param>
+    /// <param name="digest">The digest of a manifest, or of content that a manifest names.</param>
+    public static IReadOnlySet<string> Of(RegistryRecords registry, string digest) =>
+        registry.Repositories.Values
+            .SelectMany(r => r.Naming.Of(digest).Append(digest).Select(d => r.Manifests.GetValueOrDefault(d)))
+            .SelectMany(m => m?.NodeIds ?? []).ToHashSet(StringComparer.Ordinal);
+}

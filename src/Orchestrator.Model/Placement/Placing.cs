@@ -1,0 +1,68 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Placement;
+
+/// <summary>The data with which the scheduler places replicas of one service: its rules, and the number of its replicas
+/// on each node.</summary>
+/// <param name="scheduler">The scheduler that places the replicas.</param>
+/// <param name="serviceId">The service.</param>
+/// <param name="spec">The spec by which the replicas are placed.</param>
+/// <param name="more">Further rules for a single replica.</param>
+internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec spec, params IEnumerable<Filter> more)
+{
+    private readonly IReadOnlyList<Filter> _ofNode =
+    [
+        .. Filter.Of(spec).Where(filter => filter != Filter.NotDrained || !more.Contains(Filter.EvenIfDrained)),
+        .. scheduler.Networks.FiltersOf(serviceId, spec),
+    ];
+    private readonly IReadOnlyList<Filter> _ofNeighbours = [.. Neighbours.FiltersOf(serviceId, spec, scheduler), .. more];
+
+    public string ServiceId => serviceId;
+
+    public long NowMs => scheduler.State.NowMs;
+
+    public ServiceSpec Spec => spec;
+
+    public ServiceCounts Counts { get; } = scheduler.CountsOf(serviceId);
+
+    public bool Packs { get; } = spec.Strategy == PlacementStrategy.Binpack;
+
+    /// <summary>True if nodes get further address ranges when they need them. A replica on one node may then use up the
+    /// last range, so that another node gets none.</summary>
+    public bool SharesRoom { get; } = scheduler.Networks.AnyHasShares(serviceId, spec);
+
+    /// <summary>A text with all requirements of the service. If a node refuses one service, it refuses all services
+    /// with the same text, so they need not be checked. It is null if the refusals also depend on which services run on
+    /// the nodes.</summary>
+    public string? ClassKey => _ofNeighbours.Count > 0
+        ? null
+        : string.Join('\n', [
+            spec.Platform, $"{spec.Reservations}", spec.Container?.Gpus.Length > 0 ? Filter.Gpu : "",
+            .. spec.Constraints, .. Candidate.HostPortsOf(spec).Select(p => p.ToString()),
+            .. scheduler.Networks.IdsOf(serviceId, spec)]);
+
+    public Filter? Refusal(Candidate candidate)
+    {
+        foreach (var filter in _ofNode)
+            if (!filter.Accepts(candidate))
+                return filter;
+        foreach (var filter in _ofNeighbours)
+            if (!filter.Accepts(candidate))
+                return filter;
+        return null;
+    }
+
+    public Rank RankOf(Candidate candidate) => new(Fails(candidate), Packs ? 0 : Counts.Staying(candidate.Node.Id), candidate.Rank, Packs);
+
+    /// <summary>Returns whether replicas failed to start on the node lately, so that all other nodes come before
+    /// it.</summary>
+    public bool Fails(Candidate candidate) => StartFailures.ComesLast(candidate.Node, serviceId, NowMs);
+
+    public void PlaceOn(Candidate candidate)
+    {
+        candidate.Place(spec);
+        scheduler.Networks.Place(serviceId, spec, candidate);
+        Counts.Add(candidate.Node.Id);
+        scheduler.Moved(candidate);
+    }
+}

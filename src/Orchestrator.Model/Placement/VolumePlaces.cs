@@ -1,0 +1,262 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Placement;
+
+/// <summary>Decides on which nodes replicas may run because of their volumes. A slot is the numbered place of a
+/// replica, such as db.1. Its replica must run on the node that has the slot's data, and waits if that node is not
+/// available. A slot without data gets a copy of the volume that no other slot of its service uses. If there is no such
+/// copy, it begins with an empty volume.</summary>
+internal sealed class VolumePlaces(ClusterState state)
+{
+    private readonly Dictionary<string, Volume> _made = new(StringComparer.Ordinal);
+    private readonly HashSet<(string ServiceId, string NodeId)> _placed = [];
+    private readonly Lazy<List<(string Path, VolumeCopy Copy)>> _heldPaths = new(() =>
+    [
+        .. from volume in state.Volumes.Values
+           where DataPaths.IsPath(volume.Name)
+           from copy in volume.Copies
+           where copy.Held.Length > 0
+           select (volume.Name, copy),
+    ]);
+
+    /// <summary>The number of times that a node was given a volume that it did not have before. When it grows, the
+    /// scheduler tries again to place replicas that found no node because of their volumes.</summary>
+    public int CopiesMade { get; private set; }
+
+    /// <summary>Returns whether volumes or bind mounts restrict the nodes of the slot's replica.</summary>
+    public bool Concern(Service service, ServiceSpec spec, int slot) =>
+        VolumeNames.Pinning(service.Stack, spec, slot).Count > 0 || Joined(service, spec, slot).Count > 0
+        || HeldPaths(service, spec, slot).Any();
+
+    /// <summary>Returns a node for a replica with volumes, or the reason why there is none.</summary>
+    public (IReadOnlyList<Node> Placed, Explanation? Why) Place(
+        Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId)
+    {
+        var (service, slot) = (wanted.Service, wanted.Replica.Slot);
+        var bound = BoundTo(service, spec, slot, wanted.Only);
+        if (bound.Find(b => b.Copies.All(c => c.Held.Length > 0)) is { } held)
+            return ([], Explanation.NoNode($"volume {held.Volume} {held.Copies[0].Held}"));
+        if (bound.Select(DoubtOf).FirstOrDefault(doubt => doubt is not null) is { } obstacle)
+            return ([], Explanation.NoNode(obstacle.ToString()));
+        var avoided = Avoided(service, spec, slot, bound).ToList();
+        var found = wanted.Only is { } node ? PlaceOn(scheduler, service, spec, slot, node)
+            : bound.Count == 0 ? PlaceFirst(scheduler, wanted, spec, homeId, avoided)
+            : PlaceBeside(scheduler, service.Id, spec, bound, avoided);
+        foreach (var placed in found.Placed)
+            Take(service, spec, slot, placed.Id);
+        return found;
+    }
+
+    /// <summary>Returns the filters that accept only nodes with a usable copy of the replica's volumes.</summary>
+    public IEnumerable<Filter> FiltersOf(Service service, ServiceSpec spec, int slot, Node? only = null)
+    {
+        var bound = BoundTo(service, spec, slot, only);
+        foreach (var (volume, copies) in bound)
+        {
+            yield return new($"without volume {volume}", c => copies.Any(copy => copy.NodeId == c.Node.Id));
+            if (copies.Find(copy => copy.Held.Length > 0) is { } held)
+                yield return new($"volume {volume} {held.Held}", c =>
+                    copies.Any(copy => copy.NodeId == c.Node.Id && copy.Held.Length == 0));
+            if (DoubtOf(new Bound(volume, copies)) is { } doubt)
+                yield return new(doubt.Problem, _ => false);
+        }
+        foreach (var filter in Avoided(service, spec, slot, bound))
+            yield return filter;
+    }
+
+    // Outdated copies are avoided by a filter, because the replica may begin on another node. Nobody can confirm the
+    // files of a lost node, so its replicas get the advice for a lost node.
+    private DataObstacle? DoubtOf(Bound bound) => bound.Copies.Where(copy => !copy.LeftBehind)
+        .Select(copy => (Copy: copy, Obstacle: DataRules.WhyNotStart(state, Find(bound.Volume)!, copy)))
+        .Where(each => each.Obstacle?.Kind != DataObstacleKind.Unconfirmed || IsReady(each.Copy))
+        .Select(each => each.Obstacle).FirstOrDefault(obstacle => obstacle is not null);
+
+    private bool IsReady(VolumeCopy copy) => state.Nodes.GetValueOrDefault(copy.NodeId)?.Status == NodeStatus.NodeReady;
+
+    private IEnumerable<Filter> Avoided(Service service, ServiceSpec spec, int slot, List<Bound> bound) =>
+        Own(service, spec, slot)
+            .Where(v => bound.TrueForAll(b => b.Volume != v) && Find(v)?.Copies.Any(c => c.LeftBehind) == true)
+            .Select(v => new Filter($"with old files of volume {v}", c => Find(v)?.On(c.Node.Id)?.LeftBehind != true))
+            .Concat(HeldPaths(service, spec, slot)
+                .Select(held => new Filter(
+                    $"volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)));
+
+    // A move or a restore of a directory also concerns the replicas that mount a part or a parent of it.
+    private IEnumerable<(string Path, VolumeCopy Copy)> HeldPaths(Service service, ServiceSpec spec, int slot) =>
+        from path in DataPaths.Used(service.Stack, spec, slot)
+        from held in _heldPaths.Value
+        where DataPaths.Overlap(path, held.Path)
+        select held;
+
+    private static IEnumerable<string> Own(Service service, ServiceSpec spec, int slot) =>
+        VolumeNames.Pinning(service.Stack, spec, slot).Where(volume => !VolumeNames.IsOfSlot(volume));
+
+    private IReadOnlyList<string> Joined(Service service, ServiceSpec spec, int slot)
+    {
+        var stack = state.Stacks.GetValueOrDefault(service.Stack)?.Spec;
+        return [.. DataPaths.Joined(stack, spec, slot), .. SidecarLinks.Ties(stack, spec)];
+    }
+
+    /// <summary>Returns the volumes beside which the replica must run.</summary>
+    private List<Bound> BoundTo(Service service, ServiceSpec spec, int slot, Node? only)
+    {
+        var bound = (from volume in Own(service, spec, slot)
+                     let copies = only is null ? CopiesFor(volume, service, spec, slot) : CopyOn(volume, only)
+                     where copies is not null
+                     select new Bound(volume, copies)).ToList();
+        if (only is not null)
+            return bound;
+        var others = Joined(service, spec, slot).Concat(NewGroup(service, spec, slot)?.Volumes ?? []);
+        // The volumes of other services count only if the replica can reach them. Otherwise it would wait for ever.
+        foreach (var volume in others.Except(Own(service, spec, slot)).Where(v => !IsShared(v)))
+            if (Current(volume).FindAll(copy => Allows(service, copy)
+                && bound.TrueForAll(b => b.Copies.Exists(c => c.NodeId == copy.NodeId))) is [_, ..] copies)
+                bound.Add(new(volume, copies));
+        return bound;
+    }
+
+    /// <summary>Returns the group of the replica's volumes if one of them does not exist yet.</summary>
+    private VolumeGroup? NewGroup(Service service, ServiceSpec spec, int slot) =>
+        Own(service, spec, slot).Concat(Joined(service, spec, slot)).ToList() is var volumes
+        && volumes.Exists(volume => Current(volume).Count == 0) ? VolumeGroup.Of(state, service, volumes, slot) : null;
+
+    private List<VolumeCopy> Current(string volume) => [.. Find(volume)?.Copies.Where(c => !c.LeftBehind) ?? []];
+
+    private bool IsShared(string volume) => Current(volume).Exists(copy => !copy.IsOnlyHere());
+
+    private bool Allows(Service service, VolumeCopy copy) =>
+        !state.Nodes.TryGetValue(copy.NodeId, out var node) || NodeRules.Allows(service, node, state.Cluster);
+
+    /// <summary>Returns the copies of the volume that the slot may use, or null if the slot may begin with an empty
+    /// volume on any node.</summary>
+    private List<VolumeCopy>? CopiesFor(string volume, Service service, ServiceSpec spec, int slot)
+    {
+        if (Find(volume)?.Of(service.Id, slot) is { } own)
+            return own.IsOnlyHere() ? [own] : null;
+        // A volume with a standby exists only once, so all slots share it.
+        if (spec.HasStandby() && !DataPaths.IsPath(volume) && Current(volume) is [_, ..] common)
+            return common.FindAll(c => c.Users.Count > 0) is [_, ..] used ? used : common;
+        // Services that constraints keep on different nodes often use the same path, and mean a directory each.
+        var free = Current(volume)
+            .FindAll(c => !c.IsOf(service.Id) && (!DataPaths.IsPath(volume) || Allows(service, c)));
+        return free.Count > 0 && !IsShared(volume) ? free : null;
+    }
+
+    private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceOn(
+        Scheduler scheduler, Service service, ServiceSpec spec, int slot, Node node) =>
+        HeldPaths(service, spec, slot).FirstOrDefault(held => held.Copy.NodeId == node.Id) is ({ } path, var copy)
+            ? ([], Explanation.NoNode($"volume {path} {copy.Held}")) : scheduler.PlaceOn(service.Id, spec, node);
+
+    // The first volume of a group decides the node of all its services, so their needs count as far as possible.
+    private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceFirst(
+        Scheduler scheduler, Wanted wanted, ServiceSpec spec, string? homeId, List<Filter> avoided)
+    {
+        var wishes = NewGroup(wanted.Service, spec, wanted.Replica.Slot)?.Wishes(spec, NodesOf).ToList() ?? [];
+        if (spec.HasStandby())
+            wishes.Add(new("without btrfs", c => c.Node.Description.KeepsStandbys));
+        for (var count = wishes.Count; ; count--)
+        {
+            var found = scheduler.PlaceAtHome(wanted.Service.Id, spec, homeId, [.. avoided, .. wishes[..count]]);
+            if (found.Placed.Count > 0 || count == 0)
+                return found;
+        }
+    }
+
+    private IEnumerable<string> NodesOf(Service service) =>
+        state.ReplicasOf(service.Id).All.Where(r => r.IsLive() && r.IsPlaced()).Select(r => r.NodeId)
+            .Concat(_placed.Where(p => p.ServiceId == service.Id).Select(p => p.NodeId));
+
+    private List<VolumeCopy>? CopyOn(string volume, Node node) => Find(volume)?.On(node.Id) is { } copy ? [copy] : null;
+
+    private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceBeside(
+        Scheduler scheduler, string serviceId, ServiceSpec spec, List<Bound> bound, List<Filter> avoided)
+    {
+        var free = bound.Select(b => b.Copies.Where(c => c.Held.Length == 0).Select(c => c.NodeId));
+        var nodes = free.Aggregate((a, b) => a.Intersect(b, StringComparer.Ordinal)).Select(id => state.Nodes.GetValueOrDefault(id)).OfType<Node>().ToList();
+        if (nodes.Count == 0)
+            return ([], Explanation.NoNode(string.Join(", ", bound.Select(WhereIs)) + AdviceToUnite(bound)));
+        // A failed handover must not leave the service stopped, so it runs here again until the drain's deadline.
+        if (spec.HasStandby() && nodes is [var owner] && AwaitsStandby(bound, owner, scheduler.State.NowMs))
+            avoided = [.. avoided, Filter.EvenIfDrained];
+        var (best, refusals) = scheduler.PlaceAmong(serviceId, spec, nodes, avoided);
+        if (best is not null)
+            return ([best], null);
+        var places = string.Join(" and ", nodes.Zip(refusals, (n, r) => n.Hostname + Why(n, r!)));
+        var shared = DataPaths.IsPath(bound[0].Volume) ? "; if all nodes have these files, add x-orc-shared" : "";
+        var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready))
+            ?? AdviceForFile(bound[0], refusals) ?? WayOut(refusals);
+        return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
+    }
+
+    private bool AwaitsStandby(List<Bound> bound, Node owner, long nowMs) =>
+        (owner.DrainDeadlineMs == 0 || nowMs < owner.DrainDeadlineMs) && bound.SelectMany(b => b.Copies)
+            .Any(copy => copy.NodeId == owner.Id && state.Nodes.ContainsKey(copy.Standby?.NodeId ?? ""));
+
+    private static string? AdviceForStandby(Bound bound, bool isLost) =>
+        bound.Copies[0].Standby is not { NodeId.Length: > 0 } ? null
+        : isLost ? $"; `orc volume failover {bound.Volume}` continues with its standby"
+        : "; `orc volume ls` shows its standby";
+
+    // A restore or a move of a single volume can separate it from the others of its service.
+    private string AdviceToUnite(List<Bound> bound)
+    {
+        var singles = bound.Where(each => each.Copies is [{ RemovedNode: "" }]).ToList();
+        if ((singles.Find(each => IsReady(each.Copies[0])) ?? singles.FirstOrDefault())?.Copies[0] is not { } target
+            || singles.Find(each => each.Copies[0].NodeId != target.NodeId) is not { } apart)
+            return "";
+        return IsReady(apart.Copies[0])
+            ? $"; `orc volume move {apart.Volume} {HostnameOf(target)}` brings them together"
+            : $"; it waits for {HostnameOf(apart.Copies[0])}, or for `orc volume restore {apart.Volume} FILE --node "
+                + $"{(IsReady(target) ? HostnameOf(target) : "NODE")}`";
+    }
+
+    // `orc volume move` copies only directories.
+    private static string? AdviceForFile(Bound bound, IReadOnlyList<Filter?> refusals) =>
+        bound.Copies[0].Kind == PathKind.PathChangedFile && refusals.Contains(Filter.NotDrained)
+            ? $"; activate the node, or copy the file to the others and run `orc volume rm --force {bound.Volume}`"
+            : null;
+
+    private string WhereIs(Bound bound)
+    {
+        var nodes = string.Join(" and ", bound.Copies.Select(HostnameOf));
+        if (bound.Copies[0].RemovedNode.Length > 0 && AdviceForStandby(bound, isLost: true) is { } advice)
+            return $"volume {bound.Volume} was on {nodes}, which was removed from the cluster{advice}";
+        return bound.Copies.Any(c => c.RemovedNode.Length == 0) ? $"volume {bound.Volume} is on {nodes}"
+            : $"volume {bound.Volume} was on {nodes}, which was removed from the cluster: `orc volume restore {bound.Volume} FILE --node NODE` brings a backup, "
+                + $"`orc volume rm --force {bound.Volume}` lets its services begin with an empty one";
+    }
+
+    private static string WayOut(IReadOnlyList<Filter?> refusals) =>
+        refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
+        : refusals.All(r => r == Filter.Ready) ? "; it waits for the node, or for a backup (orc volume restore --node)"
+        : "";
+
+    private static string Why(Node node, Filter refusal) =>
+        refusal == Filter.Ready ? node.Status == NodeStatus.NodeDown ? ", which is down" : ", which is not ready yet"
+        : refusal == Filter.NotDrained ? ", which is drained"
+        : $" ({refusal.Explain})";
+
+    // Remembers which volumes the new replica uses, so that the replicas that are placed next do not take them. The
+    // state records the same when the operation is applied.
+    private void Take(Service service, ServiceSpec spec, int slot, string nodeId)
+    {
+        var (serviceId, isGlobal) = (service.Id, spec.Mode == ServiceMode.Global);
+        var volumes = VolumeNames.Pinning(service.Stack, spec, slot);
+        _placed.Add((serviceId, nodeId));
+        foreach (var volume in volumes.Where(v => Find(v)?.On(nodeId)?.IsOf(serviceId, slot) != true))
+        {
+            CopiesMade += Find(volume)?.On(nodeId) is null ? 1 : 0;
+            if (!_made.TryGetValue(volume, out var making))
+                _made[volume] = making = Find(volume)?.Clone() ?? new Volume { Name = volume };
+            making.Take(nodeId, serviceId, slot, "", 0, isGlobal);
+        }
+    }
+
+    private string HostnameOf(VolumeCopy copy) => state.Nodes.GetValueOrDefault(copy.NodeId)?.Hostname ?? (copy.RemovedNode.Length > 0 ? copy.RemovedNode : copy.NodeId);
+
+    private Volume? Find(string name) => _made.GetValueOrDefault(name) ?? state.Volumes.GetValueOrDefault(name);
+
+    private sealed record Bound(string Volume, List<VolumeCopy> Copies);
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Model.Planning;
+
+/// <summary>Finds all errors of a spec. Each is a sentence that names the object, the field and the accepted
+/// values.</summary>
+public static class StackValidation
+{
+    /// <summary>Returns the errors. If there are none, the spec can be applied to this state.</summary>
+    public static IReadOnlyList<string> Validate(StackSpec spec, ClusterState state)
+    {
+        if (SpecRules.Check(spec) is { Count: > 0 } errors)
+            return errors;
+        if (TemplateCheck.Errors(spec.Services).ToList() is { Count: > 0 } unknown)
+            return unknown;
+        if (HttpRoutes.OptionErrors(spec).ToList() is { Count: > 0 } options)
+            return options;
+        if (LevelRules.Errors(spec, state.FormatLevel).ToList() is { Count: > 0 } early)
+            return early;
+        if (StandbyRules.Errors(spec, state).ToList() is { Count: > 0 } standbys)
+            return standbys;
+        var ports = ClusterPorts.Of(state.Cluster);
+        var impossible = spec.Services.SelectMany(s => ports.Errors(s).Concat(TooBig(s, state))).ToList();
+        return impossible.Count > 0 || RefusalOf(spec, state) is not { } refusal ? impossible : [refusal.Message];
+    }
+
+    // Applies the spec to a copy of the state, which is then discarded, to see whether it is refused.
+    public static Refusal? RefusalOf(StackSpec spec, ClusterState state)
+    {
+        var change = new Change { Operations = { new Operation { PutStack = new() { Spec = spec, ChecksVolumeNames = true } } } };
+        return state.Apply(change, state.Revision + 1, state.Term).Result.Refusal;
+    }
+
+    private static IEnumerable<string> TooBig(ServiceSpec service, ClusterState state)
+    {
+        var asked = service.Reservations ?? new();
+        if (Largest(state, d => d.NanoCpus) is { } fastest && asked.NanoCpus > fastest.Description.NanoCpus)
+            yield return $"service {service.Name}: reserves {Amount.Cpus(asked.NanoCpus)}, but the largest node ({fastest.Hostname}) has "
+                + $"{Amount.Cpus(fastest.Description.NanoCpus)}; reserve less, or add a larger node";
+        if (Largest(state, d => d.MemoryBytes) is { } widest && asked.MemoryBytes > widest.Description.MemoryBytes)
+            yield return $"service {service.Name}: reserves {Amount.Bytes(asked.MemoryBytes)}, but the largest node ({widest.Hostname}) has "
+                + $"{Amount.Bytes(widest.Description.MemoryBytes)}; reserve less, or add a larger node";
+        foreach (var (name, amount) in asked.Generic.OrderBy(g => g.Key, StringComparer.Ordinal))
+            if (Largest(state, d => Generic(d, name)) is { } richest && amount > Generic(richest.Description, name))
+                yield return string.Create(CultureInfo.InvariantCulture, $"service {service.Name}: reserves {amount} {name}, but no node has more than ")
+                    + string.Create(CultureInfo.InvariantCulture, $"{Generic(richest.Description, name)}; say what a node has with orcd agent --resource {name}=N");
+    }
+
+    private static long Generic(NodeDescription description, string name) => description.GenericResources.TryGetValue(name, out var amount) ? amount : 0;
+
+    private static Node? Largest(ClusterState state, Func<NodeDescription, long> size) => state.Nodes.Values.MaxBy(n => size(n.Description));
+}

@@ -1,0 +1,64 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Policies;
+
+/// <summary>Changes the permits and quotas of stacks, and enforces the quotas.</summary>
+internal static class PolicyChanges
+{
+    public static Refusal? Update(Draft draft, UpdatePolicyRequest update)
+    {
+        var known = draft.Accounts.PolicyOf(update.Stack);
+        if (FindError(update, known) is { } error)
+            return Refuse.Invalid(error);
+        var next = new StackPolicy
+        {
+            Stack = update.Stack, Quota = Merge(known.Quota ?? new(), update),
+            Permits = { known.Permits.Union(update.Allow).Except(update.Deny).Order(StringComparer.Ordinal) },
+        };
+        var others = draft.Accounts.Policies.Remove(next.Stack);
+        var isEmpty = next is { Quota: null, Permits.Count: 0 };
+        draft.Accounts = draft.Accounts with { Policies = isEmpty ? others : others.Add(next.Stack, next) };
+        return null;
+    }
+
+    /// <summary>Refuses an operation that has raised a stack's use above its quota. The check is part of the change, so
+    /// that two calls at once cannot both take the rest.</summary>
+    public static Refusal? CheckQuota(ClusterState before, Draft after, Change change, Operation operation)
+    {
+        // The leader scales only within the maximum of autoscaling, which is counted already.
+        if (change.Term != 0 || StackOf(operation) is not { } stack
+            || after.Accounts.Policies.GetValueOrDefault(stack)?.Quota is not { } quota)
+            return null;
+        var use = new StackUse(stack, after.Services, before.Nodes.Values, before.Cluster);
+        return use.FindExcess(quota, StackUse.Of(before, stack)) is { } excess ? Refuse.Forbidden(excess) : null;
+    }
+
+    private static string? StackOf(Operation operation) => operation switch
+    {
+        { PutStack: { } put } => put.Spec.Name,
+        { ScaleService: { } scale } => ServiceIds.StackOf(scale.ServiceId),
+        { SteerRollout: { } steer } => ServiceIds.StackOf(steer.ServiceId),
+        { StartRun: { } start } => start.ServiceId.Length > 0 ? ServiceIds.StackOf(start.ServiceId) : start.Stack,
+        _ => null,
+    };
+
+    private static string? FindError(UpdatePolicyRequest update, StackPolicy known) =>
+        AccountRules.StackError(update.Stack)
+        ?? update.Allow.Select(Permits.FindError).FirstOrDefault(error => error is not null)
+        ?? update.Deny.Except(known.Permits).Select(p => $"stack {known.Stack} has no permit '{p}'").FirstOrDefault()
+        ?? (update is { Replicas: < 0 } or { NanoCpus: < 0 } or { MemoryBytes: < 0 }
+            ? "a quota must be 0 (no limit) or more"
+            : known.Permits.Count + update.Allow.Count > Permits.Most ? $"a stack may have {Permits.Most} permits"
+            : null);
+
+    private static Quota? Merge(Quota known, UpdatePolicyRequest update)
+    {
+        var quota = new Quota
+        {
+            Replicas = update.HasReplicas ? update.Replicas : known.Replicas,
+            NanoCpus = update.HasNanoCpus ? update.NanoCpus : known.NanoCpus,
+            MemoryBytes = update.HasMemoryBytes ? update.MemoryBytes : known.MemoryBytes,
+        };
+        return quota.CalculateSize() > 0 ? quota : null;
+    }
+}

@@ -1,0 +1,139 @@
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Templating;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Restoring;
+
+/// <summary>
+/// Adds replicas, volumes and networks of a machine to the state after a restore, because they are newer than the
+/// backup.
+/// </summary>
+internal static class Adoption
+{
+    /// <summary>
+    /// The spec revision of an adopted replica whose spec matches no known version of its service. Such a replica is
+    /// replaced by a rollout.
+    /// </summary>
+    private const ulong UnknownRevision = 0;
+
+    public static Refusal? Apply(Draft draft, Operation operation)
+    {
+        if (draft.Level < FormatLevel.Second)
+            return Refuse.Conflict("a server of an earlier release cannot adopt replicas; upgrade all servers first");
+        switch (operation.KindCase)
+        {
+            case Operation.KindOneofCase.AdoptReplica:
+                Adopt(draft, operation.AdoptReplica);
+                break;
+            case Operation.KindOneofCase.AdoptVolumes:
+                AdoptedVolumes.Put(draft, operation.AdoptVolumes);
+                break;
+            default:
+                EndReturn(draft, operation.EndReturn.NodeId);
+                break;
+        }
+        return null;
+    }
+
+    /// <summary>
+    /// Adds a replica to the slot of its service. If the slot already has a running replica, the new one is ignored.
+    /// Its agent then stops it, because it is not assigned to the node.
+    /// </summary>
+    public static void Adopt(Draft draft, Node node, FoundReplica held)
+    {
+        if (draft.Replica(held.ReplicaId) is not null || held.Slot < 1
+            || draft.Service(held.ServiceId) is not { Removing: false } service || IsTaken(draft, held))
+            return;
+        var observed = WithOwnAddresses(draft, node, held.Observed);
+        var isRegular = observed.Addresses.Count == held.Observed.Addresses.Count
+            && NodeRules.Allows(service, node, draft.Cluster);
+        var hostname = HostnameChanges.FoundIn(draft, service.Id, held.Slot, held.Spec);
+        var version = isRegular ? VersionOf(service, node, held, hostname) : null;
+        var replica = new Replica
+        {
+            Id = held.ReplicaId, ServiceId = service.Id, Stack = service.Stack, Service = service.Name,
+            Slot = held.Slot, NodeId = node.Id, Spec = version?.Spec ?? SpecOf(held),
+            SpecRevision = version?.Revision ?? UnknownRevision,
+            Observed = observed, CreatedMs = draft.NowMs, BegunMs = draft.NowMs, CreatedRevision = draft.Revision,
+            RunningMs = observed.State == ReplicaState.Running ? draft.NowMs : 0,
+            SlotHostname = version?.Spec.Container?.Hostname is "" ? hostname : "",
+        };
+        if (!AdoptedGenerations.MayGoOn(draft, replica))
+            return;
+        draft.Put(replica);
+        if (draft.Level >= FormatLevel.Fourth)
+            HostnameChanges.RecordPresent(draft, service, replica);
+        VolumeChanges.Placed(draft, replica);
+        VolumeChanges.Observed(draft, replica);
+        NetworkShares.Placed(draft, replica);
+    }
+
+    private static void Adopt(Draft draft, AdoptReplica adopt)
+    {
+        if (draft.Node(adopt.NodeId) is not { } node
+            || adopt.Replica is not { Spec: not null, Observed: not null } held)
+            return;
+        AdoptedNetworks.Put(draft, adopt.Networks);
+        if (draft.Service(held.ServiceId) is null)
+            Unclaimed.Put(draft, node, held);
+        else
+            Adopt(draft, node, held);
+    }
+
+    private static void EndReturn(Draft draft, string nodeId)
+    {
+        if (draft.Node(nodeId)?.Clone() is not { } node)
+            return;
+        node.RestoreId = draft.Cluster?.RestoreId ?? "";
+        draft.Put(node);
+    }
+
+    // Returns whether the slot already has a running replica. Replicas on nodes that have not connected since the
+    // restore are ignored, because they may have been replaced after the backup.
+    private static bool IsTaken(Draft draft, FoundReplica held) =>
+        draft.ReplicasOf(held.ServiceId).Slot(held.Slot).All.Any(r => r.State() == ReplicaState.Running
+            && r.Desired == DesiredState.DesiredRunning
+            && draft.Node(r.NodeId) is { Status: NodeStatus.NodeReady } node
+            && node.RestoreId == draft.Cluster?.RestoreId);
+
+    private static Observed WithOwnAddresses(Draft draft, Node node, Observed observed)
+    {
+        var own = observed.Clone();
+        foreach (var (network, address) in observed.Addresses)
+            if (draft.Network(network) is not { } known || !ObservedCheck.IsOf(known, node, address))
+                own.Addresses.Remove(network);
+        return own;
+    }
+
+    /// <summary>Returns the version of the service that matches the replica's spec, or null if none does.</summary>
+    private static (ServiceSpec Spec, ulong Revision)? VersionOf(
+        Service service, Node node, FoundReplica held, string hostname)
+    {
+        var versions = service.History.Reverse().Select(v => (v.Spec, v.SpecRevision))
+            .Prepend((service.Spec, service.SpecRevision));
+        foreach (var version in versions)
+            if (!SpecDifference.ReplacesReplicas(
+                Filled(version.Item1.WithHostname(hostname), service, node, held), held.Spec))
+                return version;
+        return null;
+    }
+
+    private static ServiceSpec Filled(
+        ServiceSpec spec, Service service, Node node, FoundReplica held) => SpecTemplates.Fill(
+        StableIdentity.SpecOf(spec, held.Slot),
+        new TemplateValues(service.Stack, service.Name, spec, held.Slot, held.ReplicaId, node));
+
+    // Returns the replica's spec without its list of secrets. The spec comes from the machine, which could otherwise
+    // get any secret. The running container has its secrets already.
+    private static ServiceSpec SpecOf(FoundReplica held)
+    {
+        var spec = StableIdentity.WithoutSlot(held.Spec, held.Slot);
+        spec.Container?.Secrets.Clear();
+        foreach (var mount in spec.Container?.Mounts ?? [])
+            mount.Files = null;
+        return spec;
+    }
+}

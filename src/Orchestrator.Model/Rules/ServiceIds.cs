@@ -1,8 +1,0 @@
-namespace Orchestrator.Model.Rules;
-
-internal static class ServiceIds
-{
-    public static string Of(string stack, string service) => $"{stack}/{service}";
-
-    public static string StackOf(string id) => id.Split('/')[0];
-}

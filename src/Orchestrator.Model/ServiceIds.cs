@@ -1,0 +1,8 @@
+namespace Orchestrator.Model;
+
+internal static class ServiceIds
+{
+    public static string Of(string stack, string service) => $"{stack}/{service}";
+
+    public static string StackOf(string id) => id.Split('/')[0];
+}

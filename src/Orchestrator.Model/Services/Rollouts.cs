@@ -1,0 +1,235 @@
+using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Jobs;
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Services;
+
+/// <summary>Changes the version of a service, and records how far its replicas have been replaced. The methods change
+/// the given service, so callers must pass a copy. Objects in the state never change.</summary>
+internal static class Rollouts
+{
+    /// <summary>The number of earlier versions that are kept for rollbacks. The last version whose rollout was
+    /// completed is kept in addition, because a rollback returns to it.</summary>
+    public const int HistoryMax = 10;
+
+    /// <summary>
+    /// Makes the spec the new version of the service, and begins the rollout, which replaces the replicas.
+    /// </summary>
+    public static void Begin(
+        Service service, ServiceSpec spec, ulong revision, long nowMs, int level)
+    {
+        var isBeside = MayRunBeside(service, spec, level);
+        if (service.Version > 0)
+            Retire(service, nowMs, "");
+        service.Spec = spec;
+        service.SpecRevision = revision;
+        service.Version = ++service.LastVersion;
+        service.Rollout = new() { StartedMs = nowMs, WithoutTraffic = { service.Rollout?.WithoutTraffic ?? [] } };
+        if (spec.Update?.BlueGreen == true && isBeside && service.History.Count > 0)
+            service.Rollout.WithoutTraffic.Add(revision);
+    }
+
+    /// <summary>Returns whether a new version may run at the same time as the one with the traffic, as in a blue-green
+    /// rollout. It may not if one of them has volumes to which two replicas must not write at the same time.</summary>
+    private static bool MayRunBeside(Service service, ServiceSpec next, int level) => level < FormatLevel.Second
+        || (!SoleUse.IsNeededBy(next) && (service.Version == 0
+            || !SoleUse.IsNeededBy((service.HasNoTraffic() ? service.VersionWithTraffic()?.Spec : null)
+                ?? service.Spec)));
+
+    /// <summary>Makes an earlier version the current one again. It keeps its revision, so replicas that still run this
+    /// version are not replaced.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="to">A version of the service's history.</param>
+    /// <param name="message">The reason to leave the current version, or empty if nothing was wrong with it.</param>
+    /// <param name="nowMs">The leader's clock.</param>
+    /// <param name="level">The cluster's format level (<see cref="FormatLevel"/>).</param>
+    public static void Return(
+        Service service, ServiceVersion to, string message, long nowMs, int level)
+    {
+        var (from, cron, withoutTraffic) =
+            (service.Version, service.Spec.Job?.Cron, service.Rollout?.WithoutTraffic.ToList() ?? []);
+        // A return from a complete blue-green update is a blue-green rollout, too, so the earlier version starts
+        // without traffic. If the update was not complete, the earlier version never lost the traffic, and keeps it.
+        if (service.Spec.Update?.BlueGreen == true && !service.IsUnderWay() && !withoutTraffic.Contains(to.SpecRevision)
+            && MayRunBeside(service, to.Spec, level))
+            withoutTraffic.Add(to.SpecRevision);
+        service.History.Remove(to);
+        Retire(service, nowMs, message);
+        service.Spec = HttpRoutes.KeepCertificates(service.Spec, Autoscaler.Keep(service.Spec, to.Spec));
+        service.SpecRevision = to.SpecRevision;
+        service.Version = to.Version;
+        service.Rollout = new()
+        {
+            StartedMs = nowMs, RolledBack = from, Message = message, Good = to.Good,
+            WithoutTraffic = { withoutTraffic }
+        };
+        CronTimes.Renew(service, cron, nowMs, level);
+    }
+
+    /// <summary>Returns the reason why the service cannot return to that version, or null if it can.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="to">A version of the service's history.</param>
+    /// <param name="network">Finds a network by its id.</param>
+    /// <param name="others">All services.</param>
+    public static string? Obstacle(Service service, ServiceVersion to, Func<string, Network?> network, IEnumerable<Service> others)
+    {
+        if (NetworkNames.IdsOf(service.Stack, to.Spec).FirstOrDefault(id => network(id) is null) is { } gone)
+            return $"version {to.Version} is on network {gone}, which is gone";
+        if (to.Spec.Networks.Select(a => AddressRefusal(service, a, network, others)).FirstOrDefault(r => r is not null) is { } refusal)
+            return $"version {to.Version} finds no address: {refusal.Message}";
+        var ports = to.Spec.Ports.Where(p => !service.Spec.Ports.Contains(p)).ToList();
+        var other = ports.Count == 0 ? null : others.FirstOrDefault(o => o.Id != service.Id && !o.Removing && o.Spec.Ports.Any(p => ports.Exists(q => Ports.Clash(q, p, sameService: false))));
+        if (other is not null)
+            return $"version {to.Version} publishes a port that {other.Id} has taken since";
+        return PublishedPorts.RouteConflict(others, service.Stack, to.Spec)?.Message;
+    }
+
+    private static Refusal? AddressRefusal(Service service, NetworkAttachment attachment, Func<string, Network?> network, IEnumerable<Service> others) =>
+        network(NetworkNames.IdOf(service.Stack, attachment)) is { } on
+            ? VirtualIps.Choose(service, attachment, on, service.VirtualIps.GetValueOrDefault(on.Id), others).Refusal : null;
+
+    public static ServiceVersion? LastGood(Service service) => service.History.LastOrDefault(v => v.Good);
+
+    public static Refusal? Set(Draft draft, SetRollout set)
+    {
+        if (draft.Service(set.ServiceId) is not { } service)
+            return Refuse.NotFound($"service {set.ServiceId}: there is no such service");
+        if (service.SpecRevision != set.SpecRevision || service.Rollout is null)
+            return Refuse.Conflict($"service {service.Id}: it has another spec meanwhile");
+        var next = service.Clone();
+        if (!set.RollsBack)
+            Advance(next, set, draft);
+        else if (LastGood(next) is { } good)
+        {
+            if (TryReturn(draft, next, good, set.Message) is { } refusal)
+                return refusal;
+        }
+        else
+            return Refuse.Conflict($"service {service.Id}: it has no good version to return to");
+        // The new version gets the traffic with this change. So the virtual IPs that only the earlier version needed
+        // become free.
+        if (service.HasNoTraffic() && !next.HasNoTraffic()
+            && ServiceChanges.GiveVirtualIps(draft, next) is { } exhausted)
+            return exhausted;
+        draft.Put(next);
+        if (service.IsUnderWay() && !next.IsUnderWay())
+            draft.NoteUpdated(next);
+        return null;
+    }
+
+    private static Refusal? TryReturn(Draft draft, Service service, ServiceVersion to, string message)
+    {
+        if (Obstacle(service, to, draft.Network, draft.Services) is { } obstacle)
+            return Refuse.Conflict($"service {service.Id}: {obstacle}");
+        Return(service, to, message, draft.NowMs, draft.Level);
+        OrderedCertificates.Give(draft, service);
+        return ServiceChanges.GiveVirtualIps(draft, service);
+    }
+
+    public static Refusal? Steer(Draft draft, SteerRollout steer)
+    {
+        if (draft.Service(steer.ServiceId) is not { Removing: false } service)
+            return Refuse.NotFound($"service {steer.ServiceId}: there is no such service");
+        if (service.Run is not null)
+            return Runs.NotOfRun(service);
+        var next = service.Clone();
+        next.Rollout ??= new() { State = RolloutState.RolloutComplete };
+        var refusal = steer.Verb switch
+        {
+            RolloutVerb.RolloutUndo => Undo(draft, next, steer.ToVersion),
+            RolloutVerb.RolloutRestart => Restart(next, draft),
+            _ => Steer(next, steer.Verb, draft.NowMs),
+        };
+        if (refusal is null)
+            draft.Put(next);
+        return refusal;
+    }
+
+    private static void Advance(Service service, SetRollout set, Draft draft)
+    {
+        if (service.Rollout.State == RolloutState.RolloutCanary)
+            service.Rollout.ResumedMs = draft.NowMs;
+        service.Rollout.State = set.State;
+        if (set.Message.Length > 0 || !service.IsRollback())
+            service.Rollout.Message = set.Message;
+        if (set.State != RolloutState.RolloutComplete)
+            return;
+        service.Rollout.FinishedMs = draft.NowMs;
+        service.Rollout.Held = false;
+        GiveTraffic(service, draft);
+    }
+
+    /// <summary>Gives the traffic to the current version. If another version had it until now, that one loses
+    /// it.</summary>
+    private static void GiveTraffic(Service service, Draft draft)
+    {
+        var (rollout, takesOver) = (service.Rollout, service.HasNoTraffic());
+        if (takesOver)
+            rollout.TrafficSinceMs = draft.NowMs;
+        var others = draft.ReplicasOf(service.Id).All.Where(r => r.IsLive() && r.SpecRevision != service.SpecRevision).Select(r => r.SpecRevision);
+        var withoutTraffic = others.Where(r => takesOver || rollout.WithoutTraffic.Contains(r)).Distinct().Order()
+            .ToList();
+        rollout.WithoutTraffic.Clear();
+        rollout.WithoutTraffic.AddRange(withoutTraffic);
+    }
+
+    private static Refusal? Undo(Draft draft, Service service, int version)
+    {
+        if (version == service.Version)
+            return Refuse.Conflict($"service {service.Id}: it is at version {version} already");
+        var to = version != 0 ? service.History.LastOrDefault(v => v.Version == version) : LastGood(service) ?? service.History.LastOrDefault();
+        if (to is null)
+            return Refuse.NotFound($"service {service.Id}: {(version == 0 ? "it has no earlier version" : $"version {version} is not kept")}{Kept(service)}");
+        return TryReturn(draft, service, to, "");
+    }
+
+    private static string Kept(Service service) =>
+        service.History.Count == 0 ? "" : $"; there are {string.Join(", ", service.History.Select(v => v.Version).Order())}";
+
+    private static Refusal? Restart(Service service, Draft draft)
+    {
+        Begin(service, service.Spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
+        return null;
+    }
+
+    private static Refusal? Steer(Service service, RolloutVerb verb, long nowMs)
+    {
+        if (!Enum.IsDefined(verb))
+            return Refuse.Invalid($"service {service.Id}: {(int)verb} is nothing that can be done to a rollout");
+        if (!service.IsUnderWay())
+            return Refuse.Conflict($"service {service.Id}: no rollout is under way; version {service.Version} is complete");
+        if (verb == RolloutVerb.RolloutPromote && service.Rollout.State != RolloutState.RolloutCanary)
+            return Refuse.Conflict($"service {service.Id}: nothing waits to be promoted");
+        service.Rollout.Held = verb == RolloutVerb.RolloutPause;
+        if (verb == RolloutVerb.RolloutPause)
+            return null;
+        service.Rollout.Promoted |= verb == RolloutVerb.RolloutPromote;
+        service.Rollout.StartedMs = nowMs;
+        service.Rollout.State = RolloutState.RolloutRunning;
+        if (!service.IsRollback())
+            service.Rollout.Message = "";
+        return null;
+    }
+
+    private static void Retire(Service service, long nowMs, string message)
+    {
+        service.History.Add(new ServiceVersion
+        {
+            Version = service.Version,
+            SpecRevision = service.SpecRevision,
+            Spec = service.Spec,
+            ReplacedMs = nowMs,
+            Good = message.Length == 0 && (service.Rollout is { State: RolloutState.RolloutComplete } or { Good: true }),
+            Message = message,
+        });
+        var (good, earlier) = (LastGood(service), service.VersionWithTraffic());
+        while (service.History.Count > HistoryMax
+            && service.History.FirstOrDefault(v => v != good && v != earlier) is { } oldest)
+            service.History.Remove(oldest);
+    }
+}

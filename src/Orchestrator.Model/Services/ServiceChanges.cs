@@ -1,0 +1,121 @@
+using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.Jobs;
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Model.Services;
+
+internal static class ServiceChanges
+{
+    public static Refusal? Put(Draft draft, string stack, ServiceSpec spec)
+    {
+        var known = draft.Service(ServiceIds.Of(stack, spec.Name));
+        var next = known?.Clone() ?? new Service
+        {
+            Id = ServiceIds.Of(stack, spec.Name),
+            Stack = stack,
+            Name = spec.Name,
+            CreatedMs = draft.NowMs,
+        };
+        spec = Autoscaler.Keep(known?.Spec, spec);
+        if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec))
+            Rollouts.Begin(next, spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
+        else
+            next.Spec = spec.Clone();
+        next.Removing = false;
+        CronTimes.Renew(next, known?.Spec.Job?.Cron, draft.NowMs, draft.Level);
+        OrderedCertificates.Give(draft, next);
+        if (GiveVirtualIps(draft, next) is { } refusal)
+            return refusal;
+        if (!next.Equals(known))
+            draft.Put(next);
+        return null;
+    }
+
+    public static Refusal? Scale(Draft draft, ScaleService scale)
+    {
+        if (draft.Service(scale.ServiceId) is not { Removing: false } service)
+            return Unknown(scale.ServiceId);
+        if (service.Run is not null)
+            return Runs.NotOfRun(service);
+        if (scale.Replicas is < 0 or > ServiceRules.ReplicasMax)
+            return Refuse.Invalid($"service {service.Id}: replicas is {scale.Replicas}; it must be 0 to {ServiceRules.ReplicasMax}");
+        if (service.Spec.Mode == ServiceMode.Global)
+            return Refuse.Invalid($"service {service.Id}: it runs once on every node (mode global); constraints say on which");
+        if (service.Spec.Autoscale is { } auto && (scale.Replicas < auto.Min || scale.Replicas > auto.Max))
+            return Refuse.Invalid($"service {service.Id}: replicas is {scale.Replicas}; x-orc-autoscale keeps it within {auto.Min} to {auto.Max}: change that in the file");
+        if (service.Spec.Replicas == scale.Replicas)
+            return null;
+        var next = service.Clone();
+        next.Spec.Replicas = scale.Replicas;
+        draft.Put(next);
+        return null;
+    }
+
+    public static Refusal? Remove(Draft draft, string id)
+    {
+        if (draft.Service(id) is null && Unclaimed.RemoveService(draft, id))
+            return null;
+        if (draft.Service(id) is not { Removing: false } service)
+            return Unknown(id);
+        StartRemoval(draft, service);
+        return null;
+    }
+
+    /// <summary>Starts to remove the service and its runs. If a whole stack is removed, a run may be gone already,
+    /// because it was removed together with its job.</summary>
+    public static void StartRemoval(Draft draft, Service service)
+    {
+        if (draft.Service(service.Id) is not { Removing: false } known)
+            return;
+        if (known.IsEndedRun())
+        {
+            Runs.Remove(draft, known);
+            return;
+        }
+        var next = known.Clone();
+        next.Removing = true;
+        draft.Put(next);
+        foreach (var run in known.Runs.Select(draft.Service).OfType<Service>())
+            StartRemoval(draft, run);
+    }
+
+    public static Refusal? Reap(Draft draft, string id)
+    {
+        if (draft.Service(id) is not { } service)
+            return Unknown(id);
+        if (!service.Removing || !draft.ReplicasOf(id).Slots.IsEmpty)
+            return Refuse.Conflict($"service {id}: it is not being removed or still has replicas");
+        draft.Remove(service);
+        Runs.Forget(draft, service);
+        return null;
+    }
+
+    private static Refusal Unknown(string id) => Refuse.NotFound($"service {id}: there is no such service");
+
+    public static Refusal? GiveVirtualIps(Draft draft, Service service)
+    {
+        var kept = service.VirtualIps.ToDictionary(v => v.Key, v => v.Value, StringComparer.Ordinal);
+        service.VirtualIps.Clear();
+        // During a blue-green rollout, the version with the traffic keeps its virtual IPs until it loses the traffic,
+        // because clients still use them.
+        IEnumerable<NetworkAttachment> old = service.HasNoTraffic() && service.VersionWithTraffic() is { } version
+            ? version.Spec.Networks : [];
+        foreach (var attachment in service.Spec.Networks.Concat(old)
+            .DistinctBy(n => NetworkNames.IdOf(service.Stack, n)).OrderBy(n => n.Network, StringComparer.Ordinal))
+        {
+            if (draft.Network(NetworkNames.IdOf(service.Stack, attachment)) is not { } network)
+                continue;
+            var (address, refusal) = VirtualIps.Choose(
+                service, attachment, network, kept.GetValueOrDefault(network.Id), draft.Services, draft.Level);
+            if (refusal is not null)
+                return refusal;
+            service.VirtualIps[network.Id] = address;
+        }
+        return null;
+    }
+}

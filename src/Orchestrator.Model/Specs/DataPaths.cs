@@ -1,0 +1,82 @@
+using Orchestrator.Model.Templating;
+
+namespace Orchestrator.Model.Specs;
+
+/// <summary>Finds the bind mounts that may hold data. The cluster treats the path of a writable one as the name of a
+/// volume, so that placement, moves and backups follow the same rules.</summary>
+public static class DataPaths
+{
+    // Every machine has its own content below these directories, and no service keeps data there.
+    private static readonly string[] s_systemTrees =
+    [
+        "/dev", "/proc", "/sys", "/run", "/var/run", "/var/lock", "/boot", "/bin", "/sbin", "/lib", "/lib32", "/lib64",
+        "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/lib64", "/usr/libexec", "/usr/include", "/usr/local/bin",
+        "/usr/share/zoneinfo", "/usr/share/fonts", "/usr/share/ca-certificates", "/etc/ssl/certs", "/etc/pki",
+        "/var/log/journal", "/var/lib/dbus", "/var/lib/docker/containers", "/tmp/.X11-unix",
+    ];
+
+    // Services may keep data below these paths, but the paths themselves belong to the machine.
+    private static readonly string[] s_systemPaths =
+    [
+        "/", "/etc", "/usr", "/usr/share", "/usr/src", "/var", "/var/lib", "/var/log", "/tmp", "/var/tmp",
+        "/var/lib/docker", "/var/lib/docker/volumes", "/var/lib/orchestrator", "/etc/ssl", "/etc/localtime",
+        "/etc/timezone", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/etc/machine-id", "/etc/os-release",
+        "/etc/passwd", "/etc/group", "/etc/shadow",
+    ];
+
+    /// <summary>Returns whether the name of a volume is the path of a bind mount.</summary>
+    public static bool IsPath(string volume) => volume.StartsWith('/');
+
+    public static string Normalize(string path) =>
+        "/" + string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(part => part != "."));
+
+    /// <summary>Returns whether a normalized path may hold the data of a service.</summary>
+    public static bool MayHoldData(string path) => !s_systemPaths.Contains(path)
+        && !s_systemTrees.Any(tree => IsWithin(path, tree)) && !path.EndsWith(".sock", StringComparison.Ordinal);
+
+    public static bool IsWithin(string path, string directory) => path.StartsWith(directory, StringComparison.Ordinal)
+        && (path.Length == directory.Length || path[directory.Length] == '/' || directory.EndsWith('/'));
+
+    public static bool Overlap(string one, string other) => IsWithin(one, other) || IsWithin(other, one);
+
+    /// <summary>Returns the path of a mount without placeholders, or null if the mount holds no data of one
+    /// node.</summary>
+    public static string? Of(MountSpec mount) =>
+        mount is { Type: MountType.Bind, Shared: false } && Normalize(mount.Source) is var path && MayHoldData(path)
+            ? path : null;
+
+    /// <summary>Returns the path of a slot's mount. A placeholder for the node or the replica gives null, because
+    /// such a path is new for each of them.</summary>
+    internal static string? Of(string stack, ServiceSpec spec, MountSpec mount, int slot) =>
+        Of(mount) is not { } path ? null
+        : TextTemplate.IsTemplate(path) ? new TemplateValues(stack, spec.Name, spec, slot).Fill(path) : path;
+
+    internal static IEnumerable<string> Written(string stack, ServiceSpec spec, int slot) =>
+        Paths(stack, spec, slot, readOnlyToo: false);
+
+    /// <summary>Returns the paths whose moves concern the replica. A global service that only reads a path is not
+    /// concerned, because it reads that of each node.</summary>
+    internal static IEnumerable<string> Used(string stack, ServiceSpec spec, int slot) =>
+        Paths(stack, spec, slot, readOnlyToo: spec.Mode != ServiceMode.Global);
+
+    /// <summary>Returns the paths that other services of the stack write, and of which the replica mounts the whole, a
+    /// part or a parent. The replica must run where these files are.</summary>
+    internal static IReadOnlyList<string> Joined(StackSpec? stack, ServiceSpec spec, int slot)
+    {
+        if (stack is null || spec.Mode == ServiceMode.Global
+            || Used(stack.Name, spec, slot).ToList() is not [_, ..] own)
+            return [];
+        return
+        [
+            .. stack.Services.SelectMany(other => Written(stack.Name, other, NearestSlot(other, slot)))
+                .Except(Written(stack.Name, spec, slot)).Where(path => own.Exists(mine => Overlap(mine, path))),
+        ];
+    }
+
+    /// <summary>Returns the slot of a service that works together with this slot of another service.</summary>
+    internal static int NearestSlot(ServiceSpec spec, int slot) => Math.Clamp(spec.Replicas, 1, Math.Max(1, slot));
+
+    private static IEnumerable<string> Paths(string stack, ServiceSpec spec, int slot, bool readOnlyToo) =>
+        (spec.Container?.Mounts ?? []).Where(mount => readOnlyToo || !mount.ReadOnly)
+            .Select(mount => Of(stack, spec, mount, slot)).OfType<string>().Distinct(StringComparer.Ordinal);
+}

@@ -1,0 +1,24 @@
+namespace Orchestrator.Model.Specs;
+
+/// <summary>Finds the replicas that write files which outlive them. A careless restart can damage such files.</summary>
+public static class DataWriters
+{
+    /// <summary>Returns whether a container can write to a volume, or to a path of the node that may hold data. Files
+    /// on a network file system count, too.</summary>
+    public static bool WritesData(this ServiceSpec spec) => spec.Container is { } container
+        && (container.Mounts.Any(IsWrittenData)
+            || container.UnnamedVolumes.Any(path => container.Mounts.All(mount => mount.Target != path))
+            || container.VolumesFrom.Any(owner => !owner.EndsWith(":ro", StringComparison.Ordinal)));
+
+    /// <summary>Returns whether the replica runs, writes data and was never healthy. It may be in the middle of an
+    /// import or a migration, which its successor would take for complete.</summary>
+    public static bool MayBeImporting(this Replica replica) =>
+        replica.Observed is { State: ReplicaState.Running, Health: Health.Starting } && replica.Spec.WritesData();
+
+    private static bool IsWrittenData(MountSpec mount) => !mount.ReadOnly && mount.Type switch
+    {
+        MountType.Volume => mount.DriverOptions.GetValueOrDefault("type") != "tmpfs",
+        MountType.Bind => DataPaths.MayHoldData(DataPaths.Normalize(mount.Source)),
+        _ => false,
+    };
+}

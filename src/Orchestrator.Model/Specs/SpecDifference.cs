@@ -1,0 +1,58 @@
+namespace Orchestrator.Model.Specs;
+
+/// <summary>Decides whether a change of a service's spec needs new replicas, or whether the running ones can
+/// stay.</summary>
+internal static class SpecDifference
+{
+    /// <summary>Returns whether running replicas must be replaced. They stay if only fields changed that the container
+    /// does not see, such as the number of replicas, labels, routes, policies and start conditions. A new constraint
+    /// moves only replicas on nodes that it does not allow. Other placement rules apply only to new replicas.</summary>
+    public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after) =>
+        !OfTheReplica(before).Equals(OfTheReplica(after)) || BeginsToKeep(before, after)
+        || LeaseOf(before) != LeaseOf(after);
+
+    private static (long, long) LeaseOf(ServiceSpec spec) =>
+        (StableIdentity.FenceAfterMs(spec), StableIdentity.LeaseMs(spec));
+
+    // When a replica is placed, the state records which node has the data of its volumes. Ephemeral volumes and shared
+    // paths have no such record. So when a mount loses this mark, new replicas are needed to create the record.
+    private static bool BeginsToKeep(ServiceSpec before, ServiceSpec after) =>
+        before.Container is { } old && after.Container is { } next && old.Mounts.Zip(next.Mounts)
+            .Any(m => (m.First.Ephemeral && !m.Second.Ephemeral) || (m.First.Shared && !m.Second.Shared));
+
+    private static ServiceSpec OfTheReplica(ServiceSpec spec)
+    {
+        var part = spec.Clone();
+        part.Replicas = 0;
+        part.Labels.Clear();
+        part.Restart = null;
+        part.DrainMs = 0;
+        part.VolumeOverlap = false;
+        part.Update = part.Rollback = null;
+        part.Autoscale = null;
+        part.DependsOn.Clear();
+        part.Job = null;
+        part.Http.Clear();
+        PlacementRules.Clear(part);
+        part.DnsRoundRobin = part.PreferLocal = part.Sticky = false;
+        part.Allow = null;
+        if (part.Container is { } container)
+        {
+            container.PullPolicy = "";
+            container.UnnamedVolumes.Clear();
+            foreach (var mount in container.Mounts)
+                (mount.Ephemeral, mount.Shared, mount.Standby) = (false, false, mount.Standby is null ? null : new());
+        }
+        var hostPorts = part.Ports.Where(p => p.Mode == PortMode.Host).ToList();
+        part.Ports.Clear();
+        part.Ports.AddRange(hostPorts);
+        foreach (var port in part.Ports)
+            port.Name = "";
+        foreach (var network in part.Networks)
+        {
+            network.Aliases.Clear();
+            network.Address = "";
+        }
+        return part;
+    }
+}

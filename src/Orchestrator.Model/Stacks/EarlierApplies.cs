@@ -1,0 +1,49 @@
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>Reads the history of a stack.</summary>
+public static class EarlierApplies
+{
+    /// <summary>Returns the applies, oldest first. A stack from an earlier release has only its present one.</summary>
+    public static IReadOnlyList<StackApply> Of(ClusterState state, Stack stack) =>
+        state.Histories.GetValueOrDefault(stack.Name)?.Applies ??
+        [
+            new StackApply
+            {
+                Stack = stack.Name, Number = 1, Revision = stack.Revision, AtMs = stack.UpdatedMs, Spec = stack.Spec,
+            },
+        ];
+
+    /// <summary>Returns the applies with their differences in place of their specs.</summary>
+    public static IEnumerable<StackApply> Describe(IReadOnlyList<StackApply> applies) => applies.Select((apply, i) =>
+        new StackApply(apply)
+        {
+            Spec = null,
+            Changes = { i > 0 || apply.Number == 1 ? Compare(i > 0 ? applies[i - 1].Spec : new(), apply.Spec) : [] },
+        });
+
+    /// <summary>Returns the spec by which a stack returns to an apply. Routes keep their present certificates and
+    /// users, as in the rollback of one service.</summary>
+    public static StackSpec Restore(ClusterState state, StackApply apply)
+    {
+        var spec = apply.Spec.Clone();
+        foreach (var (index, service) in spec.Services.Index().ToList())
+            if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name)) is { } current)
+                spec.Services[index] = HttpRoutes.KeepCertificates(current.Spec, service);
+        KeptVolumes.Resolve(state, spec);
+        return spec;
+    }
+
+    private static IEnumerable<string> Compare(StackSpec before, StackSpec after)
+    {
+        var old = before.Services.ToDictionary(service => service.Name);
+        return after.Services
+            .SelectMany(
+                service => old.TryGetValue(service.Name, out var was) ? ServiceFields.Differences(was, service)
+                    : ["added"],
+                (service, change) => $"{service.Name}: {change}")
+            .Concat(old.Keys.Except(after.Services.Select(service => service.Name)).Select(name => $"{name}: removed"));
+    }
+}

@@ -1,0 +1,54 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Templating;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>Lets slots keep their volumes when a service gets or loses <c>x-orc-identity: stable</c>. The key changes
+/// the usual names of the volumes, so the slots would otherwise begin empty.</summary>
+public static class KeptVolumes
+{
+    /// <summary>Sets <see cref="MountSpec.KeptVolumes"/> in a spec before it is applied.</summary>
+    public static void Resolve(ClusterState state, StackSpec stack)
+    {
+        foreach (var service in stack.Services)
+            foreach (var mount in service.Container.Mounts)
+            {
+                mount.KeptVolumes.Clear();
+                if (state.FormatLevel >= FormatLevel.Third && service.Mode != ServiceMode.Global
+                    && mount is { External: false, Ephemeral: false, DriverOptions.Count: 0 }
+                    && VolumeNames.Of(stack.Name, mount) is { } common && !TextTemplate.IsTemplate(common))
+                    mount.KeptVolumes.Add(Find(state, stack.Name, service, mount, common));
+            }
+    }
+
+    private static Dictionary<int, string> Find(
+        ClusterState state, string stack, ServiceSpec spec, MountSpec mount, string common)
+    {
+        var id = ServiceIds.Of(stack, spec.Name);
+        var owned =
+            from volume in state.Volumes.Values
+            where volume.Name.StartsWith(common, StringComparison.Ordinal)
+            from copy in volume.Copies
+            where copy.Filled || copy.Doubtful
+            from user in copy.Users
+            where user.ServiceId == id && (volume.Name == common || volume.Name == $"{common}.{user.Slot}")
+            select (user.Slot, Volume: volume, Copy: copy);
+        var newest = owned.GroupBy(o => o.Slot).Select(slot => slot.MaxBy(o =>
+            (IsInUse(state.Services.GetValueOrDefault(id), o.Slot, o.Volume), o.Volume.Revision)));
+        // Slots with a stable identity never share files, so only the first user of a copy can keep it.
+        return newest.OrderBy(o => o.Slot).DistinctBy(o => (o.Volume.Name, o.Copy.NodeId))
+            .Where(o => VolumeNames.Of(stack, StableIdentity.MountOf(spec, mount, o.Slot)) is { } usual
+                && usual != o.Volume.Name && !IsRestored(state, usual))
+            .ToDictionary(o => o.Slot, o => o.Volume.Name);
+    }
+
+    private static bool IsInUse(Service? service, int slot, Volume volume) =>
+        service is not null && VolumeNames.Pinning(service.Stack, service.Spec, slot).Contains(volume.Name);
+
+    /// <summary>Returns whether a user has put files into the volume for a slot that has not used it yet.</summary>
+    internal static bool IsRestored(ClusterState state, string volume) =>
+        state.Volumes.GetValueOrDefault(volume)?.Copies
+        .Any(copy => copy is { Arrival.Length: > 0, Users.Count: 0, LeftBehind: false }) == true;
+}

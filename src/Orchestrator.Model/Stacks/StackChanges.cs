@@ -1,0 +1,84 @@
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Networks;
+using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Services;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Stacks;
+
+internal static class StackChanges
+{
+    public static Refusal? Put(Draft draft, PutStack put)
+    {
+        if (put.Spec is not { } spec)
+            return Refuse.Invalid("stack: spec is missing");
+        if (SpecRules.Check(spec) is { Count: > 0 } errors)
+            return Refuse.Invalid(string.Join("; ", errors));
+        var known = draft.Stack(spec.Name);
+        if (put.ExpectedRevision != 0 && put.ExpectedRevision != (known?.Revision ?? 0))
+            return Refuse.Conflict($"stack {spec.Name}: it is at revision {known?.Revision ?? 0}, not {put.ExpectedRevision}: somebody changed it meanwhile; "
+                + "look at the plan again");
+        if (SecretChanges.PutOf(draft, put) is { } refusal)
+            return refusal;
+        if (put.ChecksVolumeNames && draft.Level >= FormatLevel.Second
+            && VolumeOwners.Refuse(draft, spec, known?.Spec) is { } taken)
+            return taken;
+        draft.Put(new Stack
+        {
+            Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone(),
+            MadeOfParts = put.Parts.Count > 0 ? known?.MadeOfParts != false : put.Reverts && known?.MadeOfParts == true,
+            Series = StackHistories.ContinueSeries(known, put, draft.NowMs),
+        });
+        if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
+            StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put.AppliedBy);
+        RemoveUnlisted(draft, spec);
+        if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
+            return obstacle;
+        Unclaimed.Claim(draft, spec.Name);
+        PathFindings.Put(draft, put);
+        return null;
+    }
+
+    public static Refusal? Remove(Draft draft, string name)
+    {
+        var hadUnclaimed = Unclaimed.RemoveStack(draft, name);
+        if (draft.Stack(name) is null && hadUnclaimed)
+            return null;
+        if (draft.Stack(name) is null)
+            return Refuse.NotFound($"stack {name}: there is no such stack");
+        foreach (var service in ServicesOf(draft, name))
+            ServiceChanges.StartRemoval(draft, service);
+        draft.RemoveStack(name);
+        StackHistories.Set(draft, name, null);
+        return null;
+    }
+
+    private static List<Service> ServicesOf(Draft draft, string stack) => draft.Services.Where(s => s.Stack == stack).ToList();
+
+    private static void RemoveUnlisted(Draft draft, StackSpec spec)
+    {
+        var listed = spec.Services.Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
+        foreach (var service in ServicesOf(draft, spec.Name).Where(s => s.Run is null && !listed.Contains(s.Name)))
+            ServiceChanges.StartRemoval(draft, service);
+    }
+
+    private static Refusal? PutNetworks(Draft draft, StackSpec spec)
+    {
+        foreach (var network in spec.Networks.OrderBy(n => n.Name, StringComparer.Ordinal))
+            if (NetworkChanges.Put(draft, spec.Name, network) is { } refusal)
+                return refusal;
+        return null;
+    }
+
+    private static Refusal? PutServices(Draft draft, StackSpec spec)
+    {
+        foreach (var service in spec.Services.OrderBy(s => s.Name, StringComparer.Ordinal))
+            if (ServiceChanges.Put(draft, spec.Name, service) is { } refusal)
+                return refusal;
+        return spec.Services.Select(s => PublishedPorts.Conflict(draft, spec.Name, s) ?? PublishedPorts.RouteConflict(draft.Services, spec.Name, s))
+            .FirstOrDefault(r => r is not null);
+    }
+}

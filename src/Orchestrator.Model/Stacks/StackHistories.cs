@@ -1,0 +1,46 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>Keeps the last applies of each stack, with the secrets that they use.</summary>
+internal static class StackHistories
+{
+    private const int AppliesMost = 10, PartsMost = 2000, SeriesGapMs = 30_000;
+
+    /// <summary>`docker stack deploy` sends each object once, and does not say when it is done. So a series ends with a
+    /// pause, or when an object comes again.</summary>
+    public static PartSeries? ContinueSeries(Stack? before, PutStack put, long nowMs) => put.Parts.Count == 0 ? null
+        : before?.Series is { Parts.Count: < PartsMost } series && series.User == put.AppliedBy
+            && nowMs - before.UpdatedMs <= SeriesGapMs && !series.Parts.Intersect(put.Parts).Any()
+            ? new(series) { Parts = { put.Parts } } : new() { User = put.AppliedBy, Parts = { put.Parts } };
+
+    public static void Add(Draft draft, Stack? before, Stack stack, string user)
+    {
+        var applies = draft.Histories.GetValueOrDefault(stack.Name)?.Applies.ToList()
+            ?? (before is null ? [] : [ApplyOf(before, 1, "")]);
+        if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec))
+        {
+            if (stack.Series is { HasApply: true })
+                applies[^1] = ApplyOf(stack, applies[^1].Number, user);
+            else
+                applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, user));
+            stack.Series?.HasApply = true;
+        }
+        Set(draft, stack.Name, new() { Applies = { applies.TakeLast(AppliesMost) } });
+    }
+
+    public static void Set(Draft draft, string stack, StackHistory? history)
+    {
+        draft.Secrets.Follow(VersionsIn(draft.Histories.GetValueOrDefault(stack)), VersionsIn(history));
+        draft.Histories = history is null ? draft.Histories.Remove(stack) : draft.Histories.SetItem(stack, history);
+    }
+
+    private static StackApply ApplyOf(Stack stack, int number, string user) => new()
+    {
+        Stack = stack.Name, Number = number, Revision = stack.Revision, AtMs = stack.UpdatedMs, User = user,
+        Spec = stack.Spec,
+    };
+
+    private static IEnumerable<string> VersionsIn(StackHistory? history) =>
+        history?.Applies.SelectMany(apply => apply.Spec.Services).SelectMany(SecretUsers.VersionsIn) ?? [];
+}

@@ -1,0 +1,96 @@
+using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>Lists the changes that a new spec would make: services, then networks, volumes, configs and secrets, each
+/// sorted by name.</summary>
+public static class StackPlan
+{
+    public static IReadOnlyList<PlannedAction> Compute(ClusterState state, StackSpec spec) =>
+        [.. Services(state, spec), .. Networks(state, spec), .. Volumes(state, spec), .. SecretFields.Actions(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec)];
+
+    private static IEnumerable<PlannedAction> Services(ClusterState state, StackSpec spec)
+    {
+        var known = state.Services.Values.Where(s => s.Stack == spec.Name && s is { Removing: false, Run: null }).ToDictionary(s => s.Name, StringComparer.Ordinal);
+        var planned = spec.Services.Select(s => ServiceAction(state, known.GetValueOrDefault(s.Name), s));
+        return InOrder(planned.Concat(Removed("service", known.Keys, spec.Services.Select(s => s.Name))));
+    }
+
+    private static PlannedAction ServiceAction(ClusterState state, Service? known, ServiceSpec spec)
+    {
+        if (known is null)
+            return Action(PlannedVerb.Create, "service", spec.Name, []);
+        spec = Autoscaler.Keep(known.Spec, spec);
+        if (known.Spec.Equals(spec))
+            return Action(PlannedVerb.Unchanged, "service", spec.Name, []);
+        var replaces = SpecDifference.ReplacesReplicas(known.Spec, spec) || MovesReplicas(state, known, spec);
+        return Action(replaces ? PlannedVerb.Replace : PlannedVerb.Update, "service", spec.Name, ServiceFields.Differences(known.Spec, spec));
+    }
+
+    private static bool MovesReplicas(ClusterState state, Service known, ServiceSpec spec)
+    {
+        var constraints = spec.Constraints.Select(Constraint.Parse).ToList();
+        return state.ReplicasOf(known.Id).All.Where(r => r.IsLive())
+            .Select(r => state.Nodes.GetValueOrDefault(r.NodeId)).OfType<Node>()
+            .Any(node => constraints.Exists(c => c?.Allows(node, state.Cluster) == false));
+    }
+
+    private static IEnumerable<PlannedAction> Networks(ClusterState state, StackSpec spec)
+    {
+        var known = state.Networks.Values.Where(n => n.Stack == spec.Name).ToDictionary(n => n.Id, StringComparer.Ordinal);
+        var own = spec.Networks.Where(n => !n.External).ToList();
+        var planned = own.Select(n => NetworkAction(known.GetValueOrDefault(NetworkNames.IdOf(spec.Name, n)), n));
+        var removed = known.Where(k => own.All(n => NetworkNames.IdOf(spec.Name, n) != k.Key)).Select(k => Action(PlannedVerb.Remove, "network", k.Value.Name, []));
+        return InOrder(planned.Concat(removed));
+    }
+
+    private static PlannedAction NetworkAction(Network? known, NetworkSpec spec)
+    {
+        if (known is null)
+            return Action(PlannedVerb.Create, "network", spec.Name, []);
+        var fields = new List<string>();
+        if (spec.Subnet.Length > 0 && spec.Subnet != known.Subnet)
+            fields.Add($"subnet: {known.Subnet} -> {spec.Subnet}");
+        if (spec.Ipv6 != known.Ipv6Subnet.Length > 0)
+            fields.Add($"enable_ipv6: {(spec.Ipv6 ? "false -> true" : "true -> false")}");
+        if (spec.Internal != known.Internal)
+            fields.Add($"internal: {(known.Internal ? "true" : "false")} -> {(spec.Internal ? "true" : "false")}");
+        if (spec.Encrypted != known.Encrypted)
+            fields.Add($"encrypted: {(known.Encrypted ? "true" : "false")} -> {(spec.Encrypted ? "true" : "false")}");
+        if (spec.Attachable != known.Attachable)
+            fields.Add(
+                $"attachable: {(known.Attachable ? "true" : "false")} -> {(spec.Attachable ? "true" : "false")}");
+        return Action(fields.Count > 0 ? PlannedVerb.Update : PlannedVerb.Unchanged, "network", spec.Name, fields);
+    }
+
+    // A volume that the spec no longer lists is not removed, because a missing line must never delete data.
+    private static IEnumerable<PlannedAction> Volumes(ClusterState state, StackSpec spec)
+    {
+        var known = state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Volumes.ToDictionary(v => v.Name, StringComparer.Ordinal) ?? [];
+        return InOrder(spec.Volumes.Select(v => VolumeAction(known.GetValueOrDefault(v.Name), v)));
+    }
+
+    private static PlannedAction VolumeAction(VolumeSpec? known, VolumeSpec spec)
+    {
+        if (known is null)
+            return Action(PlannedVerb.Create, "volume", spec.Name, []);
+        var fields = HiddenFields.Differences("driver_opts", known.DriverOptions, spec.DriverOptions).ToList();
+        if (!Equals(known.Standby, spec.Standby))
+            fields.Add(
+                $"x-orc-standby: {StandbySpecs.Describe(known.Standby)} -> {StandbySpecs.Describe(spec.Standby)}");
+        if (known.Ephemeral != spec.Ephemeral)
+            fields.Add(
+                $"x-orc-ephemeral: {(known.Ephemeral ? "true" : "false")} -> {(spec.Ephemeral ? "true" : "false")}");
+        return Action(fields.Count > 0 ? PlannedVerb.Update : PlannedVerb.Unchanged, "volume", spec.Name, fields);
+    }
+
+    private static IEnumerable<PlannedAction> Removed(string kind, IEnumerable<string> known, IEnumerable<string> listed) =>
+        known.Except(listed, StringComparer.Ordinal).Select(name => Action(PlannedVerb.Remove, kind, name, []));
+
+    private static IEnumerable<PlannedAction> InOrder(IEnumerable<PlannedAction> actions) => actions.OrderBy(a => a.Name, StringComparer.Ordinal);
+
+    private static PlannedAction Action(PlannedVerb verb, string kind, string name, IReadOnlyList<string> fields) =>
+        new() { Verb = verb, Kind = kind, Name = name, Fields = { fields } };
+}

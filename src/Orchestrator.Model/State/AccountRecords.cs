@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+
+namespace Orchestrator.Model.State;
+
+/// <summary>The users, groups, sessions and tokens of the cluster, and the policies of its stacks.</summary>
+public sealed record AccountRecords
+{
+    internal static AccountRecords None { get; } = new();
+
+    public ImmutableSortedDictionary<string, User> Users { get; init; } = ClusterState.ById<User>();
+
+    public ImmutableSortedDictionary<string, Grantee> Groups { get; init; } = ClusterState.ById<Grantee>();
+
+    public ImmutableSortedDictionary<string, Login> Logins { get; init; } = ClusterState.ById<Login>();
+
+    public ImmutableSortedDictionary<string, StackPolicy> Policies { get; init; } = ClusterState.ById<StackPolicy>();
+
+    public OidcProvider? Oidc { get; init; }
+
+    public StackPolicy PolicyOf(string stack) => Policies.GetValueOrDefault(stack) ?? new() { Stack = stack };
+
+    public Rights RightsOf(Login login) => new(login.Kind switch
+    {
+        LoginKind.Password => Users.GetValueOrDefault(login.Name)?.Grants ?? [],
+        LoginKind.Oidc => [.. login.Groups.SelectMany(group => Groups.GetValueOrDefault(group)?.Grants ?? [])],
+        _ => login.Grants,
+    });
+
+    /// <summary>Returns the name in audit records. Its prefix keeps a token from passing for a person.</summary>
+    public static string NameOf(Login login) =>
+        login.Kind == LoginKind.Password ? login.Name : $"{login.Kind.ToString().ToLowerInvariant()}:{login.Name}";
+
+    internal AccountRecords With(User user) => this with { Users = Users.SetItem(user.Name, user) };
+
+    internal AccountRecords WithoutLogins(Func<Login, bool> ends) =>
+        this with { Logins = Logins.RemoveRange(Logins.Values.Where(ends).Select(login => login.Id)) };
+
+    /// <summary>Returns null without records, because the digest must then equal that of earlier releases.</summary>
+    internal AccountsSnapshot? ToSnapshot()
+    {
+        var snapshot = new AccountsSnapshot
+        {
+            Users = { Users.Values }, Groups = { Groups.Values }, Logins = { Logins.Values },
+            Policies = { Policies.Values }, Oidc = Oidc,
+        };
+        return snapshot.CalculateSize() > 0 ? snapshot : null;
+    }
+
+    internal static AccountRecords From(AccountsSnapshot? snapshot) => snapshot is null ? None : new()
+    {
+        Users = ClusterState.ById(snapshot.Users, user => user.Name),
+        Groups = ClusterState.ById(snapshot.Groups, group => group.Name),
+        Logins = ClusterState.ById(snapshot.Logins, login => login.Id),
+        Policies = ClusterState.ById(snapshot.Policies, policy => policy.Stack),
+        Oidc = snapshot.Oidc,
+    };
+}

@@ -1,0 +1,23 @@
+using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Model.State;
+
+/// <summary>Decides what the state of a node means for the replicas on it.</summary>
+internal static class NodeRules
+{
+    /// <summary>Returns whether the replica must be replaced now, because its node is down or was removed. Some
+    /// replicas may still run on a node that is down (<see cref="LostReplicas.IsHeld"/>). They are not replaced yet,
+    /// because they could then run twice.</summary>
+    public static bool IsLost(Replica replica, Node? node) =>
+        replica.IsPlaced() && (node is null || (node.Status == NodeStatus.NodeDown && !LostReplicas.IsHeld(replica, node)));
+
+    /// <summary>Returns whether the replica must leave its node, because the node is drained or the service's
+    /// constraints do not allow it.</summary>
+    public static bool MustMove(Replica replica, Node? node, Service service, Cluster? cluster) =>
+        replica.IsPlaced() && node is not null && (node.Availability == Availability.Drain || !Allows(service, node, cluster));
+
+    /// <summary>Returns whether the service's constraints allow the node.</summary>
+    public static bool Allows(Service service, Node node, Cluster? cluster) =>
+        service.Spec.Constraints.All(text => Constraint.Parse(text)?.Allows(node, cluster) ?? false);
+}

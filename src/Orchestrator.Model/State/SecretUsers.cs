@@ -1,0 +1,30 @@
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Model.State;
+
+public static class SecretUsers
+{
+    /// <summary>Returns the ids of the services that use a secret or config now, in any version of its content. Earlier
+    /// versions of a service are ignored, although the service could return to them.</summary>
+    public static IEnumerable<string> Of(ClusterState state, Secret secret) => Of(secret, state.Secrets.Values, state.Services.Values, state.ReplicasOf);
+
+    internal static IEnumerable<string> Of(Secret secret, IEnumerable<Secret> all, IEnumerable<Service> services, Func<string, ServiceReplicas> replicasOf)
+    {
+        var versions = all.Where(s => s.Kind == secret.Kind && s.Stack == secret.Stack && s.Name == secret.Name).Select(s => s.Version).ToHashSet(StringComparer.Ordinal);
+        return services.Where(s => Names(s.Spec, versions) || s.Certificates.Values.Any(versions.Contains) || replicasOf(s.Id).All.Any(r => r.IsLive() && Names(r.Spec, versions))).Select(s => s.Id);
+    }
+
+    /// <summary>Returns the versions of the secrets and configs that a spec uses, as files in its containers or
+    /// for its routes.</summary>
+    internal static IEnumerable<string> VersionsIn(ServiceSpec? spec)
+    {
+        var files = spec?.Container is { Secrets.Count: > 0 } container ? container.Secrets.Select(s => s.Version) : [];
+        if (spec?.Container is { Mounts.Count: > 0 })
+            files = files.Concat(SentMounts.Of(spec).Select(sent => sent.Version));
+        if (spec is { Http.Count: > 0 })
+            files = files.Concat(spec.Http.SelectMany(r => r.SecretVersions()));
+        return files.Where(v => v.Length > 0);
+    }
+
+    private static bool Names(ServiceSpec? spec, HashSet<string> versions) => VersionsIn(spec).Any(versions.Contains);
+}

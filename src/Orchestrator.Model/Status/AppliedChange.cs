@@ -1,0 +1,32 @@
+namespace Orchestrator.Model.Status;
+
+/// <summary>The change that a command waits for.</summary>
+/// <param name="Revision">The revision of the change. States of the stack before it are ignored, because they do not
+/// contain the change.</param>
+/// <param name="Spec">The stack as it was applied, or null for other changes.</param>
+public sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
+{
+    public ServiceSpec? SpecOf(string service) => Spec?.Services.FirstOrDefault(s => s.Name == service);
+
+    /// <summary>Returns the version that this change gave the service, if the service has another version by now, for
+    /// example after a rollback. Returns null if that version is still the current one.</summary>
+    public ServiceVersion? LeftVersion(Service service)
+    {
+        if (SpecOf(service.Name) is { } own)
+            return IsSame(own, service.Spec) ? null : service.History.LastOrDefault(v => IsSame(own, v.Spec));
+        return Revision == 0 || service.SpecRevision >= Revision
+            ? null
+            : service.History.LastOrDefault(v => v.SpecRevision >= Revision && v.Message.Length > 0);
+    }
+
+    /// <summary>Returns whether two specs are the same version of a service. The number of replicas is ignored, because
+    /// scaling does not create a new version.</summary>
+    public static bool IsSame(ServiceSpec own, ServiceSpec other)
+    {
+        if (own.Replicas == other.Replicas)
+            return own.Equals(other);
+        var scaled = own.Clone();
+        scaled.Replicas = other.Replicas;
+        return scaled.Equals(other);
+    }
+}

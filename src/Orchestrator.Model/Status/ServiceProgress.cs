@@ -1,0 +1,139 @@
+using System.Globalization;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Status;
+
+/// <summary>The progress of one service.</summary>
+/// <param name="Name">The name of the service.</param>
+/// <param name="Good">The number of replicas that serve or are complete.</param>
+/// <param name="Asked">The wanted number of replicas.</param>
+/// <param name="Outcome">The result so far.</param>
+/// <param name="Detail">The state of the other replicas, or an empty string if there are none.</param>
+/// <param name="Culprit">The replica that best explains why the service is not up.</param>
+public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome Outcome, string Detail, Replica? Culprit)
+{
+    private const int CrashesOfLoop = 5;
+
+    /// <summary>True for a job. The command waits until a job is complete, and not only until it runs.</summary>
+    public bool IsJob { get; init; }
+
+    /// <summary>Returns the progress of all services of a stack.</summary>
+    /// <param name="stack">The state of the stack.</param>
+    /// <param name="waiting">The time that the command has waited.</param>
+    /// <param name="change">The change for which the command waits.</param>
+    public static IReadOnlyList<ServiceProgress> Of(WatchStackResponse stack, WaitSoFar waiting, AppliedChange change)
+    {
+        var services = stack.Services.Where(s => !s.Service.Removing).ToList();
+        var all = services.ConvertAll(s => s.Service);
+        var found = services.Select(s => GivenUp(s, stack.Replicas, change) ?? ReplacedVersion.Of(s, stack, change)
+            ?? Of(s, all, stack.Replicas, waiting))
+            .Concat(ReplacedVersion.Removed(stack, change)).OrderBy(s => s.Name, StringComparer.Ordinal).ToList();
+        return AfterJobs(found, all);
+    }
+
+    public string Describe(bool withDetail) =>
+        $"{Good}/{Asked} {(IsJob ? "done" : Outcome == Outcome.Up ? "up" : "running")}"
+        + (withDetail && Detail.Length > 0 ? $"; {Detail}" : "");
+
+    private static ServiceProgress Of(
+        ServiceStatus status, IEnumerable<Service> stack, IEnumerable<Replica> replicas, WaitSoFar waiting)
+    {
+        var service = status.Service;
+        // Look only at the newest replica of each slot, such as "web.1", because older ones are being replaced.
+        var newest = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision
+            && (r.Slot <= status.Asked || service.Spec.Mode == ServiceMode.Global))
+            .GroupBy(r => r.Slot).Select(slot => slot.MaxBy(r => (r.CreatedRevision, r.Revision))!).OrderBy(r => r.Slot)
+            .ToList();
+        return JobProgress.IsAwaited(service, stack) ? JobProgress.Of(status, newest, replicas, waiting)
+            : OfServer(status, newest, waiting);
+    }
+
+    private static ServiceProgress OfServer(ServiceStatus status, List<Replica> newest, WaitSoFar waiting)
+    {
+        var service = status.Service;
+        var done = newest.Count(r => IsDone(r, service.Spec));
+        var missing = newest.Where(r => !r.IsServing() && !IsDone(r, service.Spec)).ToList();
+        var good = Math.Min(status.Asked, status.Running + done);
+        var culprit = missing.FirstOrDefault(r => IsHopeless(r, service.Spec, waiting)) ?? missing.MaxBy(Badness);
+        if (service.Rollout is { State: RolloutState.RolloutCanary } canary)
+            return new ServiceProgress(service.Name, good, status.Asked, Outcome.Up,
+                $"{ReplicaText.OneLine(canary.Message)}; to continue the rollout, run "
+                    + $"`orc rollout promote {service.Id}`",
+                null);
+        if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
+            return late with { Good = good };
+        if (good >= status.Asked && !service.HasNoTraffic())
+            return IsWatched(service)
+                ? new ServiceProgress(service.Name, good, status.Asked, Outcome.Working,
+                    $"version {Number(service.Version)} is still being watched", null)
+                : new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", culprit);
+        var outcome = culprit is not null && IsHopeless(culprit, service.Spec, waiting) ? Outcome.Failed
+            : Outcome.Waiting;
+        return new ServiceProgress(service.Name, good, status.Asked, outcome, Words(culprit, missing.Count), culprit);
+    }
+
+    /// <summary>Returns a failure if the cluster has rolled back the version that this change created. It names a
+    /// replica of that version that failed. Returns null if the version was not rolled back.</summary>
+    private static ServiceProgress? GivenUp(ServiceStatus status, IEnumerable<Replica> replicas, AppliedChange change)
+    {
+        var service = status.Service;
+        if (change.LeftVersion(service) is not { Message.Length: > 0 } version)
+            return null;
+        var culprit = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == version.SpecRevision
+            && r.State() is ReplicaState.Failed or ReplicaState.Rejected)
+            .OrderBy(r => r.Slot).FirstOrDefault();
+        var detail =
+            $"version {Number(version.Version)} was rolled back to {Number(service.Version)}: "
+            + $"{ReplicaText.OneLine(version.Message)}";
+        return new ServiceProgress(service.Name, status.Running, status.Asked, Outcome.Failed, detail, culprit);
+    }
+
+    /// <summary>Services that depend on a running job cannot start before the job is complete. So their outcome is
+    /// changed from Waiting to Working. Otherwise the command's time limit for waiting services would end before the
+    /// job.</summary>
+    private static List<ServiceProgress> AfterJobs(List<ServiceProgress> found, IEnumerable<Service> stack)
+    {
+        var needs = stack.ToDictionary(s => s.Name, s =>
+            s.Spec.DependsOn.Select(d => d.Service).ToList(), StringComparer.Ordinal);
+        var working = found.Where(s => s is { IsJob: true, Outcome: Outcome.Working }).Select(s => s.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        bool IsNext(ServiceProgress s) =>
+            s.Outcome == Outcome.Waiting && !working.Contains(s.Name) && needs[s.Name].Exists(working.Contains);
+        while (working.Count > 0 && found.Find(IsNext) is { } next)
+            working.Add(next.Name);
+        return found.ConvertAll(s =>
+            s.Outcome == Outcome.Waiting && working.Contains(s.Name) ? s with { Outcome = Outcome.Working } : s);
+    }
+
+    /// <summary>Returns whether the cluster still monitors the new version of the service. It does so only if the
+    /// compose file sets a monitoring time or a rollback after a failure.</summary>
+    private static bool IsWatched(Service service) => service.Rollout is { State: RolloutState.RolloutRunning }
+        && (service.Spec.Update?.MonitorMs > 0
+            || (service.History.Count > 0 && service.Spec.Update?.FailureAction == FailureAction.Rollback));
+
+    private static bool IsDone(Replica replica, ServiceSpec spec) =>
+        replica.State() == ReplicaState.Complete && spec.IsJob();
+
+    private static bool IsHopeless(Replica replica, ServiceSpec spec, WaitSoFar waiting) =>
+        (replica.State() is ReplicaState.Failed or ReplicaState.Rejected && replica.IsGivenUp(spec.Restart))
+        || HasNoRoom([replica], waiting) || (waiting.IsLong && replica.FailuresInRow >= CrashesOfLoop);
+
+    public static bool HasNoRoom(IEnumerable<Replica> replicas, WaitSoFar waiting) =>
+        waiting.IsLong && replicas.Any(r => r.HasNoPlace());
+
+    private static int Badness(Replica replica) => replica.FailuresInRow * 10
+        + (ReplicaText.Reason(replica).Length > 0 ? 5 : 0) + (replica.State().IsFinal() ? 3 : 0);
+
+    /// <summary>Describes a replica that is not up yet and the number of others, such as "web.1 preparing: pulls the
+    /// image (and 2 more)".</summary>
+    public static string Words(Replica? replica, int missing)
+    {
+        if (replica is null)
+            return "";
+        var reason = ReplicaText.OneLine(ReplicaText.Reason(replica));
+        return $"{ReplicaText.Name(replica)} {ReplicaText.State(replica)}{(reason.Length > 0 ? $": {reason}" : "")}"
+            + (missing > 1 ? $" (and {missing - 1} more)" : "");
+    }
+
+    private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
+}

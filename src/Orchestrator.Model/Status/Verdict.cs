@@ -1,0 +1,18 @@
+namespace Orchestrator.Model.Status;
+
+/// <summary>Tells whether a change of a stack has succeeded.</summary>
+/// <param name="Message">The reason if it has not.</param>
+/// <param name="Causes">The services that the message is about.</param>
+public sealed record Verdict(VerdictState State, string Message, IReadOnlyList<ServiceProgress> Causes)
+{
+    public IReadOnlyList<ServiceProgress> Services { get; init; } = [];
+
+    /// <summary>New failures of jobs that the cluster tries again.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    public StackVerdict ToMessage() => new()
+    {
+        State = State, Message = Message,
+        Services = { Services.Select(service => $"{service.Name}: {service.Describe(withDetail: true)}") },
+    };
+}

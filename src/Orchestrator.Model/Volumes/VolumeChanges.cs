@@ -1,0 +1,218 @@
+using Orchestrator.Model.Replicas;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Volumes;
+
+/// <summary>Records which nodes have which volumes. Most records follow from changes of replicas, and the rest from
+/// commands of users. A slot is the numbered place of a replica in its service, such as db.1.</summary>
+internal static class VolumeChanges
+{
+    /// <summary>Records that the node has the volumes of a replica that was just placed there. Later replicas of the
+    /// same slot, such as db.1, must be placed where this data is.</summary>
+    public static void Placed(Draft draft, Replica replica)
+    {
+        var knowsSlots = draft.Level >= FormatLevel.Second;
+        foreach (var volume in NamesOf(draft, replica).Select(name => draft.Edit(name, replica.Stack)))
+        {
+            var isGlobal = knowsSlots && replica.Spec.Mode == ServiceMode.Global;
+            volume.Take(replica.NodeId, replica.ServiceId, replica.Slot, replica.Id, draft.NowMs, isGlobal);
+            if (!knowsSlots)
+                volume.On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
+            IdentityChanges.Use(draft, volume.Name, replica.NodeId);
+        }
+    }
+
+    /// <summary>Marks the volumes whose data belongs to a slot, such as db.1, and not to a node. Records of the first
+    /// release have no such mark, so the cluster adds it when it reaches the second format level.</summary>
+    public static void NoteSlots(Draft draft)
+    {
+        bool IsOfSlot(VolumeUser user) => draft.Service(user.ServiceId) is { Spec.Mode: not ServiceMode.Global };
+        foreach (var name in draft.Volumes.Where(v =>
+            v.Copies.Any(c => c.Users.Any(IsOfSlot))).Select(v => v.Name).ToList())
+            foreach (var user in draft.Edit(name).Copies.SelectMany(c => c.Users).Where(IsOfSlot))
+                user.OfSlot = true;
+    }
+
+    /// <summary>Records that a volume has data as soon as the container of a replica starts. A volume whose container
+    /// never started is empty, so a later replica may run on another node.</summary>
+    public static void Observed(Draft draft, Replica replica)
+    {
+        if (replica.State() < ReplicaState.Starting)
+            return;
+        foreach (var name in NamesOf(draft, replica))
+            if (draft.Volume(name)?.On(replica.NodeId) is { } copy
+                && copy.UserOf(replica.ServiceId, replica.Slot) is { } user)
+            {
+                if (!copy.Filled)
+                    Observed(draft, replica, name);
+                if (user.OfSlot && replica.Observed.StartedMs > 0 && replica.Spec.Mode == ServiceMode.Global)
+                    draft.Edit(name).On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
+            }
+    }
+
+    private static void Observed(Draft draft, Replica replica, string name)
+    {
+        if (replica.Observed.StartedMs > 0 || replica.State() is not (ReplicaState.Rejected or ReplicaState.Shutdown or ReplicaState.Orphaned))
+            draft.Edit(name).On(replica.NodeId)!.Filled = true;
+        else if (replica.State() == ReplicaState.Orphaned)
+            draft.Edit(name).On(replica.NodeId)!.Doubtful = true;
+        else if (!MayHoldData(draft, replica, name) && !IsHeldByAnother(draft, replica))
+        {
+            var volume = draft.Edit(name);
+            volume.Leave(volume.On(replica.NodeId)!, replica.ServiceId, replica.Slot);
+        }
+    }
+
+    /// <summary>Removes a run from the recorded users of its volumes. If it was the only user of a volume, it stays
+    /// recorded, so that people can see whose data the volume has.</summary>
+    public static void ForgetRun(Draft draft, string id)
+    {
+        bool IsLeft(VolumeCopy copy) => copy.IsOf(id) && copy.Users.Any(u => u.ServiceId != id);
+        foreach (var name in draft.Volumes.Where(v => v.Copies.Any(IsLeft)).Select(v => v.Name).ToList())
+            foreach (var copy in draft.Edit(name).Copies.Where(IsLeft))
+                foreach (var user in copy.Users.Where(u => u.ServiceId == id).ToList())
+                    copy.Users.Remove(user);
+    }
+
+    public static Refusal? Hold(Draft draft, HoldVolume hold)
+    {
+        if (draft.Volume(hold.Name)?.On(hold.NodeId) is not { } copy)
+            return Unknown(draft, hold.Name, hold.NodeId);
+        if (copy.Held.Length > 0)
+            return Refuse.Conflict($"volume {hold.Name}: it {copy.Held} already; wait until that is done");
+        // The replicas that use the volume must stop, and users agree to that by the option --stop. Ignore replicas
+        // that are stopping already, because the move waits for their end anyway.
+        var users = UsersOn(draft, hold.Name, hold.NodeId).Where(r => r.Desired == DesiredState.DesiredRunning).ToList();
+        if (users.Count > 0 && !hold.Stop)
+            return Refuse.Conflict(
+                $"volume {hold.Name}: {Text(users)} use{(users.Count == 1 ? "s" : "")} it; add --stop to stop these "
+                + "replicas while the command runs");
+        draft.Edit(hold.Name).On(hold.NodeId)!.Held = hold.Reason;
+        // A sidecar can follow its volume only if the service that it joins follows, too.
+        foreach (var user in SidecarLinks.WithOwners(users, draft.ReplicasOn(hold.NodeId).All.Values))
+            ReplicaChanges.SetDesired(draft, new SetDesired { ReplicaId = user.Id, Desired = DesiredState.DesiredShutdown });
+        return null;
+    }
+
+    /// <summary>Releases a volume after a move or a backup. Until then replicas could not use it. If the volume is gone
+    /// or was not reserved, there is nothing to do.</summary>
+    public static Refusal? Release(Draft draft, ReleaseVolume release)
+    {
+        if (draft.Volume(release.Name)?.On(release.NodeId) is not { Held.Length: > 0 })
+            return release.MovedTo.Length == 0 ? null : Refuse.Conflict($"volume {release.Name}: it is not being moved any more");
+        var volume = draft.Edit(release.Name);
+        var copy = volume.On(release.NodeId)!;
+        copy.Held = "";
+        if (release.MovedTo.Length == 0)
+            return null;
+        if (draft.Node(release.MovedTo) is null)
+            return Refuse.NotFound($"volume {release.Name}: there is no node {release.MovedTo}");
+        if (volume.On(release.MovedTo) is { LeftBehind: false })
+            return Refuse.Conflict($"volume {release.Name}: node {draft.Node(release.MovedTo)!.Hostname} has one of its own by now");
+        if (volume.On(release.MovedTo) is { } leftBehind)
+            volume.Copies.Remove(leftBehind);
+        volume.Add(new VolumeCopy { NodeId = release.MovedTo, CreatedMs = copy.CreatedMs, Filled = true, Arrival = release.Arrival, Users = { copy.Users } });
+        IdentityChanges.Continue(draft, volume.On(release.MovedTo)!, copy.Identity);
+        copy.LeaveBehind();
+        if (DataPaths.IsPath(release.Name))
+            PathChanges.MoveNested(draft, release);
+        return null;
+    }
+
+    public static Refusal? Put(Draft draft, PutVolume put)
+    {
+        if (put.Name.Length == 0 || draft.Node(put.NodeId) is null)
+            return Refuse.NotFound($"volume '{put.Name}': there is no node '{put.NodeId}', or the name is empty");
+        if (UsersOn(draft, put.Name, put.NodeId).ToList() is { Count: > 0 } users)
+            return Refuse.Conflict($"volume {put.Name}: {Text(users)} use{(users.Count == 1 ? "s" : "")} it by now");
+        var copy = draft.Edit(put.Name).MakeOn(put.NodeId, draft.NowMs);
+        IdentityChanges.Continue(draft, copy, copy.LeftBehind ? null : copy.Identity);
+        (copy.Filled, copy.Arrival, copy.Held, copy.LeftBehind) = (true, put.Arrival, "", false);
+        return null;
+    }
+
+    public static Refusal? Forget(Draft draft, ForgetVolume forget)
+    {
+        if (draft.Volume(forget.Name)?.On(forget.NodeId) is not { } copy)
+            return Unknown(draft, forget.Name, forget.NodeId);
+        if (forget.RemovedNode.Length > 0)
+        {
+            var kept = draft.Edit(forget.Name).On(forget.NodeId)!;
+            (kept.RemovedNode, kept.Held) = (forget.RemovedNode, "");
+            if (draft.Level >= FormatLevel.Third)
+                kept.SilentSinceMs = draft.Node(forget.NodeId)?.StatusSinceMs ?? 0;
+            return null;
+        }
+        if (UsersOn(draft, forget.Name, forget.NodeId).ToList() is { Count: > 0 } users)
+            return Refuse.Conflict($"volume {forget.Name}: {Text(users)} use{(users.Count == 1 ? "s" : "")} it");
+        if (!forget.Force && copy.Users.Select(u => draft.Service(u.ServiceId)).FirstOrDefault(s => s is { Removing: false }) is { } service)
+            return Refuse.Conflict($"volume {forget.Name}: service {service.Id} comes back to it; remove the service first, or --force lets it begin with an empty volume");
+        var volume = draft.Edit(forget.Name);
+        // The slots of a copy in doubt continue with its rival. They would otherwise begin with an empty volume.
+        if (volume.RivalsOf(copy).FirstOrDefault() is { } rival)
+            IdentityChanges.Supersede(draft, volume, volume.On(forget.NodeId)!, rival);
+        if (forget.LeavesFiles)
+            volume.On(forget.NodeId)!.LeaveBehind();
+        else
+            volume.Copies.Remove(volume.On(forget.NodeId));
+        return null;
+    }
+
+    /// <summary>Returns the reason why the node cannot be removed: it has data that exists nowhere else. The volumes of
+    /// global services are ignored, because each node has its own.</summary>
+    public static string? WhyNodeMustStay(Draft draft, Node node)
+    {
+        var needed = draft.Volumes.Where(v => !VolumeNames.IsOfSlot(v.Name)
+                && v.On(node.Id) is { LeftBehind: false, RemovedNode: "" } copy && copy.IsOnlyHere()
+                && !copy.IsOfNodeAlone(draft.Service))
+            .Select(v => v.Name).ToList();
+        return needed.Count == 0 ? null
+            : $"node {node.Hostname}: volume {string.Join(", ", needed)} is on it; move it to another node with `orc "
+                + "volume move`. If the machine is broken, use --force; services with this volume then wait for a "
+                + "backup";
+    }
+
+    /// <summary>Removes the records of the volumes on a removed node. A record in which <c>RemovedNode</c> is set
+    /// stays, because the machine may come back with the data.</summary>
+    public static void NodeRemoved(Draft draft, string nodeId)
+    {
+        foreach (var name in draft.Volumes.Where(v => v.On(nodeId) is { RemovedNode: "" }).Select(v => v.Name).ToList())
+        {
+            var volume = draft.Edit(name);
+            volume.Copies.Remove(volume.On(nodeId));
+        }
+    }
+
+    /// <summary>Removes the mark of a removed node from its copies of volumes, because the node has come back with
+    /// their data.</summary>
+    public static void NodeReturned(Draft draft, string nodeId)
+    {
+        foreach (var name in draft.Volumes.Where(v => v.On(nodeId) is { RemovedNode.Length: > 0 }).Select(v => v.Name).ToList())
+            draft.Edit(name).On(nodeId)!.RemovedNode = "";
+    }
+
+    private static IEnumerable<Replica> UsersOn(Draft draft, string name, string nodeId) => VolumeNames.Users(draft.ReplicasOn(nodeId), name);
+
+    /// <summary>Returns whether the volume may have data although no replica has reported its start there: an earlier
+    /// replica was lost before it could report. Servers of the first release do not know this rule.</summary>
+    private static bool MayHoldData(Draft draft, Replica ended, string volume) =>
+        draft.Level >= FormatLevel.Second && draft.Volume(volume)?.On(ended.NodeId)?.Doubtful == true;
+
+    private static bool IsHeldByAnother(Draft draft, Replica ended) =>
+        draft.ReplicasOf(ended.ServiceId).Slot(ended.Slot).All.Any(r => r.Id != ended.Id && r.IsLive() && r.NodeId == ended.NodeId);
+
+    // Servers of earlier releases keep no records of bind mounts.
+    private static IEnumerable<string> NamesOf(Draft draft, Replica replica) =>
+        AllNamesOf(draft, replica).Where(name => draft.Level >= FormatLevel.Third || !DataPaths.IsPath(name));
+
+    private static IReadOnlyList<string> AllNamesOf(Draft draft, Replica replica) =>
+        replica.Spec.Container is not { } container || container.Mounts.Count + container.UnnamedVolumes.Count == 0 ? []
+        : VolumeNames.Pinning(replica.Stack, draft.Service(replica.ServiceId) is { } service ? PlacementRules.For(service, replica) : replica.Spec, replica.Slot);
+
+    private static string Text(List<Replica> users) => string.Join(", ", users.Select(r => FormattableString.Invariant($"{r.Stack}/{r.Service}.{r.Slot}")));
+
+    private static Refusal Unknown(Draft draft, string name, string nodeId) => draft.Volume(name) is null
+        ? Refuse.NotFound($"volume {name}: the cluster has none of this name; `orc volume ls` lists them")
+        : Refuse.NotFound($"volume {name}: it is not on node {draft.Node(nodeId)?.Hostname ?? nodeId}");
+}

@@ -1,0 +1,111 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Trust;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.Doctor;
+
+public sealed class WorkloadCheckTests
+{
+    private readonly FakeCluster _cluster = new();
+
+    [Fact]
+    public void A_cluster_needs_a_worker_that_takes_replicas()
+    {
+        Assert.Equal(["the cluster has no worker, so nothing can run"], Problems());
+        _cluster.AddNode("a");
+        Assert.Empty(Problems());
+        _cluster.Drain("a");
+        Assert.Equal(["all workers are drained, so nothing can run"], Problems());
+    }
+
+    [Fact]
+    public void Replicas_that_wait_are_named_once_for_each_service()
+    {
+        _cluster.AddNode("a", cpus: 1);
+
+        _cluster.Apply(Specs.Service("web", replicas: 3).Reserve(1, 0), Specs.Service("db"));
+
+        Assert.Matches(@"^shop/web\.2 does not run: no node: .*cpus \(and 1 more", Assert.Single(Problems()));
+    }
+
+    [Theory]
+    [InlineData("bad", RestartCondition.Any, 1)]
+    [InlineData("bad", RestartCondition.None, 1)]
+    [InlineData("once", RestartCondition.OnFailure, 0)]
+    public void A_service_that_fails_is_named_at_every_moment(string image, RestartCondition restart, int findings)
+    {
+        _cluster.AddNode("a");
+        _cluster.Do(Specs.Put(
+            Specs.Stack("shop", Specs.Service("web", image: image)
+                .With(s => s.Restart = new() { Condition = restart }))));
+
+        for (var step = 0; step < 100; step++)
+        {
+            _cluster.Step();
+            Assert.True(step < 30 || Problems().Count == findings, $"step {step}: {string.Join('\n', Problems())}");
+        }
+    }
+
+    [Fact]
+    public void A_replica_that_crashes_every_few_minutes_is_named_until_it_stays_up()
+    {
+        _cluster.AddNode("a");
+        _cluster.Apply(Specs.Service("web"));
+
+        for (var crashes = 0; crashes < 4; crashes++)
+        {
+            _cluster.Sleep(180_000);
+            Assert.Equal(crashes > 1, Problems().Any(problem => problem.Contains("fails repeatedly")));
+            _cluster.End(_cluster.Live("web")[0], 1);
+            _cluster.Settle();
+        }
+
+        _cluster.Sleep(400_000);
+        Assert.Empty(Problems());
+    }
+
+    [Theory]
+    [InlineData(1, 0f, 1f, 0.2f)]
+    [InlineData(0, 0f, 0f, 1f)]
+    [InlineData(0, 1f, 1f, 0.01f)]
+    public void A_quiet_route_fails_if_its_last_two_steps_did(int findings, params float[] shares)
+    {
+        var steps = shares.Select(share =>
+            new Usage { Subject = "route:shop/web a.example/", Values = { new float[7], 0.06f, 0.06f * share } });
+
+        Assert.Equal(findings, RouteChecks.Of(steps).Count());
+    }
+
+    [Theory]
+    [InlineData(0, 3, true)]
+    [InlineData(3, 6, true)]
+    [InlineData(3, 3, false)]
+    [InlineData(0, 0, false)]
+    public void A_node_that_has_missed_a_rotation_is_locked_out(int own, int step, bool isLockedOut) => Assert.Equal(
+        isLockedOut,
+        RotationRules.IsLockedOut(
+            new() { AuthorityStep = step },
+                new() { Status = NodeStatus.NodeDown, Description = new() { AuthorityStep = own } }));
+
+    [Theory]
+    [InlineData("203.0.113.7", true)]
+    [InlineData("192.168.1.2", false)]
+    [InlineData("", false)]
+    public void Packets_from_an_address_that_the_node_lacks_show_NAT(string seen, bool isNat)
+    {
+        var heard = new HeardPeer { NodeId = "home", Whole = true, FromAddress = seen };
+        ExaminedNode[] nodes =
+        [
+            new("home", "home", "192.168.1.2", new() { Machine = new() }, null),
+            new("cloud", "cloud", "203.0.113.1", new() { Machine = new(), Heard = { heard } }, null),
+        ];
+
+        var findings = ClusterChecks.Of(nodes, []).Where(f => f.Machine == "home").ToList();
+
+        Assert.Equal(isNat, findings.Exists(f => f.Remedy.Contains($"--advertise {seen},", StringComparison.Ordinal)));
+        Assert.Equal(!isNat, findings.Exists(f => f.Subject == "vxlan"));
+    }
+
+    private List<string> Problems() => [.. WorkloadChecks.Of(_cluster.State, _cluster.NowMs).Select(f => f.Problem)];
+}
