@@ -2,7 +2,8 @@ using System.CommandLine;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent;
-using Orchestrator.Control;
+using Orchestrator.Control.Hosting;
+using Orchestrator.Control.Membership;
 using Orchestrator.Oci;
 using Orchestrator.Transport;
 

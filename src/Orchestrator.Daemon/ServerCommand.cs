@@ -1,8 +1,9 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control;
 using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Hosting;
+using Orchestrator.Control.Membership;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Daemon;

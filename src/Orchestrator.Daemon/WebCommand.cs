@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Control.HttpApi;
+using Orchestrator.Control.Web;
 using Orchestrator.Model;
 using Orchestrator.Web;
 using Orchestrator.Web.HttpApi;

@@ -2,7 +2,7 @@ using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Leading;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;

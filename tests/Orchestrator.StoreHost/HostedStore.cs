@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 
 namespace Orchestrator.StoreHost;
 

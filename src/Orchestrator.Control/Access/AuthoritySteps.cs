@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Trust;
 using Orchestrator.Transport;

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 
 namespace Orchestrator.Control.Access;
 

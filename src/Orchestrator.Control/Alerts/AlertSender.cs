@@ -5,7 +5,7 @@ using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.State;

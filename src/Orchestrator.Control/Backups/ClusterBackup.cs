@@ -2,8 +2,8 @@ using System.IO.Pipelines;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 

@@ -1,3 +1,5 @@
+using Orchestrator.Control.Membership;
+
 namespace Orchestrator.Control.Backups;
 
 /// <summary>

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Leading;
-using Orchestrator.Control.Sharing;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 
 namespace Orchestrator.Control.Leading;
 

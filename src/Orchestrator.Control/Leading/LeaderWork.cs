@@ -1,8 +1,15 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Backups;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Images;
 using Orchestrator.Control.Metrics;
-using Orchestrator.Control.Ordering;
+using Orchestrator.Control.Nodes;
+using Orchestrator.Control.Replicas;
+using Orchestrator.Control.Routes;
+using Orchestrator.Control.Stacks;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 

@@ -1,5 +1,6 @@
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;

@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Access;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

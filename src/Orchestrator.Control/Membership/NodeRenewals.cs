@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

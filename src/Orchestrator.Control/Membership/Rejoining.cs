@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

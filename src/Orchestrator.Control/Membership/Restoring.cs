@@ -1,4 +1,4 @@
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.State;

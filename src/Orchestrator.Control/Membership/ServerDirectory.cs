@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
-using Orchestrator.Control.Sealing;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Transport;

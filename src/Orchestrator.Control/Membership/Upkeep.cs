@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Access;
-using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Trust;
 using Orchestrator.Transport;

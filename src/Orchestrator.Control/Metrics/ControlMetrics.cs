@@ -1,3 +1,4 @@
+using Orchestrator.Control.Membership;
 using Prometheus;
 
 namespace Orchestrator.Control.Metrics;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 

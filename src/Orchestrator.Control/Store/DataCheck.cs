@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 
 namespace Orchestrator.Control.Store;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Store;

@@ -1,3 +1,5 @@
+using Orchestrator.Control.Store.Members;
+
 namespace Orchestrator.Control.Store;
 
 /// <summary>Tells whether this server is the leader, and lets callers wait until it is.</summary>

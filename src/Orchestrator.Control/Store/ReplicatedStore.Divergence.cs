@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
 
 namespace Orchestrator.Control.Store;

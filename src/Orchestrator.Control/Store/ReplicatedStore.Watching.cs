@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 
 namespace Orchestrator.Control.Store;
 

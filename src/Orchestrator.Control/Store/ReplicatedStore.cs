@@ -1,6 +1,7 @@
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 

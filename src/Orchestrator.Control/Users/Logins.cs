@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.State;

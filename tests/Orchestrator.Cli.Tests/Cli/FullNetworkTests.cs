@@ -1,4 +1,4 @@
-using Orchestrator.Control.Api;
+using Orchestrator.Control.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;

@@ -1,5 +1,5 @@
 using Orchestrator.Backups;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Orchestrator.Compose;
-using Orchestrator.Control.Api;
+using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Tests.Model;
 using Xunit;

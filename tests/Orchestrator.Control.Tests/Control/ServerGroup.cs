@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control;
-using Orchestrator.Control.Certificates;
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Hosting;
+using Orchestrator.Control.Membership;
+using Orchestrator.Control.Trust;
 using Orchestrator.Transport;
 using Orchestrator.Web;
 

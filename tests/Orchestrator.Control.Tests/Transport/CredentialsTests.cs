@@ -1,4 +1,4 @@
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Transport;
 using Xunit;
 

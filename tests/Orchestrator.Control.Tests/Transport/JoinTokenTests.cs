@@ -1,5 +1,5 @@
 using CsCheck;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Transport;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Compose;
-using Orchestrator.Control.Api;
+using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Tests.Model;
 using Xunit;

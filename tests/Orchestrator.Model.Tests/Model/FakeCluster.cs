@@ -1,5 +1,5 @@
 using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Leading;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Networks;

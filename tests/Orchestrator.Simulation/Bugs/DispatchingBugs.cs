@@ -1,4 +1,5 @@
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;

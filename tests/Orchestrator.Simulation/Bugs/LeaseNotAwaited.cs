@@ -1,4 +1,4 @@
-using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Standbys;

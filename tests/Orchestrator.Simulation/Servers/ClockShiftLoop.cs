@@ -1,3 +1,4 @@
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 

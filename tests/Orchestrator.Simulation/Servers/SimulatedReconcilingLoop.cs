@@ -1,4 +1,4 @@
-using Orchestrator.Control.Leading;
+using Orchestrator.Control.Replicas;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Running;
 

@@ -1,5 +1,6 @@
-using Orchestrator.Control.Leading;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Running;

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using DotNext.IO;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
+using Orchestrator.Control.Store.Members;
 
 namespace Orchestrator.Control.Store.Peers;
 

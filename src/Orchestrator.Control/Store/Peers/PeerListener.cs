@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 
 namespace Orchestrator.Control.Store.Peers;
 

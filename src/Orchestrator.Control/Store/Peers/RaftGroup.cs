@@ -8,6 +8,7 @@ using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store.Peers;

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Orchestrator.Control;
+using Orchestrator.Control.Backups;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Tests.Control.Dispatching;

@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Orchestrator.Control;
 using Orchestrator.Control.Backups;
 using Orchestrator.Model;
 using Orchestrator.Transport;

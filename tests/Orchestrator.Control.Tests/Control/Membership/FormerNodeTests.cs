@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Agent;
 using Orchestrator.Agent.Session;
-using Orchestrator.Control;
+using Orchestrator.Control.Hosting;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Transport;

@@ -1,4 +1,4 @@
-using Orchestrator.Control;
+using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Transport;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Control;
+using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

@@ -1,5 +1,5 @@
 using Orchestrator.Backups;
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

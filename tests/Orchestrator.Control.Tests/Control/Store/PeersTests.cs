@@ -2,7 +2,7 @@ using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Orchestrator.Backups;
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
 using Orchestrator.Model.State;
 using Xunit;

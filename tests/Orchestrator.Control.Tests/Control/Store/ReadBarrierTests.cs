@@ -1,5 +1,6 @@
 using System.Reflection;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

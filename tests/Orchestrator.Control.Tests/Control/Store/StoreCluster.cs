@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 
 namespace Orchestrator.Tests.Control.Store;

@@ -1,6 +1,6 @@
 using System.Text;
 using Grpc.Core;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Control.Users;
 using Orchestrator.Model;
 using Orchestrator.Transport;

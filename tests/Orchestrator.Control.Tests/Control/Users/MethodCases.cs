@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Control.Api;
 using Orchestrator.Model;
 
 namespace Orchestrator.Tests.Control.Users;

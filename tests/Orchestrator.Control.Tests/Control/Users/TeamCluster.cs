@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Orchestrator.Control;
+using Orchestrator.Control.Hosting;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;

@@ -1,4 +1,4 @@
-using Orchestrator.Control.Leading;
+using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;

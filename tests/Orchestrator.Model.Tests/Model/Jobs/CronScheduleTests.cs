@@ -1,6 +1,6 @@
 using System.Globalization;
 using CsCheck;
-using Orchestrator.Control.Api;
+using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Model.Jobs;
 using Xunit;

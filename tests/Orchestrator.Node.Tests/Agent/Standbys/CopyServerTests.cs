@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Standbys;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Tests.Engine.Containers;
 using Orchestrator.Tests.Engine.Standbys;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Standbys;
-using Orchestrator.Control.Certificates;
+using Orchestrator.Control.Trust;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Model;

@@ -1,0 +1,68 @@
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store;
+
+namespace Orchestrator.Control.Calls;
+
+/// <summary>Converts every exception of a gRPC handler to the status that clients expect.</summary>
+internal sealed class FailureInterceptor(ILogger<FailureInterceptor> logger) : Interceptor
+{
+    public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
+        RunAsync(context, () => continuation(request, context));
+
+    public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requests, ServerCallContext context,
+        ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
+        RunAsync(context, () => continuation(requests, context));
+
+    public override Task ServerStreamingServerHandler<TRequest, TResponse>(
+        TRequest request, IServerStreamWriter<TResponse> responses, ServerCallContext context, ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
+        RunAsync(context, () => continuation(request, responses, context));
+
+    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requests, IServerStreamWriter<TResponse> responses, ServerCallContext context,
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
+        RunAsync(context, () => continuation(requests, responses, context));
+
+    private Task<bool> RunAsync(ServerCallContext context, Func<Task> handler) => RunAsync(context, async () =>
+    {
+        await handler();
+        return true;
+    });
+
+    private async Task<T> RunAsync<T>(ServerCallContext context, Func<Task<T>> handler)
+    {
+        try
+        {
+            return await handler();
+        }
+        catch (NotLeaderException e)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, $"no leader: {e.Message}"));
+        }
+        catch (NoRoomException e)
+        {
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, e.Message));
+        }
+        catch (OutcomeUnknownException e)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, e.Message));
+        }
+        catch (Exception) when (context.CancellationToken.IsCancellationRequested)
+        {
+            throw new RpcException(new Status(StatusCode.Cancelled, "the caller disconnected"));
+        }
+        catch (OperationCanceledException)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable,
+                "no leader: this server has stopped leading or is stopping"));
+        }
+        catch (Exception e) when (e is not RpcException)
+        {
+            logger.LogError(e, "{Method} failed", context.Method);
+            throw new RpcException(new Status(StatusCode.Internal, $"{context.Method} failed in the server: {e.Message}"));
+        }
+    }
+}

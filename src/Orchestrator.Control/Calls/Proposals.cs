@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Metrics;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Calls;
+
+/// <summary>
+/// Proposes changes to the replicated state. It first adds to each change the time and the rules that all servers must
+/// use when they apply it. So servers of different releases compute the same state.
+/// </summary>
+internal sealed class Proposals(ReplicatedStore store, TimeProvider time, ControlMetrics metrics, ILogger logger)
+{
+    /// <summary>The clock from which each change gets its time.</summary>
+    public LeaderClock Clock { get; } = new(time, () => store.State.Cluster?.ClockShiftMs ?? 0);
+
+    /// <summary>The cluster's format level. It decides which operations and fields a change may contain.</summary>
+    public int Level => store.State.FormatLevel;
+
+    public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Proposes a change like <see cref="ReplicatedStore.ProposeAsync"/>.</summary>
+    /// <param name="change">The change.</param>
+    /// <param name="actor">The author of the change.</param>
+    /// <param name="cancellation">Stops waiting. The change may still be applied.</param>
+    public async Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation)
+    {
+        change.Actor = actor.Call is null ? actor : new(actor) { Call = AuditTrail.Shorten(actor.Call) };
+        // Each user has request ids of their own, so that nobody gets or takes the answer to another one's request.
+        if (actor.Login.Length > 0 && change.RequestId.Length > 0)
+            change.RequestId = Convert.ToBase64String(
+                SHA256.HashData(Encoding.UTF8.GetBytes($"{actor.Login} {change.RequestId}")));
+        Clock.Stamp(change);
+        change.DistantNetworks = Level >= FormatLevel.Second;
+        if (EarlyRefusal(change) is { } refused)
+            return refused;
+        var started = Stopwatch.GetTimestamp();
+        var result = await store.ProposeAsync(change, cancellation);
+        metrics.Committed(Stopwatch.GetElapsedTime(started), result.Refusal is not null);
+        Log(change, result);
+        // The audit record is stored now, and further changes of the same call must not repeat it.
+        actor.Call = null;
+        return result;
+    }
+
+    /// <summary>Applies operations together, and returns the revision.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The change is refused.</exception>
+    public async Task<ulong> CommitAsync(
+        Actor actor, CancellationToken cancellation, params IEnumerable<Operation> operations)
+    {
+        var result = await ProposeAsync(new Change { Operations = { operations } }, actor, cancellation);
+        return result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
+    }
+
+    public Task<ulong> CommitAsync(Caller caller, CancellationToken cancellation, params ChangeAccounts[] changes)
+    {
+        NeedLevel(FormatLevel.Third, "users, tokens, permits and quotas");
+        return CommitAsync(caller.Actor, cancellation, changes.Select(c => new Operation { ChangeAccounts = c }));
+    }
+
+    public void NeedLevel(int level, string feature)
+    {
+        if (Level < level)
+            throw Refusals.Precondition(LevelRules.TooEarly(feature));
+    }
+
+    /// <summary>
+    /// Returns the refusal of an invalid change, or null if the change may be proposed. While the cluster may have
+    /// servers of the first release, a refused change must not get into the log. The state stores the result of each
+    /// request. Those servers may word a refusal differently, and then the states would differ.
+    /// </summary>
+    private ChangeResult? EarlyRefusal(Change change)
+    {
+        if (Level >= FormatLevel.Second || change.RequestId.Length == 0 || !store.IsLeader)
+            return null;
+        var state = store.State;
+        var result = state.Apply(change, state.Revision + 1, Math.Max(state.Term, store.Term)).Result;
+        return result.Refusal is null ? null : result;
+    }
+
+    public Task<ChangeResult> ProposeAsync(
+        Operation operation, string requestId, Actor actor, CancellationToken cancellation) =>
+        ProposeAsync(new Change { RequestId = requestId, Operations = { operation } }, actor, cancellation);
+
+    /// <summary>
+    /// Agents and the leader change the state all the time, so only the changes of people are logged.
+    /// </summary>
+    private void Log(Change change, ChangeResult result)
+    {
+        if (change.Actor.Kind != ActorKind.ActorPerson || !logger.IsEnabled(LogLevel.Information))
+            return;
+        var (actor, text) = (change.Actor.Text(), ChangeText.Of(change));
+        if (result.Refusal is { } refusal)
+            logger.LogInformation("{Actor}: {Change}: refused: {Reason}", actor, text, refusal.Message);
+        else
+            logger.LogInformation("{Actor}: {Change} (revision {Revision})", actor, text, result.Revision);
+    }
+}

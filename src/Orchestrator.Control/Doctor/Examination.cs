@@ -1,0 +1,138 @@
+using Grpc.Core;
+using Orchestrator.Control.Dispatching;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Doctor;
+
+/// <summary>
+/// Implements <c>orc doctor</c> on the leader. It asks all machines at the same time about themselves and each other,
+/// and looks for problems in the answers.
+/// </summary>
+internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLook own, Identity identity)
+{
+    // The time to wait for a machine's answer. Agents need two seconds, because they wait for test packets of each
+    // other. A machine that has not answered after this time is reported as a problem.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(8);
+
+    public required Func<IEnumerable<Finding>> FindMonitored { private get; init; }
+
+    /// <summary>Returns the findings for which no machine must be asked.</summary>
+    public static IEnumerable<Finding> FindKnown(ClusterState state, LeaderWork work) =>
+    [
+        .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. UnclaimedReplicas.Findings(state),
+        .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state), .. WorkloadChecks.Of(state, NowMs),
+        .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
+        .. DataFindings.Of(state), .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
+        .. work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
+    ];
+
+    public async Task<ExamineResponse> RunAsync(CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        await store.ReadBarrierAsync(cancellation);
+        var (state, run) = (store.State, Guid.NewGuid().ToString("N"));
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        limit.CancelAfter(s_patience);
+        var servers = Task.WhenAll(state.Cluster!.Servers.OrderBy(s => s.Hostname, StringComparer.Ordinal).Select(s => ExamineAsync(state.Cluster, s, limit.Token)));
+        var backups = BackupLook.FindingsAsync(state, work.Key(), limit.Token);
+        var nodes = await Task.WhenAll(
+            from node in state.Nodes.Values.OrderBy(n => n.Hostname, StringComparer.Ordinal)
+            select ExamineAsync(work, node, Questions(run, state, node, work.Sessions.Images), limit.Token));
+        cancellation.ThrowIfCancellationRequested();
+        var examined = nodes.Where(n => n.Facts is not null).Select(n => n.Hostname).Concat((await servers).Where(s => s.Facts is not null).Select(s => s.Member.Hostname));
+        return new ExamineResponse
+        {
+            Findings =
+            {
+                ClusterChecks.Of(nodes, await servers), FindKnown(state, work), await backups, FindMonitored(),
+            },
+            Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
+        };
+    }
+
+    // Agents report these with each heartbeat. A machine that has other findings may repeat one of them here.
+    private static IEnumerable<Finding> Troubles(ClusterState state, LeaderWork work) =>
+        from trouble in work.Sessions.Troubles
+        select new Finding
+        {
+            Machine = state.Nodes.GetValueOrDefault(trouble.NodeId)?.Hostname ?? trouble.NodeId, Subject = "node",
+            Problem = trouble.Message, Remedy = "the log of the agent on this machine tells more",
+            // The first words name the port or the volume, and later ones may change.
+            Part = string.Join(' ', trouble.Message.Split(' ').Take(2)),
+        };
+
+    private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    private static NodeExamination Questions(string run, ClusterState state, Node node, SharedImages images) => new()
+    {
+        Run = run,
+        Peers =
+        {
+            from other in state.Nodes.Values
+            where other.Id != node.Id && other.Status == NodeStatus.NodeReady
+            let peer = ClusterView.PeerOf(other)
+            select new ExaminedPeer { NodeId = other.Id, Address = peer.Address, Port = peer.DataPort },
+        },
+        ServerAddresses = { state.Cluster!.Servers.Select(s => s.ApiAddress).Concat(images.AddressesAfter(node.Id)) },
+        WholeBytes = state.Nodes.Values.Select(n => n.Description.DataMtu).Where(m => m > 0).DefaultIfEmpty().Min(),
+    };
+
+    private async Task<ExaminedNode> ExamineAsync(
+        LeaderWork work, Node node, NodeExamination questions, CancellationToken cancellation)
+    {
+        NodeFacts? facts = null;
+        ClockReading? clock = null;
+        try
+        {
+            var asked = NowMs;
+            var question = new OpenStream { Examination = questions };
+            using var stream = await work.Streams.OpenAsync(node.Id, question, cancellation);
+            await foreach (var answer in stream.ReadAsync(cancellation))
+            {
+                if (answer.Facts is not { } said)
+                    continue;
+                clock ??= ClockReading.Of(asked, NowMs, said.ClockMs);
+                facts = said.Machine is null ? null : FactsCheck.Check(said);
+            }
+        }
+        catch (Exception e) when (e is AgentUnreachableException or RpcException or IOException or InvalidOperationException or OperationCanceledException)
+        {
+            // A machine that does not answer is reported as a problem, so the examination continues without its facts.
+        }
+        var peer = ClusterView.PeerOf(node);
+        return new ExaminedNode(node.Id, node.Hostname, peer.Address, facts, clock)
+        {
+            DataPort = peer.DataPort, ImageAddress = work.Sessions.Images.AddressOf(node.Id) ?? "",
+            OwnAddresses = [.. node.Description.OwnAddresses],
+            IsLockedOut = RotationRules.IsLockedOut(store.State.Cluster!, node),
+        };
+    }
+
+    private async Task<ExaminedServer> ExamineAsync(Cluster cluster, ServerMember server, CancellationToken cancellation)
+    {
+        var request = new ExamineServerRequest { Addresses = { cluster.Servers.Where(s => s.Id != server.Id).SelectMany(s => new[] { s.ApiAddress, s.RaftAddress }) } };
+        if (server.Id == identity.Current.Id)
+            return new ExaminedServer(server, await own.LookAsync(request, cancellation), null);
+        try
+        {
+            using var channel = new ServerChannel([server.ApiAddress], identity) { Patience = TimeSpan.Zero };
+            var asked = NowMs;
+            var facts = await new Model.Membership.MembershipClient(channel).ExamineServerAsync(request, cancellationToken: cancellation);
+            return new ExaminedServer(server, facts, ClockReading.Of(asked, NowMs - facts.TookMs, facts.ClockMs));
+        }
+        catch (RpcException)
+        {
+            return new ExaminedServer(server, null, null);
+        }
+    }
+}

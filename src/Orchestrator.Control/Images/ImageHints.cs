@@ -1,0 +1,14 @@
+namespace Orchestrator.Control.Images;
+
+/// <summary>The facts about the images of a stack that are in the user's compose file, but not in its spec.</summary>
+/// <param name="Built">Digests of images that a node has just built. Services that name one get exactly this
+/// image.</param>
+/// <param name="FromRegistry">Services with `pull_policy: always`. They use the image of the registry, even if somebody
+/// made an image with the same name on a node.</param>
+/// <param name="Unbuilt">Services whose images `orc apply` will build. For a plan, such an image need not
+/// exist.</param>
+internal sealed record ImageHints(
+    IReadOnlyCollection<string> Built, IReadOnlyCollection<string> FromRegistry, IReadOnlyCollection<string> Unbuilt)
+{
+    public static ImageHints None { get; } = new([], [], []);
+}

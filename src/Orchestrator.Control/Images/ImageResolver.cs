@@ -1,0 +1,159 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Model;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Control.Images;
+
+/// <summary>
+/// Adds the digest of its image to every service of a spec, so that all replicas run the same image, even if its tag
+/// changes.
+/// </summary>
+internal sealed class ImageResolver(RegistryClient registry)
+{
+    private static readonly TimeSpan s_reportPause = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>
+    /// The time to wait for a registry if an earlier digest of the image is known. After that, the earlier digest is
+    /// used.
+    /// </summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Returns the images of the connected nodes by node id, or null if this server is not the leader.
+    /// </summary>
+    public Func<IReadOnlyDictionary<string, SharingNode>?> Nodes { get; init; } = () => null;
+
+    /// <summary>
+    /// Adds the digests of the images to <paramref name="spec"/>, and the volumes that these images declare. Returns
+    /// warnings.
+    /// </summary>
+    /// <param name="spec">The spec of a stack.</param>
+    /// <param name="state">The cluster's state. It has the digests of images that are in use already.</param>
+    /// <param name="cancellation">Stops waiting for registries.</param>
+    /// <param name="isRun">True for a single run of a command, which keeps no volumes.</param>
+    /// <param name="hints">The facts about the images that are not in the spec; null for none.</param>
+    /// <exception cref="Grpc.Core.RpcException">An image is not available. The message has the service, the image and
+    /// the registry's answer.</exception>
+    public async Task<IReadOnlyList<string>> ResolveAsync(
+        StackSpec spec, ClusterState state, CancellationToken cancellation, bool isRun = false,
+        ImageHints? hints = null)
+    {
+        // Registries are not asked for images with the pull policy "never", because each node uses the image that it
+        // has under this name.
+        var pulled = spec.Services.Where(s => s.Container.PullPolicy != "never").ToList();
+        var questions = new ImageQuestions(registry, cancellation);
+        var nodes = new ImagesOfNodes(Nodes() ?? new Dictionary<string, SharingNode>(), state);
+        var answers = await Task.WhenAll(
+            pulled.Select(s =>
+                AnswerAsync(s, Known(state, spec.Name, s), nodes, questions, hints ?? ImageHints.None, cancellation)));
+        var warnings = new List<string>();
+        foreach (var (service, answer) in pulled.Zip(answers).Where(a => a.Second.Error is null))
+        {
+            service.Container.ImageDigest = answer.Digest;
+            if (!isRun)
+                warnings.AddRange(UnnamedVolumes.Resolve(service, answer.Volumes));
+            if (answer.Warning is not null)
+                warnings.Add($"service {service.Name}: image {service.Container.Image} {answer.Warning}");
+        }
+        // These checks come last, because the volumes of a service are known only after its image was read.
+        if (!isRun)
+            warnings.AddRange([.. OverlapWarnings.Resolve(spec), .. VolumeOwner.Warnings(state, spec)]);
+        var errors = pulled.Zip(answers).Where(a => a.Second.Error is not null)
+            .Select(a => $"service {a.First.Name}: {a.Second.Error}").ToList();
+        return errors.Count == 0 ? warnings : throw Refusals.Precondition(string.Join("\n", errors));
+    }
+
+    /// <summary>Returns the operations that give spare copies to the images which nodes have made.</summary>
+    public IReadOnlyList<Operation> RecordMade(IEnumerable<ServiceSpec> services, ClusterState state) =>
+        Nodes() is { } nodes
+            ? MadeImages.Record(state, nodes, services.Select(s => s.Container), ImageReference.Complete) : [];
+
+    /// <summary>Waits until nodes have reported images that have just been built. If they do not, the caller finds out
+    /// that the images are missing.</summary>
+    public async Task WaitForReportsAsync(IReadOnlyCollection<string> digests, CancellationToken cancellation)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(started) < Patience && Nodes() is { } nodes
+            && digests.Any(digest => ImageNames.FindCopy(nodes, digest, "", "") is null))
+            await Task.Delay(s_reportPause, cancellation);
+    }
+
+    private async Task<ImageAnswer> AnswerAsync(
+        ServiceSpec service, ServiceSpec? known, ImagesOfNodes nodes, ImageQuestions questions,
+        ImageHints hints, CancellationToken cancellation)
+    {
+        if (!ImageReference.TryParse(service.Container.Image, out var reference, out var error))
+            return new ImageAnswer("", []) { Error = error };
+        if (hints.Built.Contains(service.Container.ImageDigest))
+            return nodes.FindBuilt(service);
+        if (nodes.FindInRegistry(reference, service) is { } registered)
+            return registered;
+        // If a user gave this name to an image on a node, that image is used and not the registry's, as in Docker.
+        if (!hints.FromRegistry.Contains(service.Name) && nodes.FindMade(reference, service.Platform) is { } made)
+            return ImageAnswer.Of(made.Found, service, made.Warning);
+        if (hints.Unbuilt.Contains(service.Name))
+            return new ImageAnswer("", []);
+        var copy = nodes.FindCopy(reference, service.Platform);
+        var patience = known is null && copy is null ? Timeout.InfiniteTimeSpan : Patience;
+        try
+        {
+            return await AskAsync(service, reference, known, questions).WaitAsync(patience, cancellation);
+        }
+        catch (RegistryException e) when (known is not null && (!e.IsMissing || nodes.HasCopy(known)))
+        {
+            return KeepKnownDigest(service, known, e.Message);
+        }
+        catch (RegistryException e)
+        {
+            return copy is not null && e.IsTransient ? ImageAnswer.Of(copy, service, nodes.ReasonFor(copy, e.Message))
+                : new ImageAnswer("", []) { Error = e.Message };
+        }
+        catch (TimeoutException)
+        {
+            var reason = $"registry {reference.Registry} did not answer within {Patience.TotalSeconds:0.#} s";
+            return known is not null ? KeepKnownDigest(service, known, reason)
+                : ImageAnswer.Of(copy!, service, nodes.ReasonFor(copy!, reason));
+        }
+    }
+
+    private static async Task<ImageAnswer> AskAsync(ServiceSpec service, ImageReference reference, ServiceSpec? known,
+        ImageQuestions questions)
+    {
+        var digest = await questions.DigestOf(reference);
+        if (known is not null && known.Container.ImageDigest == digest.ToString() && HasSameVolumes(service, known))
+            return KeepKnownDigest(service, known);
+        var config = await questions.ConfigOf(reference.WithDigest(digest), service.Platform);
+        return new ImageAnswer(digest.ToString(), config.VolumesBeside(UnnamedVolumes.Targets(service)));
+    }
+
+    /// <summary>Returns the digest that the cluster already uses for the same image.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="known">A service with the same image.</param>
+    /// <param name="reason">The reason why the registry could not confirm the digest, or null if it did.</param>
+    private static ImageAnswer KeepKnownDigest(ServiceSpec service, ServiceSpec known, string? reason = null) =>
+        new(known.Container.ImageDigest, known.Container.UnnamedVolumes.Except(UnnamedVolumes.Targets(service)))
+        {
+            Warning = reason is null ? null
+                : $"is not updated and stays at {known.Container.ImageDigest}, because its newest version could not be "
+                    + $"looked up: {reason}",
+        };
+
+    /// <summary>
+    /// True if the service has the same unnamed volumes as the known one, so that the image need not be read again.
+    /// Both must have the same mounts, because a mount hides a volume of the image. The known one must not be a job,
+    /// because jobs have no unnamed volumes.
+    /// </summary>
+    private static bool HasSameVolumes(ServiceSpec service, ServiceSpec known) =>
+        known.Job is null && known.Platform == service.Platform
+        && UnnamedVolumes.Targets(known).ToHashSet(StringComparer.Ordinal).SetEquals(UnnamedVolumes.Targets(service));
+
+    /// <summary>Returns the stored spec of the same service, or of another one with the same image, because it has the
+    /// digest of that image. Returns null if there is none.</summary>
+    private static ServiceSpec? Known(ClusterState state, string stack, ServiceSpec service) => state.Services.Values
+        .Where(s => s.Spec.Container.Image == service.Container.Image && s.Spec.Container.ImageDigest.Length > 0)
+        .OrderByDescending(s => s.Stack == stack && s.Spec.Name == service.Name).FirstOrDefault()?.Spec;
+}

@@ -1,0 +1,72 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Control.Images;
+
+/// <summary>Finds images on the connected nodes while a stack is applied.</summary>
+internal sealed class ImagesOfNodes(IReadOnlyDictionary<string, SharingNode> nodes, ClusterState state)
+{
+    /// <summary>Finds an image of the cluster's own registry.</summary>
+    /// <returns>The image, or an error if the registry lacks it. Null if the name belongs to another registry, or if a
+    /// node has a local image of this name that was not pushed.</returns>
+    public ImageAnswer? FindInRegistry(ImageReference reference, ServiceSpec service)
+    {
+        if (RegistryNames.Find(state, reference.ToString()) is not { } name)
+            return null;
+        if (PlatformImages.Find(state, name, service.Platform) is { } image)
+            return new(name.Digest, ImageConfig.VolumesBeside(image.Volumes, UnnamedVolumes.Targets(service)));
+        if (FindMade(reference, service.Platform) is not null)
+            return null;
+        var platform = service.Platform.Length > 0 ? $" for platform {service.Platform}" : "";
+        return new("", [])
+        {
+            Error = $"the cluster's registry has no image {reference}{platform}; `orc registry images` lists them",
+        };
+    }
+
+    /// <summary>Finds the image that a user loaded, committed or tagged with this name on a node.</summary>
+    /// <returns>The image, and a warning if another node has another image of this name.</returns>
+    public (FoundImage Found, string? Warning)? FindMade(ImageReference reference, string platform)
+    {
+        if (reference.Digest is not null || ImageNames.FindMade(nodes, reference.ToString(), platform) is not { } found)
+            return null;
+        return (found, found.OtherNodeId is not { } other ? null
+            : $"exists in two versions: that of node {HostnameOf(found.NodeId)} is used, and node {HostnameOf(other)} "
+                + "has an older one");
+    }
+
+    /// <summary>Finds a copy of the image on any node, also one that the node pulled from a registry.</summary>
+    public FoundImage? FindCopy(ImageReference reference, string platform) =>
+        ImageNames.FindCopy(nodes, reference.Digest?.ToString(), reference.ToString(), platform);
+
+    /// <summary>Finds the image that a node has built for the service.</summary>
+    public ImageAnswer FindBuilt(ServiceSpec service)
+    {
+        var digest = service.Container.ImageDigest;
+        return ImageNames.FindCopy(nodes, digest, "", "") is { } found ? ImageAnswer.Of(found, service, warning: null)
+            : new("", [])
+            {
+                Error = $"no connected node has the image {service.Container.Image} with {digest}, which was just "
+                    + "built; is the machine that built it a worker of this cluster?",
+            };
+    }
+
+    /// <summary>Tells whether a node has the image that a service uses.</summary>
+    public bool HasCopy(ServiceSpec service) =>
+        ImageNames.FindCopy(nodes, service.Container.ImageDigest, "", "") is not null;
+
+    /// <summary>
+    /// Returns the part of a warning that follows the image's name. It says that the image comes from a node, and why
+    /// the registry was not used.
+    /// </summary>
+    /// <param name="copy">The image.</param>
+    /// <param name="reason">The reason why the registry was not used.</param>
+    public string ReasonFor(FoundImage copy, string reason) =>
+        $"could not be looked up in its registry, so the version that node {HostnameOf(copy.NodeId)} has is used: "
+        + $"{reason}";
+
+    private string HostnameOf(string nodeId) => state.Nodes.GetValueOrDefault(nodeId)?.Hostname ?? nodeId;
+}

@@ -1,0 +1,34 @@
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Model;
+using Digest = Orchestrator.Oci.Digest;
+
+namespace Orchestrator.Control.Images;
+
+/// <summary>
+/// The gRPC service by which agents find blobs (files of images) on other nodes. Only the leader serves it.
+/// </summary>
+internal sealed class SharingEndpoint(Leader leader) : ImageSharing.ImageSharingBase
+{
+    private const int FailedMost = 100, TextMost = 200;
+
+    public override async Task<FindBlobResponse> FindBlob(FindBlobRequest request, ServerCallContext context)
+    {
+        if (request.FailedNodeIds.Count > FailedMost || request.Image.Length > TextMost)
+            throw Refusals.Invalid($"failed_node_ids may have {FailedMost} entries, and image {TextMost} characters");
+        var images = (await leader.CurrentAsync(context.CancellationToken)).Sessions.Images;
+        return images.Find(Caller.Of(context).Id, request, DigestOf(request.Digest));
+    }
+
+    public override async Task<ReportBlobResponse> ReportBlob(ReportBlobRequest request, ServerCallContext context)
+    {
+        var images = (await leader.CurrentAsync(context.CancellationToken)).Sessions.Images;
+        images.End(Caller.Of(context).Id, request);
+        return new ReportBlobResponse();
+    }
+
+    private static Digest DigestOf(string text) =>
+        Digest.TryParse(text, out var digest) ? digest
+            : throw Refusals.Invalid("digest: expected sha256:<64 hex digits>");
+}

@@ -1,0 +1,61 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.Nodes;
+
+internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Leader leader)
+{
+    public ListNodesResponse List(ClusterState state) => new()
+    {
+        Nodes = { state.Nodes.Values },
+        Troubles = { leader.Current?.Sessions.Troubles ?? [] },
+        LockedServers = { (state.Cluster?.Servers ?? []).Where(s => s.Locked).Select(s => s.Hostname).Order(StringComparer.Ordinal) },
+    };
+
+    /// <summary>Problems of running replicas, such as a full volume, by replica id.</summary>
+    public IReadOnlyDictionary<string, string> ReplicaTroubles => leader.Current?.Sessions.Machines.ReplicaTroubles() ?? new Dictionary<string, string>();
+
+    public async Task<UpdateNodeResponse> UpdateAsync(
+        UpdateNodeRequest request, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var node = Lookup.Node(store.State, request.Node);
+        var update = new UpdateNode { NodeId = node.Id, SetLabels = { request.SetLabels }, RemoveLabels = { request.RemoveLabels } };
+        if (request.HasAvailability)
+            update.Availability = request.Availability;
+        if (request.HasDrainDeadlineMs)
+            update.DrainDeadlineMs = request.DrainDeadlineMs;
+        var result = await proposals.ProposeAsync(
+            new Operation { UpdateNode = update }, "", caller.Actor, cancellation);
+        return result.Refusal is null ? new UpdateNodeResponse { Node = store.State.Nodes[node.Id] } : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task<RemoveNodeResponse> RemoveAsync(
+        RemoveNodeRequest request, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var node = Lookup.NodeToRemove(store.State, request.Node);
+        // A node whose agent was stopped in order stays ready for a while, because the agent may only be restarting.
+        var isStopped = leader.Current is { } work && work.Sessions.Find(node.Id) is null
+            && work.Heartbeats.EndRestart(node.Id);
+        // Any other ready node cannot be removed, because its agent would register it again at once.
+        if (node.Status == NodeStatus.NodeReady && !isStopped)
+            throw Refusals.Precondition(
+                $"node {node.Hostname} is still running and cannot be removed; drain it, stop its agent, and then "
+                + "remove it");
+        if (!request.Force && NodeRemoval.Obstacle(store.State, node) is { } obstacle)
+            throw Refusals.Precondition($"{obstacle}. If the machine is broken, use --force");
+        var change = new Change { Operations = { NodeRemoval.Operations(store.State, node, request.Force) } };
+        if (isStopped)
+            change.Operations.Insert(
+                0, new() { SetNodeStatus = new() { NodeId = node.Id, Status = NodeStatus.NodeDown } });
+        foreach (var removal in change.Operations.Select(o => o.RemoveNode).OfType<RemoveNode>())
+            removal.Revoke = true;
+        var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
+        return result.Refusal is null ? new RemoveNodeResponse() : throw Refusals.Of(result.Refusal);
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.State;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Control.Secrets;
+
+/// <summary>
+/// The logins for image registries, which servers and agents use to pull images. They do not belong to a stack. So a
+/// new password needs no new deployment, and the next pull uses it.
+/// </summary>
+internal sealed class RegistryLogins(ReplicatedStore store, Func<DataKey> key)
+{
+    /// <summary>Returns the login for a registry, or null if there is none.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The login cannot be decrypted now.</exception>
+    public RegistryCredentials? Find(string registry)
+    {
+        var secret = For(store.State, registry).MaxBy(s => s.CreatedMs);
+        if (secret is null)
+            return null;
+        var password = key().Open(secret) ?? throw Refusals.Precondition(
+            $"the login for {registry} cannot be read, because it was encrypted with a key that this server does not "
+            + $"have; run `orc login {registry}` again");
+        return new(secret.Labels[SecretRules.Username], Encoding.UTF8.GetString(password));
+    }
+
+    /// <summary>Returns the logins for a registry. Earlier releases saved them under each name of Docker Hub.</summary>
+    public static IEnumerable<Secret> For(ClusterState state, string registry) => state.Secrets.Values.Where(s =>
+        s is { Kind: SecretKind.Login, Newest: true }
+        && ImageReference.NormalRegistry(s.Name) == ImageReference.NormalRegistry(registry));
+
+    /// <summary>
+    /// Returns whether a node may have the login for a registry. If the cluster restricts logins, a node gets one only
+    /// if it has a replica whose image comes from that registry.
+    /// </summary>
+    public async Task<bool> IsForAsync(string nodeId, string registry, CancellationToken cancellation)
+    {
+        // Only the leader checks this. If the leader is locked, it forwards the request to another server, which may
+        // not know the newest replicas yet.
+        if (!store.IsLeader || IsFor(store.State, nodeId, registry))
+            return true;
+        await store.ReadBarrierAsync(cancellation);
+        return IsFor(store.State, nodeId, registry);
+    }
+
+    /// <summary>Checks a login at the registry before it is saved.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The registry refuses the login or cannot be reached.</exception>
+    public static async Task CheckAsync(RegistryOptions options, CreateSecretRequest login, CancellationToken cancellation)
+    {
+        if (!login.Labels.TryGetValue(SecretRules.Username, out var username) || username.Length == 0 || username.Contains(':', StringComparison.Ordinal))
+            throw Refusals.Invalid($"the login for {login.Name} needs a user name, which must have no colon");
+        var credentials = new RegistryCredentials(username, login.Content.ToStringUtf8());
+        using var registry = new RegistryClient(options with { FindCredentials = (_, _) => new(credentials) });
+        try
+        {
+            if (!await registry.IsKnownAtAsync(login.Name, cancellation))
+                throw Refusals.Precondition($"registry {login.Name} does not accept user {username} with this password");
+        }
+        catch (RegistryException e)
+        {
+            throw Refusals.Precondition(
+                $"the login was not saved, because registry {login.Name} could not check it: {e.Message}");
+        }
+    }
+
+    private static bool IsFor(ClusterState state, string nodeId, string registry) =>
+        state.Cluster is not { NeededLoginsOnly: true }
+        || state.ReplicasOn(nodeId) is var on && on.All.Values.Where(r => r.IsLive()).Concat(on.Preparing.Values).Any(
+            r => ImageReference.TryParse(r.Spec.Container.Image, out var image, out _) && image.Registry == registry);
+}

@@ -1,0 +1,94 @@
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.State;
+using Orchestrator.Oci;
+
+namespace Orchestrator.Control.Secrets;
+
+/// <summary>Manages the cluster's own secrets and configs, and lists those of stacks.</summary>
+internal sealed class SecretCalls(ReplicatedStore store, Proposals proposals, Func<DataKey> key, RegistryOptions registries)
+{
+    public ListSecretsResponse List(ClusterState state, ListSecretsRequest request)
+    {
+        var listed = state.Stacks.Values.SelectMany(s => s.Spec.Secrets).Select(s => s.Version).ToHashSet(StringComparer.Ordinal);
+        var isNamed = request.Name.Length > 0;
+        var found = state.Secrets.Values
+            .Where(s => s.Kind == request.Kind && (isNamed ? NameOf(s) == request.Name && (s.Newest || (s.Stack.Length > 0 && listed.Contains(s.Version))) : s.Newest || listed.Contains(s.Version)))
+            .OrderBy(s => s.Stack, StringComparer.Ordinal).ThenBy(s => s.Name, StringComparer.Ordinal).ToList();
+        return isNamed && found.Count == 0
+            ? throw Refusals.NotFound(
+                $"{SecretRules.Name(request.Kind)} {request.Name}: the cluster has no secret or config of this "
+                + $"name{InStacks(state, request, listed)}")
+            : new ListSecretsResponse { Secrets = { found.Select(s => StatusOf(state, s, isNamed)) } };
+    }
+
+    private static string NameOf(Secret secret) => secret.Stack.Length == 0 ? secret.Name : $"{secret.Stack}/{secret.Name}";
+
+    private static string InStacks(ClusterState state, ListSecretsRequest request, HashSet<string> listed) =>
+        string.Join(" or ", state.Secrets.Values.Where(s => s.Kind == request.Kind && s.Name == request.Name && listed.Contains(s.Version)).Select(NameOf).Order(StringComparer.Ordinal))
+            is { Length: > 0 } names ? $"; did you mean {names}?" : "";
+
+    public async Task<CreateSecretResponse> CreateAsync(
+        CreateSecretRequest request, Caller caller, CancellationToken cancellation)
+    {
+        CheckOwner(request.Kind, request.Name, caller);
+        if (request.Kind == SecretKind.Login)
+            request.Name = ImageReference.NormalRegistry(request.Name);
+        var name = $"{SecretRules.Name(request.Kind)} {request.Name}";
+        if (SecretRules.NameError(request.Kind, request.Name) is { } misnamed)
+            throw Refusals.Invalid($"{name}: {misnamed}");
+        if (SecretRules.ContentError(request.Kind, request.Content.Span, request.Template) is { } error)
+            throw Refusals.Invalid($"{name}: {error}");
+        if (request.Kind == SecretKind.Login)
+            await RegistryLogins.CheckAsync(registries, request, cancellation);
+        var secret = key().Seal(request.Kind, "", request.Name, request.Content.Span, request.Template);
+        secret.Labels.Add(request.Labels);
+        var put = new PutSecret { Secret = secret, Replace = request.Replace };
+        await ProposeAsync(new Operation { PutSecret = put }, caller, cancellation);
+        return new CreateSecretResponse { Secret = Shown(secret) };
+    }
+
+    public async Task<RemoveSecretResponse> RemoveAsync(
+        RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
+    {
+        CheckOwner(request.Kind, request.Name, caller);
+        var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(store.State, request.Name) : [];
+        foreach (var name in logins.Select(login => login.Name).DefaultIfEmpty(request.Name))
+            await ProposeAsync(
+                new() { RemoveSecret = new() { Kind = request.Kind, Name = name } }, caller, cancellation);
+        return new RemoveSecretResponse();
+    }
+
+    // The servers themselves use these secrets. For example, the password of backups opens the whole cluster.
+    private void CheckOwner(SecretKind kind, string name, Caller caller)
+    {
+        string[] prefixes = ["acme-", "acme.", "cluster-"];
+        if (kind is not (SecretKind.Secret or SecretKind.Config) || name == store.State.Cluster?.Web?.Certificate
+            || prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            caller.Need(Right.Own, Rights.Cluster);
+    }
+
+    private async Task ProposeAsync(Operation operation, Caller caller, CancellationToken cancellation)
+    {
+        if ((await proposals.ProposeAsync(operation, "", caller.Actor, cancellation)).Refusal is { } refusal)
+            throw Refusals.Of(refusal);
+    }
+
+    private SecretStatus StatusOf(ClusterState state, Secret secret, bool whole)
+    {
+        var status = new SecretStatus { Secret = Shown(secret), UsedBy = { SecretUsers.Of(state, secret) } };
+        if (whole && secret.Kind == SecretKind.Config && key().Open(secret) is { } content)
+            status.Content = UnsafeByteOperations.UnsafeWrap(content);
+        return status;
+    }
+
+    private static Secret Shown(Secret secret)
+    {
+        var shown = secret.Clone();
+        shown.Sealed = ByteString.Empty;
+        return shown;
+    }
+}

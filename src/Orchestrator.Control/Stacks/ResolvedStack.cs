@@ -1,0 +1,28 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Stacks;
+
+/// <summary>A spec that is ready to be applied.</summary>
+/// <param name="State">The state against which it was checked.</param>
+/// <param name="Contents">The encrypted secrets and files that the state lacks.</param>
+internal sealed record ResolvedStack(
+    StackSpec Spec, ClusterState State, IReadOnlyList<Secret> Contents, IReadOnlyList<string> Warnings,
+    ProjectAnswer Files)
+{
+    /// <summary>The objects that the client has sent, if they are not the whole stack.</summary>
+    public IReadOnlyList<string> Parts { get; init; } = [];
+
+    public bool Reverts { get; init; }
+
+    /// <summary>Returns the changes that an apply makes.</summary>
+    public IReadOnlyList<PlannedAction> Plan() =>
+    [
+        .. StackPlan.Compute(State, Spec),
+        .. Files.Edits.Select(edits => new PlannedAction
+        {
+            Verb = PlannedVerb.Update, Kind = "directory", Name = edits.Path, Fields = { edits.Lines },
+        }),
+    ];
+}

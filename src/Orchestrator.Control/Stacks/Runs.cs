@@ -1,0 +1,119 @@
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Images;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Stacks;
+
+/// <summary>
+/// Starts, stops and watches runs that a user asks for. A run is one execution of a job, or of any command in a
+/// container of its own.
+/// </summary>
+internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageResolver images, Leader leader)
+{
+    public async Task<StartRunResponse> StartAsync(
+        StartRunRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var seen = await store.ReadAsync(caller, cancellation);
+        var confinement = new Confinement(caller, store.State, images.Nodes());
+        request = confinement.Copy(request, StartRunRequest.Parser);
+        if (request.Spec is not null)
+            Accept(request.Spec, caller);
+        if (request.Spec is { } own && TemplateCheck.Errors([own]).ToList() is { Count: > 0 } unknown)
+            throw Refusals.Invalid(string.Join("\n", unknown));
+        var service = request.Service.Length > 0 ? Lookup.Service(seen, request.Service) : null;
+        // The suffix of the run's name comes from the id of the request, so a repeated request does not start a second
+        // run. It begins with a letter, because scheduled runs have numbers as suffixes.
+        var start = new StartRun { Suffix = "r" + (request.RequestId.Length >= 6 ? request.RequestId : Guid.NewGuid().ToString("N"))[..6], Remove = request.Remove };
+        IReadOnlyList<string> warnings = [];
+        if (request.Spec is null)
+            start.ServiceId = service?.Id ?? throw Refusals.Invalid("run: neither a service nor an image is named");
+        else
+        {
+            (start.Stack, start.Spec) =
+                (service?.Stack ?? Lookup.RunStack, service is null ? request.Spec : Lent(service.Spec, request.Spec));
+            var whole = new StackSpec { Name = start.Stack, Services = { start.Spec } };
+            if (LevelRules.Errors(whole, store.State.FormatLevel).ToList() is { Count: > 0 } errors)
+                throw Refusals.Precondition(string.Join("\n", errors));
+            confinement.CheckService(start.Spec);
+            if (start.Spec.Container.ImageDigest.Length == 0)
+                warnings = await images.ResolveAsync(whole, store.State, cancellation, isRun: true);
+            confinement.CheckService(start.Spec);
+        }
+        var change = new Change { RequestId = request.RequestId, Operations = { new Operation { StartRun = start } } };
+        if (start.Spec is not null)
+            change.Operations.Add(images.RecordMade([start.Spec], store.State));
+        var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
+        var name = start.Spec is null ? service!.Id : $"{start.Stack}/{start.Spec.Name}";
+        return result.Refusal is null
+            ? new StartRunResponse { Revision = result.Revision, Run = $"{name}@{start.Suffix}", Warnings = { warnings } }
+            : throw Refusals.Of(result.Refusal);
+    }
+
+    // Only servers may fill in files, versions and digests, because nodes trust them.
+    private void Accept(ServiceSpec spec, Caller caller)
+    {
+        caller.Need(Right.Deploy, caller.Stack);
+        if (spec.Container is not { } container)
+            throw Refusals.Invalid("run: spec.container is missing");
+        if (SentMounts.Of(spec).Any() || container.Secrets.Any(s => !store.State.Secrets.ContainsKey(s.Version)))
+            throw Refusals.Invalid("run: it gets secrets and files of a project only from its service");
+        if (!caller.Rights.OwnsCluster)
+            container.ImageDigest = "";
+    }
+
+    public async Task<StopRunResponse> StopAsync(
+        StopRunRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var stop = new Operation { StopRun = new StopRun { RunId = request.Run } };
+        var result = await proposals.ProposeAsync(stop, request.RequestId, caller.Actor, cancellation);
+        return result.Refusal is null ? new StopRunResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task WatchAsync(string run, IServerStreamWriter<WatchRunResponse> responses, CancellationToken cancellation)
+    {
+        var work = await leader.CurrentAsync(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        await store.ReadBarrierAsync(stop.Token);
+        WatchRunResponse? sent = null;
+        for (var state = store.State; ; state = await store.WaitForRevisionAfterAsync(state.Revision, stop.Token))
+        {
+            var seen = new WatchRunResponse { Run = state.Services.GetValueOrDefault(run), Replicas = { state.ReplicasOf(run).All } };
+            if (!seen.Equals(sent))
+                await responses.WriteAsync(sent = seen, stop.Token);
+            if (seen.Run is null || seen.Run.IsEndedRun())
+                return;
+        }
+    }
+
+    /// <summary>
+    /// Makes the spec for a single run in the environment of a service. It has the service's image, networks and
+    /// volumes, but another command and the options that the user gave.
+    /// </summary>
+    private static ServiceSpec Lent(ServiceSpec from, ServiceSpec own)
+    {
+        var spec = from.Clone();
+        (spec.Replicas, spec.Mode, spec.Restart) = (1, ServiceMode.Replicated, own.Restart);
+        spec.DependsOn.Clear();
+        spec.Constraints.AddRange(own.Constraints);
+        (spec.Job, spec.Autoscale, spec.MinAvailable) = (own.Job, null, 0);
+        // The run executes another command than the service, and the service's health checks are not made for it. So
+        // remove them.
+        (spec.Container.Healthcheck, spec.Container.Probes) = (null, null);
+        if (own.Container.EntrypointSet)
+            spec.Container.Entrypoint.Clear();
+        if (own.Container.CommandSet || own.Container.EntrypointSet)
+            spec.Container.Command.Clear();
+        if (own.Container.Image.Length > 0)
+            spec.Container.ImageDigest = "";
+        spec.Container.MergeFrom(own.Container);
+        (spec.Reservations ??= new()).MergeFrom(own.Reservations);
+        (spec.Limits ??= new()).MergeFrom(own.Limits);
+        return spec;
+    }
+}

@@ -1,0 +1,91 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Restoring;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Stacks;
+
+internal sealed class Services(ReplicatedStore store, Proposals proposals, Leader leader)
+{
+    private const int ReplicasMax = 10_000;
+
+    public ListServicesResponse List(ClusterState state, string stack)
+    {
+        var services = state.Services.Values.Where(s => stack.Length == 0 || s.Stack == stack).Select(s => StatusOf(state, s)).ToList();
+        foreach (var status in services.Where(s => s.Service.Spec.Autoscale is not null))
+            AddLoad(state, status);
+        foreach (var status in services.Where(s => s.Service.Spec.Http.Count > 0))
+            status.Troubles.AddRange(leader.Current?.Certificates.TroublesOf(status.Service) ?? []);
+        return new ListServicesResponse { Services = { services } };
+    }
+
+    public async Task<ScaleServiceResponse> ScaleAsync(
+        ScaleServiceRequest request, Caller caller, CancellationToken cancellation)
+    {
+        if (request.Replicas is < 0 or > ReplicasMax)
+            throw Refusals.Invalid($"service {request.Service}: {request.Replicas} replicas; expected 0 to {ReplicasMax}");
+        var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
+        var scale = new Operation { ScaleService = new ScaleService { ServiceId = service.Id, Replicas = request.Replicas } };
+        var result = await proposals.ProposeAsync(scale, request.RequestId, caller.Actor, cancellation);
+        return result.Refusal is null ? new ScaleServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task<RemoveServiceResponse> RemoveAsync(
+        RemoveServiceRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var state = await store.ReadAsync(caller, cancellation);
+        var isUnclaimed = UnclaimedReplicas.Of(state).Any(r => r.ServiceId == request.Service);
+        var id = isUnclaimed ? request.Service : Lookup.Service(state, request.Service).Id;
+        var remove = new Operation { RemoveService = new RemoveService { ServiceId = id } };
+        var result = await proposals.ProposeAsync(remove, request.RequestId, caller.Actor, cancellation);
+        return result.Refusal is null ? new RemoveServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task<SteerRolloutResponse> SteerAsync(
+        SteerRolloutRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var id = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service).Id;
+        var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
+        if (request.Verb == RolloutVerb.RolloutUndo)
+            CheckUndo(steer, store.State, caller);
+        var result = await proposals.ProposeAsync(steer, request.RequestId, caller.Actor, cancellation);
+        return result.Refusal is null
+            ? new SteerRolloutResponse { Revision = result.Revision, Service = store.State.Services.GetValueOrDefault(id) }
+            : throw Refusals.Of(result.Refusal);
+    }
+
+    // An earlier version may need a permit that the stack no longer has.
+    private static void CheckUndo(Operation undo, ClusterState state, Caller caller)
+    {
+        var after = state.Apply(new() { Operations = { undo } }, state.Revision + 1, state.Term).State;
+        if (after.Services.GetValueOrDefault(undo.SteerRollout.ServiceId) is { } service)
+            new Confinement(caller, state, null).CheckService(service.Spec, state.Services[service.Id].Spec);
+    }
+
+    private void AddLoad(ClusterState state, ServiceStatus status)
+    {
+        var load = leader.Current?.Uses.LoadOf(state, status.Service);
+        if (load?.Cpu is { } cpu)
+            status.CpuPercent = (int)Math.Round(cpu);
+        if (load?.Memory is { } memory)
+            status.MemoryPercent = (int)Math.Round(memory);
+        if (load?.Requests is { } requests && status.Service.Spec.Http.Count > 0)
+            status.RequestsPerSecond = requests;
+    }
+
+    public static ServiceStatus StatusOf(ClusterState state, Service service) => new()
+    {
+        Service = service,
+        Asked = AskedSlots.Of(state, service).Count,
+        Running = state.ReplicasOf(service.Id).All.Count(r =>
+            r.IsServing() && r.Desired == DesiredState.DesiredRunning && r.SpecRevision == service.SpecRevision),
+        Completed = SlotsOfJob(state, service, r => r.State() == ReplicaState.Complete),
+        Failed = SlotsOfJob(state, service, r => r.IsGivenUp(service.Spec.Restart)),
+    };
+
+    private static int SlotsOfJob(ClusterState state, Service service, Func<Replica, bool> counts) => !service.Spec.IsJob() ? 0
+        : state.ReplicasOf(service.Id).Slots.Values.Count(s => s.Newest is { } newest && newest.SpecRevision == service.SpecRevision && counts(newest));
+}

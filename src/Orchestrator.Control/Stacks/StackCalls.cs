@@ -1,0 +1,103 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Images;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Planning;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Stacks;
+
+/// <summary>Plans, applies, rolls back and removes stacks.</summary>
+internal sealed class StackCalls(ReplicatedStore store, Proposals proposals, ImageResolver images, StackResolver resolver)
+{
+    public async Task<PlanStackResponse> PlanAsync(
+        PlanStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var hints = new ImageHints([], request.FromRegistry, request.Unbuilt);
+        var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        var actions = stack.Plan();
+        var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
+        foreach (var action in actions.Where(a => a.Kind == "service"))
+            action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
+        return new()
+        {
+            Resolved = stack.Spec, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
+        };
+    }
+
+    public async Task<ApplyStackResponse> ApplyAsync(
+        ApplyStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        await images.WaitForReportsAsync(request.BuiltImages, cancellation);
+        var hints = new ImageHints(request.BuiltImages, request.FromRegistry, []);
+        var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        if (stack.Files.Needed.Count == 0)
+            return await CommitAsync(stack, request.RequestId, caller, cancellation);
+        // Nothing was applied, so the call needs no audit record.
+        caller.Actor.Call = null;
+        return new() { Files = stack.Files };
+    }
+
+    public async Task<ApplyStackResponse> RevertAsync(
+        RevertStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
+        var apply = (request.Number == 0 ? applies.SkipLast(1) : applies.Where(a => a.Number == request.Number))
+            .LastOrDefault() ?? throw Refusals.NotFound(
+                $"stack {request.Stack} has no {(request.Number == 0 ? "earlier apply" : $"apply {request.Number}")}; "
+                + $"`orc stack history {request.Stack}` lists those that are kept");
+        caller.Actor.Call?.Action += $" to apply {apply.Number}";
+        var spec = EarlierApplies.Restore(state, apply);
+        resolver.Confine(caller, state).Check(spec);
+        StackResolver.Validate(spec, state);
+        var stack = new ResolvedStack(spec, state, [], [.. PartedData.Warnings(state, spec)], new());
+        return await CommitAsync(stack with { Reverts = true }, request.RequestId, caller, cancellation);
+    }
+
+    public async Task<RemoveStackResponse> RemoveAsync(
+        RemoveStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var remove = new Operation { RemoveStack = new RemoveStack { Name = request.Name } };
+        var result = await proposals.ProposeAsync(remove, request.RequestId, caller.Actor, cancellation);
+        return result.Refusal is null ? new() { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task<StackHistory> ListAppliesAsync(
+        ListAppliesRequest request, Caller _, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        return new() { Applies = { EarlierApplies.Describe(AppliesOf(store.State, request.Stack)) } };
+    }
+
+    public static IReadOnlyList<StackApply> AppliesOf(ClusterState state, string name) => EarlierApplies.Of(
+        state, state.Stacks.GetValueOrDefault(name)
+            ?? throw Refusals.NotFound($"stack {name}: there is no such stack"));
+
+    public async Task<ApplyStackResponse> CommitAsync(
+        ResolvedStack stack, string requestId, Caller caller, CancellationToken cancellation)
+    {
+        var actions = stack.Plan();
+        caller.Actor.Call?.Action += ": " + string.Join(", ", actions.Where(a => a.Verb != PlannedVerb.Unchanged)
+            .Select(a => $"{a.Verb.ToString().ToLowerInvariant()} {a.Kind} {a.Name}").DefaultIfEmpty("no changes"));
+        var result = await proposals.ProposeAsync(ChangeOf(stack, requestId, caller), caller.Actor, cancellation);
+        return result.Refusal is { } refusal ? throw Refusals.Of(refusal) : new()
+        {
+            Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Resolved = stack.Spec,
+            Files = stack.Files,
+        };
+    }
+
+    private Change ChangeOf(ResolvedStack stack, string requestId, Caller caller)
+    {
+        var put = new PutStack
+        {
+            Spec = stack.Spec, Secrets = { stack.Contents }, ChecksVolumeNames = true, AppliedBy = caller.Name,
+            ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
+            Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
+        };
+        var made = images.RecordMade(stack.Spec.Services, stack.State);
+        return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };
+    }
+}

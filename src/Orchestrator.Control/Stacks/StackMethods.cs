@@ -1,0 +1,85 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Images;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Nodes;
+using Orchestrator.Control.Policies;
+using Orchestrator.Control.Relaying;
+using Orchestrator.Control.Replicas;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Stacks;
+
+/// <summary>The methods for stacks, services and replicas.</summary>
+internal static class StackMethods
+{
+    public static void Bind(MethodBinder api, ServerParts parts, ImageResolver images, NodeRelay relay)
+    {
+        var resolver =
+            new StackResolver(parts.Store, images, new(relay, parts.Key, parts.Time), parts.Key, parts.Leader);
+        var stacks = new StackCalls(parts.Store, parts.Proposals, images, resolver);
+        BindStacks(api, parts, stacks);
+        BindParts(api, new(parts.Store, parts.Proposals, resolver, stacks));
+        BindServices(api, new(parts.Store, parts.Proposals, parts.Leader));
+        BindRuns(api, new(parts.Store, parts.Proposals, images, parts.Leader));
+        BindReplicas(api, parts);
+    }
+
+    private static void BindStacks(MethodBinder api, ServerParts parts, StackCalls stacks)
+    {
+        var watches = new Watches(parts.Store, parts.Leader, parts.Time);
+        var texts = new ComposeTexts(parts.Store, stacks, watches);
+        var policies = new StackPolicies(parts.Store, parts.Proposals);
+        api.Read<ListStacksRequest, ListStacksResponse>(
+            "Api/ListStacks", (state, _) => new() { Stacks = { state.Stacks.Values } });
+        api.Unary<PlanStackRequest, PlanStackResponse>("Api/PlanStack", stacks.PlanAsync);
+        api.Unary<ApplyStackRequest, ApplyStackResponse>("Api/ApplyStack", stacks.ApplyAsync);
+        api.Unary<RevertStackRequest, ApplyStackResponse>("Api/RevertStack", stacks.RevertAsync);
+        api.Unary<RemoveStackRequest, RemoveStackResponse>("Api/RemoveStack", stacks.RemoveAsync);
+        api.Unary<ListAppliesRequest, StackHistory>("Api/ListApplies", stacks.ListAppliesAsync);
+        api.Unary<ComposeProject, PlanStackResponse>("Api/PlanCompose", texts.PlanAsync);
+        api.Unary<ComposeProject, ApplyStackResponse>("Api/ApplyCompose", texts.ApplyAsync);
+        api.Stream<WatchStackRequest, WatchStackResponse>("Api/WatchStack", watches.WatchStackAsync);
+        api.Stream<AwaitStackRequest, StackVerdict>("Api/AwaitStack", watches.AwaitAsync);
+        api.Stream<Nothing, ClusterUpdate>("Api/WatchCluster", watches.WatchClusterAsync);
+        api.Unary<Nothing, ListPoliciesResponse>("Api/ListPolicies", policies.ListAsync);
+        api.Unary<UpdatePolicyRequest, PolicyStatus>("Api/UpdatePolicy", policies.UpdateAsync);
+    }
+
+    private static void BindParts(MethodBinder api, StackParts parts)
+    {
+        api.Unary<ApplyStackPartRequest, ApplyStackResponse>("Api/ApplyStackPart", parts.ApplyAsync);
+        api.Unary<RemoveStackPartRequest, RemoveStackResponse>("Api/RemoveStackPart", parts.RemoveAsync);
+    }
+
+    private static void BindServices(MethodBinder api, Services services)
+    {
+        api.Read<ListServicesRequest, ListServicesResponse>(
+            "Api/ListServices", (state, request) => services.List(state, request.Stack));
+        api.Unary<ScaleServiceRequest, ScaleServiceResponse>("Api/ScaleService", services.ScaleAsync);
+        api.Unary<RemoveServiceRequest, RemoveServiceResponse>("Api/RemoveService", services.RemoveAsync);
+        api.Unary<SteerRolloutRequest, SteerRolloutResponse>("Api/SteerRollout", services.SteerAsync);
+    }
+
+    private static void BindRuns(MethodBinder api, Runs runs)
+    {
+        api.Unary<StartRunRequest, StartRunResponse>("Api/StartRun", runs.StartAsync);
+        api.Unary<StopRunRequest, StopRunResponse>("Api/StopRun", runs.StopAsync);
+        api.Stream<WatchRunRequest, WatchRunResponse>(
+            "Api/WatchRun", (request, answers, _, stop) => runs.WatchAsync(request.Run, answers, stop));
+    }
+
+    private static void BindReplicas(MethodBinder api, ServerParts parts)
+    {
+        var (store, leader) = (parts.Store, parts.Leader);
+        var nodes = new NodeCalls(store, parts.Proposals, leader);
+        api.Read<ListReplicasRequest, ListReplicasResponse>("Api/ListReplicas", (state, request) =>
+            ReplicaCalls.List(state, request, parts.Time.GetUtcNow().ToUnixTimeMilliseconds(), nodes.ReplicaTroubles));
+        // The room on a node depends on all stacks.
+        api.Read<WhyReplicaRequest, WhyReplicaResponse>(
+            "Api/WhyReplica", (seen, request) => ReplicaCalls.Why(store.State, Lookup.Replica(seen, request.Replica)));
+        api.Unary<ListEndpointsRequest, ListEndpointsResponse>(
+            "Api/ListEndpoints", new Endpoints(store, leader).ListAsync);
+        api.Stream<LogsRequest, LogLine>("Api/Logs", new Logs(store, leader).StreamAsync);
+        api.Duplex<ExecInput, ExecOutput>("Api/Exec", new Exec(store, leader).RunAsync);
+    }
+}

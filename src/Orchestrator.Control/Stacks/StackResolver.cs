@@ -1,0 +1,88 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Images;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
+using Orchestrator.Control.ProjectFiles;
+using Orchestrator.Control.Routes;
+using Orchestrator.Control.Secrets;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Planning;
+using Orchestrator.Model.Routes;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Stacks;
+
+/// <summary>Checks the spec that a client has sent, and fills in its images, ports, secrets and files.</summary>
+internal sealed class StackResolver(
+    ReplicatedStore store, ImageResolver images, StackFiles files, Func<DataKey> key, Leader leader)
+{
+    public async Task<ResolvedStack> ResolveAsync(
+        StackSpec? sent, ProjectOffer? offer, ImageHints hints, Caller caller, CancellationToken cancellation,
+        bool isPart = false)
+    {
+        var spec = Accept(sent ?? throw Refusals.Invalid("stack: spec is missing"), offer, hints, caller);
+        List<string> warnings = [.. FreePorts.Choose(spec, store.State)];
+        Validate(spec, store.State);
+        warnings.AddRange(await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
+        await store.ReadBarrierAsync(cancellation);
+        var state = store.State;
+        LevelRules.Reduce(spec, state.FormatLevel);
+        KeptVolumes.Resolve(state, spec);
+        SecretOrder.Keep(state, spec);
+        var contents = StackSecrets.Seal(spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart);
+        warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
+        warnings.AddRange(StandbyRules.Warnings(spec, state));
+        var confinement = Confine(caller, state);
+        var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
+        confinement.Check(spec);
+        // A spec equals the stored one only when its mounts have their files.
+        warnings.AddRange(ImportWarnings.Of(state, spec));
+        return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer);
+    }
+
+    public Confinement Confine(Caller caller, ClusterState state) => new(caller, state, images.Nodes());
+
+    public static void Validate(StackSpec spec, ClusterState state)
+    {
+        if (StackValidation.Validate(spec, state) is not { Count: > 0 } errors)
+            return;
+        var message = string.Join("\n", errors);
+        throw StackValidation.RefusalOf(spec, state) is { Kind: RefusalKind.Forbidden } quota
+            && quota.Message == message
+            ? Refusals.Denied(message) : Refusals.Invalid(message);
+    }
+
+    private StackSpec Accept(StackSpec sent, ProjectOffer? offer, ImageHints hints, Caller caller)
+    {
+        var confinement = Confine(caller, store.State);
+        var spec = confinement.Copy(sent, StackSpec.Parser);
+        confinement.LimitDigests(spec, hints.Built);
+        if (spec.Services.Count <= SpecRules.ServicesMax)
+            confinement.CheckEarly(spec, offer);
+        TimeZones.Resolve(spec);
+        return spec;
+    }
+
+    private IEnumerable<string> CheckRoutes(StackSpec spec, ClusterState state, IReadOnlyList<Secret> contents)
+    {
+        OptionSecrets.Check(spec, Open);
+        if (AcmeSettings.Of(state).ErrorFor(spec) is { } error)
+            throw Refusals.Precondition(error);
+        return
+        [
+            .. RouteCertificates.Check(spec, Open, TimeProvider.System.GetUtcNow()),
+            .. leader.Current?.Sessions.Machines.TakenPortsOf(spec, state) ?? [], .. AuthServices.Warnings(state, spec),
+        ];
+
+        byte[] Open(string version) =>
+            key().Open(contents.FirstOrDefault(s => s.Version == version) ?? state.Secrets[version])
+            ?? throw Refusals.Precondition(
+                "a secret of this stack cannot be read, because it was encrypted with a key that this server does not "
+                + "have");
+    }
+}

@@ -1,0 +1,16 @@
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Trust;
+
+/// <summary>Explains to the holder of an expired certificate where to get a new one.</summary>
+internal static class RanOutWords
+{
+    private const string FreshContext =
+        $"; copy the new context file from a server, where it is usually {AdminContext.DefaultPath}";
+
+    public static string Of(CertificateSubject holder, DateTime end, DateTime now)
+    {
+        var (name, remedy) = holder.Role == Role.Admin ? ("this context", FreshContext) : (holder.ToString(), "");
+        return $"the certificate of {name} expired on {end:u} (this server's clock says {now:u}){remedy}";
+    }
+}

@@ -1,0 +1,60 @@
+using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Trust;
+
+/// <summary>
+/// Finds out whether a certificate was revoked, according to this server's copy of the cluster's state.
+/// </summary>
+internal sealed class RevocationCheck(Identity identity)
+{
+    /// <summary>
+    /// The store of the cluster's state. It is null until the store is open, because the store needs TLS options that
+    /// use this class.
+    /// </summary>
+    public ReplicatedStore? Store { get; set; }
+
+    /// <summary>Returns the revocation of the caller's certificate, or null if the certificate is valid.</summary>
+    public Revocation? Find(Caller caller) =>
+        caller.Role is null && !caller.IsFormerNode ? null : Find(caller.Role ?? Role.Agent, caller.Id, caller.Serial);
+
+    /// <summary>
+    /// Returns a phrase for an error message if the certificate of a peer was revoked or its CA was replaced.
+    /// Returns null otherwise.
+    /// </summary>
+    public string? RefusalOf(X509Certificate2? peer) =>
+        peer is null || CertificateSubject.Of(peer) is not { } subject ? null
+        : !identity.Current.Trusted.HasIssuerOf(peer) ? $"a certificate of {subject} from the cluster's former CA"
+        : IsRevoked(subject.Role, subject.Id, peer) ? $"a revoked certificate of {subject}" : null;
+
+    public bool IsRevoked(Role role, string id, X509Certificate2 certificate) =>
+        Find(role, id, certificate.SerialNumber) is not null;
+
+    public static CredentialKind KindOf(Role role) => role switch
+    {
+        Role.Admin => CredentialKind.CredentialAdmin,
+        Role.Agent => CredentialKind.CredentialAgent,
+        _ => CredentialKind.CredentialServer,
+    };
+
+    /// <summary>
+    /// Refuses a caller whose certificate was revoked after the call had begun. Otherwise the caller could get a new
+    /// certificate or token, which would stay valid.
+    /// </summary>
+    /// <param name="caller">The caller that asks for a certificate or a token.</param>
+    /// <param name="access">The newest records of revocations.</param>
+    /// <exception cref="RpcException">The certificate was revoked.</exception>
+    public static void CheckAgain(Caller caller, AccessRecords access)
+    {
+        if (access.Find(KindOf(caller.Role ?? Role.Agent), caller.Id, caller.Serial) is { } revocation)
+            throw new RpcException(new Status(StatusCode.Unauthenticated, RevocationWords.Of(caller, revocation)));
+    }
+
+    private Revocation? Find(Role role, string id, string serial) =>
+        Store?.State.Access.Find(KindOf(role), id, serial);
+}
