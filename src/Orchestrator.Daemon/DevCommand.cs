@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent;
+using Orchestrator.Agent.Hosting;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
 using Orchestrator.Oci;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Google.Protobuf;
-using Orchestrator.Agent.Examining;
+using Orchestrator.Agent.Doctor;
 
 namespace Orchestrator.Daemon;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Examining;
+using Orchestrator.Agent.Doctor;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Setup;

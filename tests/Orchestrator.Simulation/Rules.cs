@@ -1,5 +1,4 @@
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Agent.Session;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Nodes;

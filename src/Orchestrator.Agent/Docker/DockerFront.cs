@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Trust;
 using Orchestrator.DockerApi;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;

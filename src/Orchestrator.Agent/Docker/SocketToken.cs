@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Docker;

@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Orchestrator.Agent.Examining;
-using Orchestrator.Agent.Http;
+using Orchestrator.Agent.Doctor;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Stats;
 using Orchestrator.Model;

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Trust;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Orchestrator.Agent.Endpoints;
-using Orchestrator.Agent.Http;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
 using Orchestrator.Model;

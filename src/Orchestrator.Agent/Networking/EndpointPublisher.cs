@@ -1,6 +1,6 @@
 using System.Net;
 using Orchestrator.Agent.Endpoints;
-using Orchestrator.Agent.Http;
+using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;

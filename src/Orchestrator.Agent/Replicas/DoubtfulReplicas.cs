@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Session;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;

@@ -1,4 +1,3 @@
-using Orchestrator.Agent.Session;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Session;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;

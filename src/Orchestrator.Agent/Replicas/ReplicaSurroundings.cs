@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Docker;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.ProjectFiles;
-using Orchestrator.Agent.Session;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;

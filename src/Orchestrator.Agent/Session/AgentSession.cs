@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Replicas;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 

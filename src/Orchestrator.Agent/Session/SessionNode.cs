@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Examining;
+using Orchestrator.Agent.Doctor;
+using Orchestrator.Agent.Images;
 using Orchestrator.Agent.Networking;
-using Orchestrator.Agent.Registry;
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Agent.Sharing;
 using Orchestrator.Agent.Standbys;
+using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;

@@ -1,9 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Agent.Examining;
+using Orchestrator.Agent.Doctor;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Logs;
 using Orchestrator.Model;

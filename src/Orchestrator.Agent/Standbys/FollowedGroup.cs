@@ -1,4 +1,4 @@
-using Orchestrator.Agent.Sharing;
+using Orchestrator.Agent.Images;
 using Orchestrator.Engine.Standbys;
 using Orchestrator.Linux;
 using Orchestrator.Model;

@@ -1,4 +1,4 @@
-using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Replicas;
 using Orchestrator.Model;
 using Xunit;
 

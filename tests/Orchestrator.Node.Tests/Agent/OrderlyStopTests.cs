@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Agent;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Standbys;
 using Orchestrator.Engine.Standbys;
 using Orchestrator.Linux;
 using Orchestrator.Model;

@@ -1,5 +1,5 @@
 using Grpc.Net.Client;
-using Orchestrator.Agent.Registry;
+using Orchestrator.Agent.Images;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci;

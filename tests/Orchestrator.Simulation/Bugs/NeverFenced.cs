@@ -1,5 +1,4 @@
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Agent.Session;
 
 namespace Orchestrator.Simulation.Bugs;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Agent;
-using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Trust;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Dispatching;

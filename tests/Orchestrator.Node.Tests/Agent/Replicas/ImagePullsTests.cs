@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Agent.Session;
 using Orchestrator.Model;
 using Xunit;
 

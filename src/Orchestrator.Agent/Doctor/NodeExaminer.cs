@@ -1,0 +1,29 @@
+using Orchestrator.Engine.Networks;
+using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Agent.Doctor;
+
+/// <summary>Examines this machine and its connections to other nodes when a server asks for it.</summary>
+internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetworks networks, DiskWatch disks)
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+
+    public static NodeFacts Clock() => new() { ClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
+
+    /// <summary>Gathers the facts that a server has requested. <paramref name="nameOf"/> returns the name of a
+    /// container for its id.</summary>
+    public async Task<NodeFacts> ExamineAsync(
+        NodeExamination examination, Func<string, string> nameOf, CancellationToken cancellationToken)
+    {
+        var heard = new PeerProbes(examination, nodeId, options.DataPort).RunAsync(cancellationToken);
+        var tried = Task.WhenAll(examination.ServerAddresses.Select(a => TcpTrial.TryAsync(a, s_patience, cancellationToken)));
+        var nameless = new ContainerNames(options.DataDirectory, networks, nameOf).FindNamelessAsync(cancellationToken);
+        var machine = new MachineExamination(options.DataDirectory, networks.Networks.Count > 0).GatherAsync(cancellationToken);
+        var facts = await machine;
+        facts.Disks.AddRange(disks.Disks.Where(d => FullDisks.Problem(d) is not null && facts.Disks.All(known => known.Path != d.Path)));
+        facts.Nameless.AddRange(await nameless);
+        return new NodeFacts { Machine = facts, Heard = { await heard }, Tried = { await tried } };
+    }
+}

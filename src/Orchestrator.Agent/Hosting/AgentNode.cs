@@ -1,0 +1,400 @@
+using System.Net.Quic;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Docker;
+using Orchestrator.Agent.Doctor;
+using Orchestrator.Agent.Endpoints;
+using Orchestrator.Agent.History;
+using Orchestrator.Agent.Images;
+using Orchestrator.Agent.LocalApi;
+using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.ProjectFiles;
+using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Routes;
+using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Standbys;
+using Orchestrator.Agent.Trust;
+using Orchestrator.Agent.Volumes;
+using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Networks;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Http.Serving;
+using Orchestrator.Linux;
+using Orchestrator.Local;
+using Orchestrator.Local.Builds;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+using Orchestrator.Oci;
+using Orchestrator.Oci.Sharing;
+using Orchestrator.Transport;
+using Orchestrator.Upgrading;
+
+namespace Orchestrator.Agent.Hosting;
+
+/// <summary>
+/// Runs the agent, which connects this machine's container engine to the cluster. Containers and virtual IPs continue
+/// to work after the agent has ended.
+/// </summary>
+public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
+{
+    private const int RaisedOomScore = 500;
+    private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(1);
+
+    private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
+    private SurroundingsLook _surroundings = null!;
+    private StandbyNode _standby = null!;
+    private volatile OrderlyStop? _orderlyStop;
+
+    /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
+    /// another agent uses the data directory.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        // The parts run on during an orderly stop, because they must still send the last changes of volumes.
+        using var ending = new CancellationTokenSource();
+        var running = RunPartsAsync(ending.Token);
+        await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted)
+        {
+            await Task.WhenAny(running, _orderlyStop?.RunAsync(options.IsShuttingDown) ?? Task.CompletedTask);
+            await ending.CancelAsync();
+        }
+        await running;
+    }
+
+    private async Task RunPartsAsync(CancellationToken cancellationToken)
+    {
+        var logger = loggers.CreateLogger<AgentNode>();
+        using var directory = DataDirectoryLock.Take(options);
+        var membership = await NodeMembership.OpenAsync(options, logger, cancellationToken);
+        options = options with { Address = options.Address ?? NodeAddress.Choose(membership.Servers) };
+        using var host = new NetnsThread();
+        using var engine = await ContainerEngine.OpenAsync(OptionsForEngine());
+        await (_surroundings = new(() => membership.Servers)).LookAsync(cancellationToken);
+        using var servers = new ServerChannel(membership.Servers, membership.Identity);
+        var dispatcher = new Dispatcher.DispatcherClient(servers);
+        var logins = new ClusterLogins(dispatcher, options.Time, logger);
+        var registries = OptionsForPulls(logins, membership);
+        using var registry = new RegistryClient(registries);
+        using var reports = new ObservedReports();
+        using var images = OpenImages(registry, servers, reports, logger);
+        var credentials = new SharingCredentials(
+            Path.Combine(options.RunDirectory, "images"), SharingProcess.User, options.Time);
+        await using var kept = await RegistryNode.StartAsync(
+            OptionsForRegistry(images, servers, reports, credentials, logger), loggers);
+        await using var sharing = StartSharing(images, credentials, logger);
+        using var networks = new NodeNetworks(new NetworkOptions(options.DataDirectory, options.RunDirectory), host);
+        await networks.PrepareTunnelAsync(cancellationToken);
+        await using var dns = new DnsServer(networks, host, loggers.CreateLogger<DnsServer>());
+        using var challenges = new Challenges(dispatcher);
+        await using var http = IngressOf(dispatcher, challenges, logger);
+        await using var metrics = new AgentMetrics(options.Metrics, http.MetricsAsync, logger);
+        await using var ipv6 = new Ipv6Ports(host, a => networks.Ipv6.ToIpv4(a) is not null, loggers.CreateLogger<Ipv6Ports>());
+        using var table = new EndpointTable(networks, host) { IsOwn = l => http.IsOpen(l.IsUdp, l.Port) || l.Port == ipv6.RelayPort };
+        using var dataPlane = new DataPlane(Path.Combine(options.DataDirectory, "dataplane"), options.DataAddress ?? options.Address!, networks, table, dns, http, ipv6)
+        {
+            GuestsChanged = reports.Nudge, DataPort = options.DataPort, Servers = () => _surroundings.Servers,
+            Mtu = NodeAddress.MtuOf(options.DataAddress ?? options.Address!, membership.Servers),
+        };
+        var lease = new NodeLease(options.Time.NowMs, engine.Renew) { RenewOne = engine.Renew };
+        await using var docker = new DockerFront(options, membership, dispatcher, logger);
+        var secrets = SecretFilesOf(dispatcher, membership);
+        using var files = DeliveriesOf(engine, kept);
+        using var logs = OpenLogArchive(logger);
+        using var around = SurroundingsOf(engine, images, dataPlane, secrets, files, reports, lease, logs, docker);
+        var replicas = new ReplicaTable(around, options.Time, cancellationToken);
+        around.Owners.Replicas = () => replicas.All;
+        using var local = new LocalTable(new LocalSurroundings(
+            Path.Combine(options.DataDirectory, "local"), engine, images, dataPlane, host, loggers.CreateLogger<LocalTable>(), cancellationToken));
+        local.Load();
+        await RecoverAsync(around, replicas, local, dataPlane, logger);
+        var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);
+        using var builder = await OpenBuilderAsync(images, engine, dataPlane);
+        var machine = new MachineUseCases(
+            local, listed.WithContainers, registries, options.Time, kept.Images, builder.Cache);
+        await docker.StartAsync(machine, builder);
+        await using var socket = await EngineSocket.StartAsync(
+            options.RunDirectory, machine, builder, listed, new(files, kept),
+            new(replicas, engine, logs, http, options), loggers);
+        var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
+        _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
+        var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
+        var ended = await Task.WhenAny(
+            around.Events.RunAsync(local.Around.Events, listed.WithContainers, cancellationToken),
+            _cleaning.RunAsync(Cleaner(local, replicas, kept, builder), cancellationToken),
+            ImageRepair.RunAsync(images, options.Time, logger, cancellationToken), logs.RunAsync(cancellationToken),
+            ServeAsync(
+                membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
+                reports, lease, around.Paths, kept, logger, cancellationToken));
+        await EndAsync(ended, dispatcher, cancellationToken);
+    }
+
+    private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership)
+    {
+        var (lease, record) = (around.Lease, new GrantRecord(Path.Combine(options.DataDirectory, "extended-lease")));
+        return new StandbyParts(around.Engine, options.Time, around.Logger)
+        {
+            Identity = () => membership.Identity.Current, Now = lease.Pauses.Now, Pull = around.PullAsync,
+            Grants = new LeaseGrants(lease.Pauses.Now, () => lease.UnconfirmedMs, record.Load(), record.Save),
+            Extend = lease.Extend,
+        };
+    }
+
+    private OrderlyStop OrderlyStopOf(
+        AgentProcess process, ServerChannel servers, ReplicaTable replicas, NodeLease lease, ILogger logger)
+    {
+        var dispatcher = new Dispatcher.DispatcherClient(servers);
+        async Task AnnounceAsync(PlannedStop stop, CancellationToken limit) =>
+            await dispatcher.AnnounceNodeStopAsync(process.Announce(stop), cancellationToken: limit);
+        return new OrderlyStop(_standby, replicas, lease, AnnounceAsync, options.Time, logger);
+    }
+
+    private Ingress IngressOf(Dispatcher.DispatcherClient dispatcher, Challenges challenges, ILogger logger)
+    {
+        var certificates = new CertificateFiles(Path.Combine(options.RunDirectory, "certificates"), dispatcher);
+        var directory = Path.Combine(options.RunDirectory, "http");
+        return new(directory, LauncherForHttp(), certificates.GetAsync, challenges.AnswerAsync, new OpenPorts(), logger)
+        {
+            CertificatesNamed = certificates.RemoveOthers,
+        };
+    }
+
+    private SecretFiles SecretFilesOf(Dispatcher.DispatcherClient dispatcher, NodeMembership membership) => new(
+        Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
+        options.Time);
+
+    private LogArchive OpenLogArchive(ILogger logger) =>
+        new(Path.Combine(options.DataDirectory, "log-history"), options.LogHistory, options.LogHistoryBytes, logger);
+
+    private FileDeliveries DeliveriesOf(ContainerEngine engine, RegistryNode registry) => new(
+        Path.Combine(options.RunDirectory, "project-files"),
+        new DeliveredPaths(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths),
+        new SentDirectories(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths),
+        registry.ReadAsync);
+
+    private ReplicaSurroundings SurroundingsOf(
+        ContainerEngine engine, ImageStore images, DataPlane dataPlane, SecretFiles secrets, FileDeliveries files,
+        ObservedReports reports, NodeLease lease, LogArchive logs, DockerFront docker) =>
+        new(
+            Path.Combine(options.DataDirectory, "replicas"), engine, images, dataPlane, secrets, files, reports,
+            loggers.CreateLogger<AgentNode>())
+        {
+            Sockets = docker.Sockets,
+            Lease = lease,
+            KeepLog = (replica, directory) => logs.Keep(ReplicaLog.Of(replica, directory)),
+            Hostname = options.Hostname,
+            Owners = new(engine, new(Path.Combine(options.RunDirectory, "shm")), options.Time),
+        };
+
+    // If this process cannot lower its own score, the containers get a higher one. The kernel then also kills them
+    // first.
+    private EngineOptions OptionsForEngine() =>
+        new(options.DataDirectory, options.RunDirectory, options.RuntimePath, options.CgroupParent)
+        {
+            MemoryBytes = Machine.Ceiling(options, MachineMemory.ReadBytes()),
+            PoolBytes = options.PoolBytes,
+            OomScore = OomScore.TryProtect() ? 0 : RaisedOomScore,
+        };
+
+    private IngressLauncher LauncherForHttp() =>
+        new(Path.Combine(options.DataDirectory, "http"), options.CgroupParent, options.HttpSettings)
+        {
+            OpensPorts = QuicListener.IsSupported,
+        };
+
+    private RegistryOptions OptionsForPulls(ClusterLogins logins, NodeMembership membership) => new()
+    {
+        InsecureRegistries = options.InsecureRegistries,
+        Mirrors = options.RegistryMirrors,
+        FindCredentials = logins.FindAsync,
+        // Nodes serve the cluster's own image registry. Their certificates are signed by the cluster's CA, so trust
+        // that CA.
+        TrustedRoots = () => membership.Identity.Current.Trusted.All,
+    };
+
+    private async Task ServeAsync(
+        NodeMembership membership, ServerChannel servers, UsageMeter meter, ContainerEngine engine, ReplicaTable replicas, ImagePulls pulls, DataPlane dataPlane,
+        ImageReports images, ObservedReports reports, NodeLease lease, BindPaths paths, RegistryNode registry,
+        ILogger logger, CancellationToken cancellationToken)
+    {
+        _surroundings.Bridges = dataPlane.Bridges;
+        var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas, logger);
+        var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks);
+        using var upgrade = UpgradeOf(engine, servers);
+        using var relay = new EngineRelay(Path.Combine(options.RunDirectory, EngineSocket.FileName));
+        var streams = new StreamServer(
+            new Dispatcher.DispatcherClient(servers), replicas, engine, examiner, dataPlane, logger, cancellationToken)
+        {
+            Upgrade = upgrade,
+            Relay = relay,
+        };
+        var data = new NodeData(
+            engine.Volumes, () => paths.Kinds.Where(path => path.Value == PathKind.PathChangedFile).Select(p => p.Key),
+            () => _standby.WantsRoom, options.Time, logger);
+        var node = new SessionNode(options, membership, servers, dataPlane, streams, meter, disks, images, logger)
+        {
+            Registry = registry,
+            Engine = engine,
+            Paths = paths,
+            Standby = _standby,
+            Data = data,
+            Process = new AgentProcess(membership.Directory),
+            Surroundings = _surroundings,
+            Authority = new(
+                membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
+        };
+        var session = new SessionLoop(
+            new Dispatcher.DispatcherClient(servers), node, replicas, pulls, reports, lease, options.Time,
+            Random.Shared, logger);
+        _orderlyStop = OrderlyStopOf(node.Process, servers, replicas, lease, logger);
+        var renewal = new CertificateRenewal(membership.Identity, servers, options.Time);
+        await await Task.WhenAny(
+            session.RunAsync(cancellationToken),
+            new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
+            new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
+            Mending.RunAsync(dataPlane, logger, cancellationToken),
+            disks.RunAsync(cancellationToken), data.RunAsync(cancellationToken),
+            _standby.RunAsync(
+                Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),
+            _surroundings.RunAsync(cancellationToken),
+            registry.RunAsync(cancellationToken),
+            renewal.RunAsync(e => logger.LogInformation("certificate renewal: {Outcome}", e?.Message ?? "done"), cancellationToken));
+    }
+
+    // Without an announcement, the servers would replace the replicas of a node whose agent restarts slowly.
+    private async Task EndAsync(Task ended, Dispatcher.DispatcherClient servers, CancellationToken stop)
+    {
+        try
+        {
+            if (stop.IsCancellationRequested && !await options.IsShuttingDown())
+                await servers.AnnounceRestartAsync(
+                    new(), deadline: DateTime.UtcNow + s_farewell, cancellationToken: CancellationToken.None);
+        }
+        catch (Grpc.Core.RpcException)
+        {
+            // The node is then treated like one that has failed, and keeps the replicas that were not replaced.
+        }
+        await ended;
+    }
+
+    private MachineUpgrade UpgradeOf(ContainerEngine engine, ServerChannel servers) => new(
+        new(options.DataDirectory, options.RestartProgram),
+        (digest, stop) => ReleaseSource.ReadAsync(new(servers), digest, stop))
+    {
+        Containers = () =>
+            from container in engine.Containers
+            where container.State == ContainerState.Running && container.Record.Process is not null
+            select new RunningContainer
+            {
+                Id = container.Id,
+                Pid = container.Record.Process!.Pid,
+                StartTime = container.Record.Process!.StartTime,
+                AgeMs = options.Time.GetUtcNow().ToUnixTimeMilliseconds() - container.Record.StartedAtUnixMs,
+            },
+    };
+
+    private ImageStore OpenImages(
+        RegistryClient registry, ServerChannel servers, ObservedReports reports, ILogger logger)
+    {
+        ImageStore? images = null;
+        var peers = new PeerBlobs(new(servers), options.Time, logger, () => images?.Chunks);
+        return images = new(Path.Combine(options.DataDirectory, "images"), registry, new()
+        {
+            Share = options.ImagePort == 0 ? null : peers.GetAsync,
+            Changed = (Action)reports.Nudge + _cleaning.Wake,
+        });
+    }
+
+    private Task<ImageBuilder> OpenBuilderAsync(ImageStore images, ContainerEngine engine, DataPlane dataPlane)
+    {
+        var secrets = Path.Combine(options.RunDirectory, "builds");
+        MemoryDirectory.Ensure(secrets);
+        return ImageBuilder.OpenAsync(images, engine, new BuilderOptions
+        {
+            SecretDirectory = secrets,
+            Network = new BuildNetworks(dataPlane).AttachAsync,
+            Clock = options.Time,
+            HelperProgram = "/proc/self/exe",
+        });
+    }
+
+    private string UploadDirectory => Path.Combine(options.DataDirectory, "registry", "uploads");
+
+    private string RegistryDirectory => Path.Combine(options.RunDirectory, "registry");
+
+    private RegistryNodeOptions OptionsForRegistry(
+        ImageStore images, ServerChannel servers, ObservedReports reports, SharingCredentials credentials,
+        ILogger logger) => new()
+        {
+            DataDirectory = Path.Combine(options.DataDirectory, "registry"),
+            UploadDirectory = UploadDirectory,
+            CredentialDirectory = credentials.Directory,
+            PrepareCredentials = credentials.Ensure,
+            SocketPath = Path.Combine(RegistryDirectory, RegistrySocket.FileName),
+            User = SharingProcess.User,
+            Content = images.Content,
+            Source = new PeerBlobs(new(servers), options.Time, logger, () => images.Chunks).FetchAsync,
+            ContentAdded = blob => images.Chunks.MakeSoon([blob]),
+            ImageReleased = images.Release,
+            Servers = servers,
+            Report = reports.Put,
+            Time = options.Time,
+        };
+
+    private SharingProcess? StartSharing(ImageStore images, SharingCredentials credentials, ILogger logger)
+    {
+        if (options.ImagePort == 0)
+            return null;
+        var process = new UnprivilegedProcess("images", SharingProcess.User, SharingProcess.MemoryBytes);
+        return new SharingProcess(
+            options.ImagePort, new UnprivilegedLauncher(process, options.CgroupParent), credentials,
+            [
+                images.BlobDirectory, images.ArrivingDirectory, RegistryDirectory, UploadDirectory,
+                images.Chunks.DirectoryPath,
+            ], options.Time, logger);
+    }
+
+    private ImageCleaner Cleaner(LocalTable local, ReplicaTable replicas, RegistryNode registry, ImageBuilder builder)
+    {
+        var directory = Path.Combine(options.DataDirectory, "images");
+        IEnumerable<string> Used() =>
+        [
+            .. local.Around.Engine.Containers.Select(c => c.Record.ImageDigest), .. registry.MadeImages,
+            .. local.All.Select(r => r.Record.ImageDigest), .. _standby.Images,
+            .. replicas.All.Where(r => r.Assignment.Desired == DesiredState.DesiredRunning)
+                .Select(r => r.Assignment.Spec.Container.ImageDigest),
+        ];
+        var cleaner = new ImageCleaner(
+            local.Around.Images, Used, () => ImageCleaner.FullnessOf(directory), options.Time)
+        {
+            PruneBuilds = builder.Cache.RemoveUnused,
+            ForgetBuild = builder.Cache.Forget,
+            ShrinkBuilds = builder.Cache.Shrink,
+        };
+        builder.MakeRoom = () => _cleaning.Clean(cleaner);
+        return cleaner;
+    }
+
+    private static async Task RecoverAsync(ReplicaSurroundings around, ReplicaTable replicas, LocalTable local, DataPlane dataPlane, ILogger logger)
+    {
+        var records = around.Load();
+        around.Secrets.RemoveOthers(records.Select(r => r.Assignment.ReplicaId).ToHashSet(StringComparer.Ordinal));
+        around.Files.Recover(records.Select(r => r.Assignment));
+        var attachments = around.Networks.Attachments.ToDictionary(a => a.ContainerId);
+        try
+        {
+            await dataPlane.RecoverAsync(records.Where(r => attachments.ContainsKey(r.Assignment.ReplicaId))
+                .Select(r => (r.Assignment, attachments[r.Assignment.ReplicaId])));
+        }
+        catch (IOException e)
+        {
+            logger.LogError(
+                "the networks and published ports of this node could not be set up at the start; those from before "
+                + "stay in use: {Reason}", e.Message);
+        }
+        await around.RecoverAsync(records, local.Owns);
+        replicas.Resume(records);
+        await local.RecoverAsync();
+        logger.LogInformation("{Count} replicas found", records.Count);
+    }
+}

@@ -1,0 +1,56 @@
+using Grpc.Core;
+using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Model;
+
+namespace Orchestrator.Agent.LocalApi;
+
+/// <summary>Handles one Exec call: it passes bytes between a client and a command in a container.</summary>
+internal sealed class ExecCall(
+    ContainerCommands commands, IAsyncStreamReader<ExecInput> requests, IServerStreamWriter<ExecOutput> responses)
+{
+    public async Task RunAsync(CancellationToken stop)
+    {
+        if (!await requests.MoveNext(stop) || requests.Current.Start is not { } start)
+            throw LocalRefusal.Invalid("the first message of an exec call must name the command");
+        if (start.Detach)
+        {
+            commands.StartDetached(start.Replica, Options(start));
+            await responses.WriteAsync(new ExecOutput { ExitCode = 0 }, stop);
+            return;
+        }
+        await using var session = commands.Start(start.Replica, Options(start));
+        if (start.Size is { } size)
+            session.Resize(size.Columns, size.Rows);
+        if (!start.Interactive)
+            session.Input.Close();
+        using var relay = new ExecRelay(session, o => responses.WriteAsync(o, stop), stop);
+        _ = PassInputAsync(relay, stop);
+        await relay.RunAsync();
+    }
+
+    private static ExecOptions Options(ExecStart start) => new([.. start.Command])
+    {
+        Tty = start.Tty,
+        User = start.User,
+        WorkingDirectory = start.WorkingDir,
+        Environment = new Dictionary<string, string>(start.Environment),
+    };
+
+    private async Task PassInputAsync(ExecRelay relay, CancellationToken stop)
+    {
+        try
+        {
+            while (await requests.MoveNext(stop))
+                await relay.TakeAsync(requests.Current);
+        }
+        catch (Exception e) when (
+            e is OperationCanceledException or IOException or RpcException or InvalidOperationException)
+        {
+            // The client has disconnected, so end the command that it started in the container.
+            relay.Abandon();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Agent.Replicas;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Agent.Standbys;
+
+/// <summary>Ends the agent of an owner so that no write is lost. If only the agent ends, the containers write on, so
+/// the cluster must wait for this node. If the machine shuts down, the standbys get the last changes first.</summary>
+internal sealed class OrderlyStop(
+    StandbyNode standby, ReplicaTable replicas, NodeLease lease, Func<PlannedStop, CancellationToken, Task> announce,
+    TimeProvider time, ILogger logger)
+{
+    // The servers get time for an election. The whole stop fits into the time that the unit of systemd allows.
+    private const long AnnounceMs = 5000, OrderMs = 3000, QuietMs = 5000, WholeMs = 100_000, PollMs = 100;
+
+    private IEnumerable<ReplicaRunner> Writers =>
+        replicas.All.Where(replica => replica.Assignment.Spec.HasStandby() && replica.MayWrite);
+
+    public async Task RunAsync(Func<Task<bool>> isShuttingDown)
+    {
+        if (!standby.HasOrders)
+            return;
+        if (await isShuttingDown())
+            await HandOverAsync(time.NowMs() + WholeMs);
+        else if (standby.Owned.Count > 0)
+            await TryAnnounceAsync(PlannedStop.StopAgent);
+    }
+
+    private async Task HandOverAsync(long endMs)
+    {
+        lease.Close();
+        if (await standby.TryNoteShutdownAsync() is { } problem)
+            logger.LogWarning("the shutdown cannot be recorded with the copies of volumes: {Problem}", problem);
+        var isAnnounced = await TryAnnounceAsync(PlannedStop.StopMachine);
+        if (standby.Owned.Count == 0)
+            return;
+        // The leader stops the replicas if it can hand their volumes over, and lets their requests finish before.
+        await UntilAsync(
+            () => !isAnnounced || Writers.All(writer => writer.Assignment.Desired != DesiredState.DesiredRunning),
+            time.NowMs() + OrderMs);
+        foreach (var writer in Writers.Where(writer => writer.Assignment.Desired == DesiredState.DesiredRunning))
+            writer.Fence();
+        await UntilAsync(() => !Writers.Any(), endMs);
+        var stoppedMs = time.NowMs();
+        await UntilAsync(() => standby.Owned.All(group => group.IsSent(stoppedMs) || IsQuiet(group, stoppedMs)), endMs);
+        if (standby.Owned.FirstOrDefault(group => !group.IsSent(stoppedMs)) is { } unsent)
+        {
+            logger.LogWarning("the standby lacks the last changes of volume {Name}", unsent.Names[0]);
+            return;
+        }
+        await UntilAsync(() => !isAnnounced || standby.Owned.Count == 0, Math.Min(endMs, time.NowMs() + QuietMs));
+        // A failover loses nothing now, so the service need not wait for this node.
+        if (isAnnounced && standby.Owned.Count > 0)
+            await TryAnnounceAsync(PlannedStop.StopNone);
+    }
+
+    private bool IsQuiet(OwnedGroup group, long stoppedMs) =>
+        !group.IsAnswering && time.NowMs() - Math.Max(stoppedMs, group.AnsweredMs) > QuietMs;
+
+    private async Task<bool> TryAnnounceAsync(PlannedStop stop)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(AnnounceMs), time);
+        while (!limit.IsCancellationRequested)
+            try
+            {
+                await announce(stop, limit.Token);
+                return true;
+            }
+            catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
+            {
+                // The servers run an earlier release.
+                return false;
+            }
+            catch (Exception e) when (e is RpcException or OperationCanceledException)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(PollMs), time, CancellationToken.None);
+            }
+        return false;
+    }
+
+    private async Task UntilAsync(Func<bool> condition, long endMs)
+    {
+        while (!condition() && time.NowMs() < endMs)
+            await Task.Delay(TimeSpan.FromMilliseconds(PollMs), time);
+    }
+}

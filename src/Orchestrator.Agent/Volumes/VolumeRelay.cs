@@ -1,0 +1,281 @@
+using System.Text;
+using System.Text.Unicode;
+using Google.Protobuf;
+using Grpc.Core;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Agent.Volumes;
+
+/// <summary>Handles one request of the leader for a volume of this machine.</summary>
+internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<StreamChunk> input, Func<VolumeData, Task> send, CancellationToken stopping)
+{
+    private const int PieceBytes = 256 * 1024, PathsMax = 500;
+
+    /// <returns>Completes when the last answer has been sent. The last answer has a checksum or an error.</returns>
+    public async Task RunAsync(VolumeCall call)
+    {
+        try
+        {
+            await send(await AnswerAsync(call));
+        }
+        catch (Exception e) when (e is ContainerException or IOException or UnauthorizedAccessException)
+        {
+            await send(new VolumeData { Error = e.Message });
+        }
+    }
+
+    private async Task<VolumeData> AnswerAsync(VolumeCall call)
+    {
+        if (call.ReplacedId.Length > 0)
+            return await AnswerForReplacedAsync(call);
+        if (DataPaths.IsPath(call.Name) && call.Verb is VolumeVerb.VolumeRead or VolumeVerb.VolumeWrite)
+            CheckPath(call);
+        switch (call.Verb)
+        {
+            case VolumeVerb.VolumeRead:
+                return await (call.Snapshot.Length > 0 ? ReadSnapshotAsync(call) : ReadAsync(call));
+            case VolumeVerb.VolumeListSnapshots:
+                return ListSnapshots(call.Name);
+            case VolumeVerb.VolumeIdentify:
+                return Identify(call);
+            case VolumeVerb.VolumeClone:
+                engine.Volumes.Clone(call.Name, call.Snapshot, call.Arrival);
+                break;
+            case VolumeVerb.VolumeRemoveSnapshot:
+                RemoveSnapshot(call);
+                break;
+            case VolumeVerb.VolumeWrite:
+                return await WriteAsync(call);
+            case VolumeVerb.VolumeSettle:
+                engine.Volumes.Settle(call.Name, call.Arrival);
+                break;
+            case VolumeVerb.VolumeDecline:
+                engine.Volumes.Decline(call.Arrival);
+                if (DataPaths.IsPath(call.Name))
+                    new PathArrival(call.Name, call.Arrival).Delete();
+                break;
+            case VolumeVerb.VolumeRemove:
+                if (!DataPaths.IsPath(call.Name))
+                    RefuseUsed(call.Name);
+                await Task.Run(() => Remove(call), stopping);
+                break;
+            case VolumeVerb.VolumeMeasure when call.Unused:
+                RefuseUsed(call.Name);
+                break;
+            case VolumeVerb.VolumeMeasure:
+                return new VolumeData { SizeBytes = await MeasureAsync(call.Name) };
+        }
+        return new VolumeData { Sum = new VolumeSum() };
+    }
+
+    private async Task<VolumeData> AnswerForReplacedAsync(VolumeCall call)
+    {
+        var replaced = engine.Volumes.ReplacedFiles;
+        if (call.Verb == VolumeVerb.VolumeRead)
+            return await replaced.ReadAsync(call.ReplacedId, ReadDirectoryAsync);
+        if (call.Verb == VolumeVerb.VolumeRemove && await Task.Run(() => replaced.Delete(call.ReplacedId), stopping))
+            return new VolumeData { Sum = new VolumeSum() };
+        throw new ContainerException($"the replaced files {call.ReplacedId} are being read; try again");
+    }
+
+    private void Remove(VolumeCall call)
+    {
+        if (call.KeepsFiles)
+            engine.Volumes.SetAside(call.Name, "the volume has continued on another node");
+        else
+            engine.Volumes.Remove(call.Name);
+    }
+
+    private VolumeData Identify(VolumeCall call)
+    {
+        try
+        {
+            engine.Volumes.Settle(call.Name, call.Arrival);
+        }
+        catch (ContainerException)
+        {
+            // The node lacks the files of the cluster's record, and the answer tells which ones it has.
+        }
+        var found = new FileIdentities(engine.Volumes).Find(call.Name);
+        return new VolumeData
+        {
+            Found = new FoundFiles
+            {
+                Exist = found is not null, Arrival = found?.Arrival ?? "", Identity = found?.Identity,
+            },
+        };
+    }
+
+    private VolumeData ListSnapshots(string name)
+    {
+        var kept = engine.Volumes.Snapshots.List(name)
+            .Select(snapshot => new KeptSnapshot { Name = snapshot.Name, AtMs = snapshot.AtMs, Kind = snapshot.Kind });
+        return new() { History = new() { Snapshots = { kept } } };
+    }
+
+    private void RemoveSnapshot(VolumeCall call)
+    {
+        if (call.Snapshot.Length == 0)
+            engine.Volumes.Snapshots.DeleteAll(call.Name);
+        else if (!engine.Volumes.Snapshots.Delete(call.Name, call.Snapshot))
+            throw new ContainerException($"snapshot {call.Snapshot} is in use, or is the last copy of a standby");
+    }
+
+    private async Task<VolumeData> ReadSnapshotAsync(VolumeCall call)
+    {
+        using var pin = engine.Volumes.Snapshots.Pin(call.Snapshot);
+        return await ReadDirectoryAsync(engine.Volumes.SnapshotPath(call.Name, call.Snapshot));
+    }
+
+    private async Task<VolumeData> ReadDirectoryAsync(string directory)
+    {
+        await send(await SizeAsync(directory));
+        TreeSum sum;
+        await using (var pieces = Pieces())
+            sum = await VolumeStore.PackDirectoryAsync(directory, pieces, stopping);
+        await send(new VolumeData { End = true });
+        return Answer(sum);
+    }
+
+    private static void CheckPath(VolumeCall call)
+    {
+        var path = call.Name;
+        if (File.Exists(path))
+            throw new ContainerException(
+                $"{path} is a single file, and only directories are copied; copy it yourself. Afterwards, `orc volume "
+                + $"rm --force {path}` lets its services run on any node");
+        if (!DataPaths.MayHoldData(Path.Exists(path) ? FileSystem.RealPath(path) : DataPaths.Normalize(path)))
+            throw new ContainerException($"{path} belongs to the system, so it is neither copied nor replaced");
+        if (call is { Verb: VolumeVerb.VolumeWrite, Replaces: false } && Path.Exists(path)
+            && !PathArrival.IsEmpty(path))
+            throw new ContainerException($"{path} has files that the cluster does not know; move them away first");
+    }
+
+    private async Task<VolumeData> ReadAsync(VolumeCall call)
+    {
+        if (call.Unused)
+            RefuseUsed(call.Name);
+        engine.Volumes.Settle(call.Name, call.Arrival);
+        await send(await SizeAsync(call.Name));
+        if (call.Passes)
+            return await ReadInPassesAsync(call);
+        var snapshot = new VolumeSnapshot(engine, call.Name)
+        {
+            Copied = call.CopiesFirst ? () => send(new VolumeData { Copied = true }) : null,
+        };
+        TreeSum sum;
+        await using (var pieces = Pieces())
+            sum = await (call is { Unused: true, CopiesFirst: false }
+                ? engine.Volumes.PackAsync(call.Name, call.Arrival, pieces, stopping, call.TextNames)
+                : snapshot.WriteAsync(call.Arrival, pieces, stopping));
+        await send(new VolumeData { End = true });
+        var answer = Answer(sum);
+        answer.Sum.FrozenMs = (long)snapshot.Frozen.TotalMilliseconds;
+        return answer;
+    }
+
+    /// <summary>Sends the volume in several passes, because containers continue to write to it. The leader stops them
+    /// before the last pass.</summary>
+    private async Task<VolumeData> ReadInPassesAsync(VolumeCall call)
+    {
+        using var passes = engine.Volumes.ReadInPasses(call.Name, call.Arrival, call.TextNames);
+        while (!passes.IsReady)
+            await SendPassAsync(passes, isLast: false);
+        await send(new VolumeData { Ready = true });
+        while (!(await ReceiveAsync()).Ready)
+        {
+        }
+        RefuseUsed(call.Name);
+        await SendPassAsync(passes, isLast: true);
+        return Answer(passes.Sum);
+    }
+
+    private async Task SendPassAsync(TreePasses passes, bool isLast)
+    {
+        var removed = new Queue<string[]>(passes.Begin(isLast).Chunk(PathsMax));
+        do
+        {
+            removed.TryDequeue(out var paths);
+            var names = (paths ?? []).Select(ByteName.ToBytes).ToLookup(name => Utf8.IsValid(name));
+            var pass = new VolumePass { More = removed.Count > 0, Last = isLast };
+            pass.Removed.AddRange(names[true].Select(name => Encoding.UTF8.GetString(name)));
+            pass.RemovedBytes.AddRange(names[false].Select(name => ByteString.CopyFrom(name)));
+            await send(new VolumeData { Pass = pass });
+        }
+        while (removed.Count > 0);
+        await using (var pieces = Pieces())
+            await passes.WriteAsync(pieces, isLast, stopping);
+        await send(new VolumeData { End = true });
+    }
+
+    private async Task<VolumeData> WriteAsync(VolumeCall call)
+    {
+        RefuseUsed(call.Name);
+        // A path may be on another disk, where the deletion of replaced files would not help.
+        if (!DataPaths.IsPath(call.Name) && !call.KeepsFiles)
+            await Task.Run(() => engine.Volumes.ReplacedFiles.MakeRoom(call.NeededBytes), stopping);
+        new DiskRoom(call.NeededBytes, call.NeededFiles)
+            .CheckFits($"volume {call.Name}", engine.Volumes.FreeFor(call.Name));
+        if (call.Passes)
+            return Answer(await engine.Volumes.TakeAsync(call.Name, call.Arrival, TakePassesAsync));
+        await using var tar = new ChunkStream(NextAsync);
+        return Answer(await engine.Volumes.TakeAsync(call.Name, call.Arrival, tar, stopping));
+    }
+
+    private async Task TakePassesAsync(TreeCopy copy)
+    {
+        for (var isLast = false; !isLast;)
+        {
+            var pass = (await ReceiveAsync()).Pass
+                ?? throw new IOException("expected a list of removed files at the beginning of a pass");
+            copy.Remove(pass.Removed.Select(ByteName.FromText));
+            copy.Remove(pass.RemovedBytes.Select(name => ByteName.FromBytes(name.Span)));
+            if (pass.More)
+                continue;
+            await using var tar = new ChunkStream(NextAsync);
+            await copy.TakeAsync(tar, stopping);
+            isLast = pass.Last;
+        }
+    }
+
+    private ChunkWriter Pieces() => new(PieceBytes, piece => send(new VolumeData { Tar = ByteString.CopyFrom(piece.Span) }));
+
+    private async Task<VolumeData> SizeAsync(string name)
+    {
+        var taken = await Task.Run(() => DiskRoom.TakenBy(engine.Volumes.PathOf(name)), stopping);
+        return new VolumeData { SizeBytes = await MeasureAsync(name), NeededBytes = taken.Bytes, NeededFiles = taken.Files };
+    }
+
+    private Task<long> MeasureAsync(string name) => Task.Run(() => FileTree.SizeBytes(engine.Volumes.PathOf(name)), stopping);
+
+    /// <summary>Returns the next piece of the received data. An empty piece means that the sender has marked the
+    /// end.</summary>
+    private async Task<ReadOnlyMemory<byte>> NextAsync()
+    {
+        while (true)
+        {
+            var data = await ReceiveAsync();
+            if (data.KindCase == VolumeData.KindOneofCase.End)
+                return default;
+            if (data.Tar.Length > 0)
+                return data.Tar.Memory;
+        }
+    }
+
+    private async Task<VolumeData> ReceiveAsync() =>
+        await input.MoveNext(stopping) && input.Current.Volume is { } data ? data : throw new IOException("the sender went away");
+
+    private void RefuseUsed(string name)
+    {
+        var users = VolumeUsers.Of(engine, name).Select(c => c.Id).ToList();
+        if (users.Count > 0)
+            throw new ContainerException($"volume {name} is in use by {string.Join(", ", users)}");
+    }
+
+    private static VolumeData Answer(TreeSum sum) => new() { Sum = new VolumeSum { Files = sum.Files, Bytes = sum.Bytes, Sha256 = sum.Sha256 } };
+}
