@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Building.Layers;
 
 namespace Orchestrator.Daemon;
 

@@ -15,6 +15,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;

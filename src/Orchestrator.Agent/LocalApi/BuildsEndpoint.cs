@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
 using Orchestrator.Local;

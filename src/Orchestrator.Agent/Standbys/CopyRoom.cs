@@ -1,5 +1,5 @@
-using Orchestrator.Engine.Standbys;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Engine.Volumes.Pool;
 
 namespace Orchestrator.Agent.Standbys;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Agent.Images;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;

@@ -1,5 +1,6 @@
-using Orchestrator.Engine.Standbys;
-using Orchestrator.Engine.Volumes;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Snapshots;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Snapshots;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
 

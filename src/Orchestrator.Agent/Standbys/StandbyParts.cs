@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Standbys;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Transport;

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Files;
 using Orchestrator.Linux;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Oci.Archives;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Orchestrator.BuildContexts;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Orchestrator.BuildContexts;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Dockerfiles.Ignoring;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
 using Orchestrator.Local.Builds;

@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Building.Running;
-using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 
 namespace Orchestrator.Engine.Building;
 

@@ -3,6 +3,7 @@ using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Engine.Building.Copying;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Building;

@@ -1,6 +1,7 @@
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
 using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Building.Preempting;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Building.Sources;

@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
 

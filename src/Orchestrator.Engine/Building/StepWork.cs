@@ -1,6 +1,7 @@
 using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Building.Copying;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;

@@ -26,7 +26,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
         var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)
         {
             AppArmorProfile = options.Privileged || options.AppArmorUnconfined ? null : AppArmor.EnsureProfile(),
-            CriuSearchPath = options.Checkpoint is null ? "" : Checkpoints.Criu.RequireSearchPath(),
+            CriuSearchPath = options.Checkpoint is null ? "" : Engine.Containers.Criu.RequireSearchPath(),
             DefaultOomScore = engine.OomScore,
         };
         File.WriteAllBytes(Path.Combine(directory, "config.json"), config.ToRuntimeConfig().ToJson());

@@ -150,7 +150,7 @@ public sealed record ContainerOptions
     public bool ImitatesDocker { get; init; }
 
     /// <summary>The checkpoint from which the next start continues. With null, the program starts anew.</summary>
-    public Checkpoints.Checkpoint? Checkpoint { get; init; }
+    public Engine.Containers.Checkpoint? Checkpoint { get; init; }
 }
 
 public enum ContainerInput

@@ -1,4 +1,3 @@
-using Orchestrator.Engine.Building;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;

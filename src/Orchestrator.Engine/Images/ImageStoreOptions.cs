@@ -1,3 +1,5 @@
+using Orchestrator.Engine.Images.Layers;
+
 namespace Orchestrator.Engine.Images;
 
 public sealed record ImageStoreOptions

@@ -1,3 +1,4 @@
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Content;

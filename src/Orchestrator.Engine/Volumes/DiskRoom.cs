@@ -1,5 +1,5 @@
+using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

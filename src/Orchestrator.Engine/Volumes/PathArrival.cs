@@ -1,6 +1,6 @@
 using System.Text;
+using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -1,6 +1,6 @@
+using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -1,4 +1,4 @@
-using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Archives;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -1,5 +1,5 @@
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Files;
 using Orchestrator.Engine.Images;
 
 namespace Orchestrator.Local.UseCases;

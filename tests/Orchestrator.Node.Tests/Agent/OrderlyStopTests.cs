@@ -3,12 +3,12 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Standbys;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Tests.Agent.Replicas;
 using Orchestrator.Tests.Agent.Standbys;
-using Orchestrator.Tests.Engine.Standbys;
+using Orchestrator.Tests.Engine.Volumes.Pool;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent;

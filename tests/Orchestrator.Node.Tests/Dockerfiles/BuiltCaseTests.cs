@@ -1,4 +1,4 @@
-using Orchestrator.Engine.Building;
+using Orchestrator.Engine;
 using Orchestrator.Tests.Engine.Building;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using CsCheck;
-using Orchestrator.Engine.Building;
+using Orchestrator.Engine;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Engine.Building;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Simulation.Machines;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 
 namespace Orchestrator.Simulation.Machines;
 

@@ -1,3 +1,5 @@
+using Orchestrator.Engine.Building.Layers;
+
 namespace Orchestrator.Engine.Building.Caching;
 
 /// <summary>Does the work of a step, and returns a new directory with its layer, or null if the step changed no files.

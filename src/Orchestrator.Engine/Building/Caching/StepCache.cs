@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
 

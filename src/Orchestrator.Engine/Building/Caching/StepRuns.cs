@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building.Caching;

@@ -1,4 +1,4 @@
-using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Linux;
 

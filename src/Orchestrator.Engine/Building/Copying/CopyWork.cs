@@ -1,8 +1,9 @@
 using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Dockerfiles.Steps;
-using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Dockerfiles.Steps;
-using Orchestrator.Engine.Building.Caching;
-using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Building.Layers;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Building.Running;

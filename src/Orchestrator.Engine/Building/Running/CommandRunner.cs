@@ -1,8 +1,9 @@
 using System.Globalization;
 using Orchestrator.Dockerfiles.Steps;
-using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Oci;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
 

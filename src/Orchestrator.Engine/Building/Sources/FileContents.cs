@@ -1,5 +1,5 @@
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Engine.Building.Caching;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Linux;
 using Orchestrator.Oci;

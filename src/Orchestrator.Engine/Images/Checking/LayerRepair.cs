@@ -1,3 +1,4 @@
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Images.Checking;

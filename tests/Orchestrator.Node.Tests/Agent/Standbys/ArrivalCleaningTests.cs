@@ -1,6 +1,6 @@
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Model;
-using Orchestrator.Tests.Engine.Standbys;
+using Orchestrator.Tests.Engine.Volumes.Pool;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent.Standbys;

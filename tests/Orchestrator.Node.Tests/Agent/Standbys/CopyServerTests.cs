@@ -4,7 +4,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Tests.Engine.Containers;
-using Orchestrator.Tests.Engine.Standbys;
+using Orchestrator.Tests.Engine.Volumes.Pool;
 using Orchestrator.Transport;
 using Xunit;
 

@@ -1,8 +1,8 @@
-using Orchestrator.Engine.Standbys;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Tests.Engine.Containers;
-using Orchestrator.Tests.Engine.Standbys;
+using Orchestrator.Tests.Engine.Volumes.Pool;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent.Standbys;

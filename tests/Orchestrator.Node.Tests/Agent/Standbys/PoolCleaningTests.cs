@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Standbys;
-using Orchestrator.Engine.Standbys;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Model;
 using Orchestrator.Tests.Engine.Containers;
-using Orchestrator.Tests.Engine.Standbys;
+using Orchestrator.Tests.Engine.Volumes.Pool;
 using Xunit;
 
 namespace Orchestrator.Tests.Agent.Standbys;

@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux.Cgroups;
 using Xunit;

@@ -1,7 +1,9 @@
 using System.Formats.Tar;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Oci;

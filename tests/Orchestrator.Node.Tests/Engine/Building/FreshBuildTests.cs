@@ -1,5 +1,5 @@
 using CsCheck;
-using Orchestrator.Engine.Building;
+using Orchestrator.Engine;
 using Xunit;
 
 namespace Orchestrator.Tests.Engine.Building;

@@ -1,3 +1,4 @@
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Oci;

@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Engine.Building;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building.Sources;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Formats.Tar;
 using System.Globalization;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Files;
 using Orchestrator.Linux;
 using Xunit;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Tests.Oci;

@@ -1,4 +1,4 @@
-using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Linux;
 using Xunit;
 

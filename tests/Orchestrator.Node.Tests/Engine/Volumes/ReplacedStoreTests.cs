@@ -1,6 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
-using Orchestrator.Tests.Engine.Standbys;
+using Orchestrator.Tests.Engine.Volumes.Pool;
 using Xunit;
 
 namespace Orchestrator.Tests.Engine.Volumes;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Engine.Copying;
+using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;

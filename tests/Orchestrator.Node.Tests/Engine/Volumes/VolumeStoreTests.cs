@@ -1,6 +1,5 @@
 using System.Text;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Copying;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;

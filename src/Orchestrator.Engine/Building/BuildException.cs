@@ -1,4 +1,0 @@
-namespace Orchestrator.Engine.Building;
-
-/// <summary>A build failed. The message has the reason, and is meant for the user.</summary>
-public sealed class BuildException(string message, Exception? inner = null) : Exception(message, inner);

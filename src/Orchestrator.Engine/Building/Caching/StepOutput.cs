@@ -1,4 +1,0 @@
-namespace Orchestrator.Engine.Building.Caching;
-
-/// <summary>A piece of what a step writes.</summary>
-internal sealed record StepOutput(byte[] Data, bool IsError);

@@ -1,4 +1,0 @@
-namespace Orchestrator.Engine.Checkpoints;
-
-/// <summary>The saved processes of a container, with their memory.</summary>
-public sealed record Checkpoint(string Name, string Directory, long CreatedAtUnixMs, long SizeBytes);

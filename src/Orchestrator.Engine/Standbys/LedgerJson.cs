@@ -1,9 +1,0 @@
-using System.Collections.Immutable;
-using System.Text.Json.Serialization;
-
-namespace Orchestrator.Engine.Standbys;
-
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(ImmutableDictionary<string, GoodCopy>), TypeInfoPropertyName = "Copies")]
-internal sealed partial class LedgerJson : JsonSerializerContext;

@@ -1,4 +1,0 @@
-namespace Orchestrator.Engine.Standbys;
-
-/// <summary>A program such as <c>btrfs receive</c> has ended with an error.</summary>
-public sealed class PoolToolException(string message) : IOException(message);

@@ -1,0 +1,60 @@
+using System.Formats.Tar;
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Snapshots;
+using Orchestrator.Tests.Engine.Containers;
+using Xunit;
+
+namespace Orchestrator.Tests.Engine.Snapshots;
+
+/// <summary>Tests snapshots of volumes while containers write to them, with the real runtime.</summary>
+public sealed class VolumeSnapshotTests
+{
+    // Appends to the first and to the last file in turn, with a large file between them. If a snapshot did not show one
+    // moment, the two sizes would differ much.
+    private const string Writer = "dd if=/dev/urandom of=/data/m bs=1M count=20 2>/dev/null; echo up; while true; do echo x >> /data/a; echo x >> /data/z; done";
+
+    [Fact]
+    public async Task A_snapshot_shows_one_moment_and_its_containers_go_on()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var writer = await StartWriterAsync(lab);
+        using var tar = new MemoryStream();
+        var snapshot = new VolumeSnapshot(lab.Engine, "data");
+        await snapshot.WriteAsync("", tar, TestContext.Current.CancellationToken);
+        var sizes = Sizes(tar);
+        Assert.InRange(sizes["./a"] - sizes["./z"], 0, "x\n".Length);
+        Assert.Equal(20 << 20, sizes["./m"]);
+        Assert.True(snapshot.Frozen > TimeSpan.Zero);
+        Assert.Equal((ContainerState.Running, false), (writer.State, lab.Engine.CgroupOf(writer).IsFrozen));
+        Assert.Equal(["data"], Directory.GetFileSystemEntries(lab.Options.Volumes).Select(Path.GetFileName));
+    }
+
+    [Fact]
+    public async Task Containers_go_on_when_the_engine_died_while_they_stood_still()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var writer = await StartWriterAsync(lab);
+        await new FrozenContainers(lab.Engine, lab.Engine.Volumes.NewFreezeRecord()).FreezeAsync([writer], TestContext.Current.CancellationToken);
+        Assert.True(lab.Engine.CgroupOf(writer).IsFrozen);
+        var engine = await lab.ReopenAsync();
+        Assert.False(engine.CgroupOf(engine.Find(writer.Id)!).IsFrozen);
+        Assert.Empty(engine.Volumes.FreezeRecords);
+    }
+
+    private static async Task<Container> StartWriterAsync(EngineLab lab)
+    {
+        var writer = await lab.StartAsync(lab.Shell(Writer, o => o with { Mounts = [new VolumeMount("data", "/data")] }));
+        await EngineLab.SaysAsync(writer, "up");
+        return writer;
+    }
+
+    private static Dictionary<string, long> Sizes(MemoryStream tar)
+    {
+        tar.Position = 0;
+        using var reader = new TarReader(tar);
+        var sizes = new Dictionary<string, long>();
+        while (reader.GetNextEntry() is { } entry)
+            sizes[entry.Name] = entry.Length;
+        return sizes;
+    }
+}
