@@ -1,6 +1,5 @@
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Cli.Terminal;
 
 namespace Orchestrator.Cli;
 

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.BuildContexts;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Building;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Grpc.Core;
-using Orchestrator.Cli.Commands.Containers;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Oci;

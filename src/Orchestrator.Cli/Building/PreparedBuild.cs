@@ -1,4 +1,5 @@
-using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Registries;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
 using Orchestrator.Model;

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Builds;
 using Orchestrator.Compose.Values;

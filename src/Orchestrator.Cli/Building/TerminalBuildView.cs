@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Building;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Cli.Calls;
 
 namespace Orchestrator.Cli.Completion;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Contexts;
 
 namespace Orchestrator.Cli.Completion;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

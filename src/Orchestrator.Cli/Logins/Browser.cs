@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Orchestrator.Cli.Calls;
 
 namespace Orchestrator.Cli.Logins;
 

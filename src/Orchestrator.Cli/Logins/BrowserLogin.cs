@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Logins;

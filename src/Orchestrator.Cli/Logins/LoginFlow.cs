@@ -1,5 +1,6 @@
-using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Contexts;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;

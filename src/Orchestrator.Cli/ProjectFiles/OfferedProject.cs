@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Compose;
 using Orchestrator.Model;

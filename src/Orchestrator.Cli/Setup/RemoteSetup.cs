@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Setup;

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Upgrading;
 

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Upgrading;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Grpc.Core;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Status;
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Grpc.Core;
-using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

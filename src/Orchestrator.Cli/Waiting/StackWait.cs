@@ -1,5 +1,6 @@
 using Grpc.Core;
-using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
 using Orchestrator.Model.Status;
 

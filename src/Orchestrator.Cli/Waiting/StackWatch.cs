@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Grpc.Core;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 

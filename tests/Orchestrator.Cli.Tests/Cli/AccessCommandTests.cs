@@ -1,6 +1,7 @@
 using System.Text;
 using Grpc.Core.Interceptors;
 using Orchestrator.Cli;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Tests.Control;
 using Orchestrator.Transport;
 using Xunit;

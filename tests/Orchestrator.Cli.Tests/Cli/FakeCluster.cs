@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Cli;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 
 namespace Orchestrator.Tests.Cli;

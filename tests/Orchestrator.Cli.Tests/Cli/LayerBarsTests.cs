@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Cli;
-using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
 using Xunit;
 

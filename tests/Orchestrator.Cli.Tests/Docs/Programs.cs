@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Orchestrator.Cli;
+using Orchestrator.Cli.Calls;
 using Orchestrator.Daemon;
 
 namespace Orchestrator.Tests.Docs;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Cli.Terminal;
+using Orchestrator.Cli.Containers;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli.Containers;

@@ -1,4 +1,4 @@
-using Orchestrator.Cli.Commands.Containers;
+using Orchestrator.Cli.Options;
 using Orchestrator.Model;
 using Xunit;
 

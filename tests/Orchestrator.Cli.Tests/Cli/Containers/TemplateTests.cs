@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Cli;
-using Orchestrator.Cli.Commands.Containers;
+using Orchestrator.Cli.Options;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli.Containers;

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using System.Text;
+using Grpc.Core;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Terminal;
+using Orchestrator.Model;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Cli.Backups;
+
+/// <summary>Implements <c>orc cluster backup</c>, which saves the state of the cluster in an encrypted file.</summary>
+internal static class BackupCommand
+{
+    private const int PasswordBytesMax = 4096;
+
+    public static Command Create(Shell shell)
+    {
+        var file = new Argument<string>("FILE") { Description = "the backup; an existing file is replaced" };
+        var password = PasswordFile();
+        var command = new Command(
+            "backup", "Save the whole state of the cluster, with its secrets and keys, in an encrypted file")
+        {
+            file, password, VerifyCommand.Create(shell), BackupScheduleCommand.Create(shell),
+        };
+        return shell.On(command, async (session, parse, cancellation) =>
+        {
+            var request = new BackupClusterRequest
+            {
+                Password = await ReadPasswordAsync(session, parse.GetValue(password), cancellation),
+            };
+            using var call = session.Api.BackupCluster(request, cancellationToken: cancellation);
+            var target = parse.GetRequiredValue(file);
+            var bytes = await SaveAsync(call.ResponseStream, target, cancellation);
+            session.Out.WriteLine($"{target}: {Amount.Bytes(bytes)}; `orcd server --restore` needs its password");
+            return ExitCode.Done;
+        });
+    }
+
+    public static Option<string?> PasswordFile() => new("--password-file")
+    {
+        Description = "file with the password of the backup (default: typed, or from standard input)",
+        HelpName = "FILE",
+    };
+
+    public static async Task<string> ReadPasswordAsync(
+        Session session, string? file, CancellationToken cancellation) =>
+        file is not null ? await ReadFileAsync(file, cancellation)
+            : await HiddenLine.ReadAsync(session.Streams, "password of the backup: ", cancellation);
+
+    // Saves the backup in a temporary file and renames it at the end. An old file with the target's name stays until
+    // then, because it may be the only backup.
+    private static async Task<long> SaveAsync(
+        IAsyncStreamReader<BackupData> data, string target, CancellationToken cancellation)
+    {
+        var unfinished = target + ".part";
+        try
+        {
+            long size;
+            await using (var file = UserFile.CreatePrivate(unfinished))
+            {
+                await foreach (var piece in data.ReadAllAsync(cancellation))
+                    await file.WriteAsync(piece.Data.Memory, cancellation);
+                file.Flush(flushToDisk: true);
+                size = file.Length;
+            }
+            UserFile.Rename(unfinished, target);
+            return size;
+        }
+        finally
+        {
+            File.Delete(unfinished);
+        }
+    }
+
+    public static async Task<string> ReadFileAsync(string path, CancellationToken cancellation)
+    {
+        using var file = new StreamReader(path, Encoding.UTF8);
+        var text = new char[PasswordBytesMax];
+        var length = await file.ReadBlockAsync(text, cancellation);
+        return new string(text, 0, length).TrimEnd('\r', '\n');
+    }
+}

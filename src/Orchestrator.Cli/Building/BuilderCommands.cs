@@ -1,0 +1,53 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Building;
+
+/// <summary>Implements `orc builder`, which manages the cache of builds on this machine.</summary>
+internal static class BuilderCommands
+{
+    public static Command Create(Shell shell) => new("builder", "Manage the cache of builds on this machine")
+    {
+        Aliases = { "buildx" }, Subcommands = { BuildCommand.Create(shell), Prune(shell) },
+    };
+
+    private static Command Prune(Shell shell)
+    {
+        var all = Flag.Switch("--all", "also remove results that recent builds used", "-a");
+        var unused = Flag.Milliseconds("--unused", "only results that no build has used for this time");
+        var keep = Flag.Size("--keep-storage", "keep so much of the cache", "--reserved-space", "--max-used-space");
+        var filters = Flag.Many("--filter", "NAME=VALUE", "filter: until=DURATION, type=exec.cachemount");
+        var force = Flag.Switch("--force", "ignored: the command asks no question", "-f");
+        var node = Flag.Text("--node", "NODE", "prune the cache of this node instead");
+        var verbose = new Option<bool>("--verbose") { Hidden = true };
+        return shell.On(
+            new Command("prune", "Remove results of earlier builds")
+                { all, unused, keep, filters, force, node, verbose },
+            async (session, parse, cancellation) =>
+        {
+            var request = new PruneBuildCacheRequest
+            {
+                All = parse.GetValue(all),
+                UnusedMs = parse.GetValue(unused) ?? 0,
+                KeepBytes = parse.GetValue(keep) ?? 0,
+            };
+            foreach (var filter in Flag.Each(parse, filters, ReadFilter))
+                request.MergeFrom(filter);
+            if (parse.GetValue(node) is { } name)
+                await new BuildPlace(name, "quiet").ChooseAsync(session, [], cancellation);
+            var answer = await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation);
+            session.Out.WriteLine($"{answer.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
+            return ExitCode.Done;
+        });
+    }
+
+    private static PruneBuildCacheRequest ReadFilter(string filter) => filter.Split('=', 2) switch
+    {
+        ["until" or "unused-for", var time] when Compose.Values.Duration.TryParse(time, out var ms) =>
+            new() { UnusedMs = ms, All = true },
+        ["type", "exec.cachemount"] => new() { OnlyMounts = true },
+        _ => throw new FormatException("expected until=DURATION, such as until=24h, or type=exec.cachemount"),
+    };
+}

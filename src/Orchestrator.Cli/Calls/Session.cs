@@ -1,0 +1,161 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Orchestrator.Cli.Contexts;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Cli.Calls;
+
+/// <summary>The streams, common options and connections of a running command. The connections are opened on first
+/// use.</summary>
+internal sealed class Session(
+    Streams streams, Func<CallInvoker> connect, bool json, string? context, Func<CallInvoker>? connectEngine,
+    TimeProvider time) : IDisposable
+{
+    private CallInvoker? _invoker;
+    private CallInvoker? _engine;
+    private Grpc.Net.Client.GrpcChannel? _engineChannel;
+
+    public Streams Streams => streams;
+
+    public TextWriter Out => streams.Out;
+
+    public TextWriter Error => streams.Error;
+
+    public bool Json => json;
+
+    /// <summary>The clock that measures how long a command waits.</summary>
+    public TimeProvider Time => time;
+
+    /// <summary>The clusters that this user has saved.</summary>
+    public SavedContexts Contexts { get; } = SavedContexts.OfUser();
+
+    /// <summary>The path of the context file, which has the addresses and credentials of a cluster.</summary>
+    public string ContextPath => Contexts.Find(context);
+
+    /// <summary>True if the user chose a cluster by an option, the environment or <c>orc context use</c>.</summary>
+    public bool NamesContext => Contexts.FindChosen(context) is not null || ClusterConnection.HasTokenVariable;
+
+    /// <summary>True if the command line has the option <c>--context</c>.</summary>
+    public bool NamesContextFlag => context is not null;
+
+    public bool HasContext => NamesContext || File.Exists(ContextPath);
+
+    public CallInvoker Servers => _invoker ??= Connect();
+
+    public Api.ApiClient Api => new(Servers);
+
+    public Alerting.AlertingClient Alerting => new(Servers);
+
+    public Auth.AuthClient Auth => new(Servers);
+
+    public Accounts.AccountsClient Accounts => new(Servers);
+
+    public Upgrades.UpgradesClient Upgrades => new(Servers);
+
+    /// <summary>The client for join tokens, context files of administrators, and revoked certificates.</summary>
+    public ClusterAccess.ClusterAccessClient Access => new(Servers);
+
+    /// <summary>The client for containers of this machine.</summary>
+    public LocalContainers.LocalContainersClient Containers => new(Engine);
+
+    public LocalVolumes.LocalVolumesClient Volumes => new(Engine);
+
+    public LocalCheckpoints.LocalCheckpointsClient Checkpoints => new(Engine);
+
+    public LocalImages.LocalImagesClient Images => new(Engine);
+
+    public LocalBuilds.LocalBuildsClient Builds => new(Engine);
+
+    /// <summary>True if an agent runs on this machine, so that its containers can be listed.</summary>
+    public bool HasEngine => connectEngine is not null || File.Exists(EngineChannel.Path(null));
+
+    /// <summary>Returns the reason why this user cannot use an agent on this machine; null if they can.</summary>
+    public string? FindEngineObstacle()
+    {
+        try
+        {
+            _ = Engine;
+            return null;
+        }
+        catch (RefusedException refused)
+        {
+            return refused.Message;
+        }
+    }
+
+    /// <summary>Sends the calls that are meant for this machine's agent to the servers, which pass them on.</summary>
+    public void UseClusterAsEngine(Metadata.Entry? header = null) =>
+        _engine = header is null ? Servers : Servers.Intercept(headers => [.. headers, header]);
+
+    /// <summary>Returns whether a call failed because the other side is of an earlier release.</summary>
+    public static bool IsUnknownMethod(RpcException e) => e.StatusCode == StatusCode.Unimplemented
+        || (e.StatusCode == StatusCode.PermissionDenied
+            && e.Status.Detail.StartsWith("unknown call ", StringComparison.Ordinal));
+
+    /// <summary>Creates an id for a request. It lets the server recognise a request that is sent again.</summary>
+    public static string NewRequestId() => Guid.NewGuid().ToString("N");
+
+    /// <summary>Makes the next call use another server. Call this after a stream has broken because its server
+    /// failed.</summary>
+    public void MoveOn() => (_invoker as ServerChannel)?.MoveOn();
+
+    /// <summary>Makes the next call read the context file again, because it has a new certificate.</summary>
+    public void Disconnect()
+    {
+        (_invoker as IDisposable)?.Dispose();
+        _invoker = null;
+    }
+
+    public void Warn<T>(IEnumerable<T> warnings) where T : notnull
+    {
+        foreach (var warning in warnings)
+            Error.WriteLine($"warning: {Text.OneLine(warning.ToString()!)}");
+    }
+
+    /// <summary>Prints the answer as JSON or as a table, as the user chose.</summary>
+    public int Show(Func<System.Text.Json.Nodes.JsonNode> asJson, Func<Table> asTable)
+    {
+        Out.Write(json ? JsonOutput.Text(asJson()) : asTable().Render(streams.Terminal ? streams.Width() : 0));
+        return ExitCode.Done;
+    }
+
+    /// <summary>Prints the answer as JSON, or a sentence about it.</summary>
+    public int Say(IMessage answer, string text)
+    {
+        Out.Write(json ? JsonOutput.Text(JsonOutput.Of(answer)) : $"{text}\n");
+        return ExitCode.Done;
+    }
+
+    public void Dispose()
+    {
+        (_invoker as IDisposable)?.Dispose();
+        _engineChannel?.Dispose();
+    }
+
+    private CallInvoker Engine => _engine ??= connectEngine is not null ? connectEngine() : OpenEngine();
+
+    private CallInvoker OpenEngine()
+    {
+        var channel = EngineChannel.Open(EngineChannel.Path(null));
+        _engineChannel = channel;
+        return channel.CreateCallInvoker();
+    }
+
+    private CallInvoker Connect()
+    {
+        try
+        {
+            return connect();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or System.Security.Cryptography.CryptographicException)
+        {
+            throw new RefusedException(
+                $"no file says where the servers of the cluster are ({e.Message}); name such a file with --context or "
+                + $"${AdminContext.EnvironmentVariable}, or make a cluster with `orc cluster init`",
+                ExitCode.Unreachable);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.CommandLine;
+using Grpc.Core;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Waiting;
+using Orchestrator.Model;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Cli.Containers;
+
+/// <summary>Implements `orc run --cluster` and `orc run --service`, which run a command once on a node with enough free
+/// resources.</summary>
+internal sealed class ClusterRun
+{
+    private const int NameLengthMax = 40;
+
+    private readonly Option<bool> _cluster =
+        Flag.Switch("--cluster", "run on a node of the cluster instead of this machine");
+    private readonly Option<string?> _service =
+        Flag.Text(
+            "--service", "STACK/SERVICE",
+            "run COMMAND in the cluster with the settings of this service, but without its ports; write no IMAGE");
+    private readonly Option<string[]> _constraints =
+        Flag.Many("--constraint", "node.labels.zone==a", "with --cluster: placement constraint for the node");
+    private readonly Option<long?> _memory =
+        Flag.Size("--reserve-memory", "with --cluster: memory to reserve on the node");
+    private readonly Option<long?> _cpus = Flag.Parsed<long?>(
+        "--reserve-cpus", "N", "with --cluster: cores to reserve on the node", LimitOptions.ParseCpus);
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in new Option[] { _cluster, _service, _constraints, _memory, _cpus })
+            command.Add(option);
+    }
+
+    /// <summary>Returns whether the command must run in the cluster and not on this machine.</summary>
+    /// <exception cref="RefusedException">The user gave options for the placement on a node, but neither --cluster nor
+    /// --service.</exception>
+    public bool IsAsked(ParseResult parse)
+    {
+        if (parse.GetValue(_cluster) || parse.GetValue(_service) is not null)
+            return true;
+        return parse.GetValue(_constraints) is { Length: > 0 } || parse.GetValue(_memory) is not null || parse.GetValue(_cpus) is not null
+            ? throw new RefusedException("--constraint and --reserve-* need --cluster or --service", ExitCode.Usage)
+            : false;
+    }
+
+    public async Task<int> RunAsync(Session session, ParseResult parse, SpecOptions options, string[] words, bool detached, CancellationToken cancellation)
+    {
+        var service = parse.GetValue(_service);
+        var local = options.Read(parse, service is null ? words : ["", .. words]);
+        Check(parse, options, local);
+        var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
+        try
+        {
+            return await StartAsync(session, request, detached, cancellation);
+        }
+        catch (RpcException e) when (!ServerChannel.IsServersFault(e) && !cancellation.IsCancellationRequested)
+        {
+            throw new RefusedException(e.Status.Detail, ExitCode.NotMade);
+        }
+    }
+
+    public static async Task<int> StartAsync(Session session, StartRunRequest request, bool detached, CancellationToken cancellation)
+    {
+        var answer = await session.Api.StartRunAsync(request, cancellationToken: cancellation);
+        session.Warn(answer.Warnings);
+        if (detached)
+        {
+            session.Out.WriteLine(answer.Run);
+            return ExitCode.Done;
+        }
+        using var follow = new RunFollow(session, answer.Run, request.Remove);
+        return await follow.RunAsync();
+    }
+
+    // Refuses options of `orc run` that need this machine or its terminal, or that have no meaning for a run in the
+    // cluster.
+    private static void Check(ParseResult parse, SpecOptions options, LocalSpec local)
+    {
+        var refused = new (bool IsAsked, string Why)[]
+        {
+            (parse.GetValue(options.Interactive) || parse.GetValue(options.Tty), "-i and -t: a run in the cluster has no input; start one with -d and use orc exec -it"),
+            (local.Ports.Count > 0 || parse.GetValue(options.PublishAll), "-p: a run publishes no ports; make it a service of a stack"),
+            (local.Restart.Policy != LocalRestartPolicy.Never, "--restart: a run ends once; make it a service of a stack"),
+            (local.VolumesFrom.Count > 0 || local.Network.StartsWith("container:", StringComparison.Ordinal),
+                "a run in the cluster cannot use other containers of this machine"),
+        }.FirstOrDefault(r => r.IsAsked).Why;
+        if (refused is not null)
+            throw new RefusedException(refused, ExitCode.Usage);
+    }
+
+    private ServiceSpec Spec(ParseResult parse, SpecOptions options, LocalSpec local)
+    {
+        var spec = new ServiceSpec
+        {
+            Name = NameOf(parse.GetValue(options.Name) ?? local.Container.Image), Replicas = 1, Container = local.Container, Limits = local.Limits,
+            Restart = new RestartPolicy { Condition = RestartCondition.None }, NetworkMode = local.Network is "host" or "none" ? local.Network : "",
+            Reservations = new Resources { MemoryBytes = parse.GetValue(_memory) ?? 0, NanoCpus = parse.GetValue(_cpus) ?? 0 },
+        };
+        if (spec.NetworkMode.Length == 0)
+            spec.Networks.Add(local.Network is "" or "bridge" or "default" ? new NetworkAttachment { Network = "default" }
+                : new NetworkAttachment { Network = local.Network, NetworkId = local.Network });
+        spec.Constraints.AddRange(parse.GetValue(_constraints) ?? []);
+        spec.Container.PullPolicy = parse.GetValue(options.Pull) == "never" ? "never" : "";
+        // Mark the volumes as external, so that their names are used unchanged. Otherwise the cluster would put the
+        // name of a stack before them, but a run belongs to no stack.
+        foreach (var mount in spec.Container.Mounts.Where(m => m is { Type: MountType.Volume, Source.Length: > 0 }))
+            mount.External = true;
+        return spec;
+    }
+
+    /// <summary>Derives a name for the run from the image: "registry.example.org/team/tool:1" becomes "tool".</summary>
+    private static string NameOf(string image)
+    {
+        var last = image[(image.LastIndexOf('/') + 1)..].Split(':', '@')[0];
+        var name = string.Concat(last.Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_').Take(NameLengthMax)).Trim('-', '_');
+        return name.Length > 0 ? name : "run";
+    }
+}

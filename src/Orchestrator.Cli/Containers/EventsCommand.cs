@@ -1,0 +1,40 @@
+using System.CommandLine;
+using System.Globalization;
+using Grpc.Core;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Containers;
+
+internal static class EventsCommand
+{
+    public static Command Create(Shell shell)
+    {
+        var since = LogOptionSet.Time("--since", "include events since a time, or since a duration ago");
+        var until = LogOptionSet.Time("--until", "stop at this time");
+        var filters = Flag.Many(
+            "--filter", "NAME=VALUE",
+            "filter: type, event, scope, label, container, image, volume, network, service, node, secret, config",
+            "-f");
+        return shell.On(
+            new Command("events", "Show events of containers, volumes and images of this machine")
+            { since, until, filters }, async (session, parse, cancellation) =>
+        {
+            var request = new EventsRequest { SinceNs = parse.GetValue(since) * 1_000_000, UntilNs = parse.GetValue(until) * 1_000_000 };
+            request.Filters.AddRange(parse.GetValue(filters) ?? []);
+            using var call = session.Containers.Events(request, cancellationToken: cancellation);
+            await foreach (var told in call.ResponseStream.ReadAllAsync(cancellation))
+                session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(told)) : Line(told));
+            return ExitCode.Done;
+        });
+    }
+
+    private static string Line(LocalEvent told)
+    {
+        var time = DateTime.UnixEpoch.AddTicks(told.TimeNs / 100).ToString("yyyy-MM-ddTHH:mm:ss.fffffffZ", CultureInfo.InvariantCulture);
+        var attributes = string.Join(", ", told.Attributes.OrderBy(a => a.Key, StringComparer.Ordinal).Select(a => $"{a.Key}={a.Value}"));
+        return Text.OneLine($"{time} {told.Type} {told.Action} {told.Id}{(attributes.Length > 0 ? $" ({attributes})" : "")}") + "\n";
+    }
+}

@@ -1,0 +1,15 @@
+using Orchestrator.Cli;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Contexts;
+using Orchestrator.Transport;
+
+// Hide values in this program's own command line, such as that of `orc exec -e PASSWORD=...`. Every user of the machine
+// can list the arguments of running programs.
+if (OperatingSystem.IsLinux() && args.Any(a => a.Contains('=', StringComparison.Ordinal)))
+    HiddenArguments.Hide((_, argument) => HiddenArguments.AfterName(argument));
+
+// The default TLS library of macOS lacks version 1.3, which the servers demand.
+if (OperatingSystem.IsMacOS())
+    AppContext.SetSwitch("System.Net.Security.UseNetworkFramework", true);
+
+return await new Shell(Streams.OfProcess(), ClusterConnection.Open).RunAsync(args);

@@ -1,0 +1,117 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Images;
+
+/// <summary>Implements `orc system`, which shows and frees the disk space of this machine.</summary>
+internal static class SystemCommands
+{
+    public static Command Create(Shell shell) =>
+        new("system", "Manage the disk space of this machine") { DiskUsage(shell), Prune(shell) };
+
+    private static Command DiskUsage(Shell shell)
+    {
+        var format = FormattedRows.Option("{{.Type}} {{.Size}}");
+        var command = new Command("df", "Show the disk space of images, containers, volumes and the build cache")
+            { format };
+        return shell.On(command, async (session, parse, cancellation) =>
+        {
+            var usage = await session.Images.DiskUsageAsync(new DiskUsageRequest(), cancellationToken: cancellation);
+            if (FormattedRows.TemplateOf(parse, format) is { } template)
+                return FormattedRows.Print(session, template, Rows(usage));
+            return session.Show(() => JsonOutput.Of(usage), () =>
+            {
+                var table = new Table("TYPE", "TOTAL", "ACTIVE", "SIZE", "RECLAIMABLE");
+                foreach (var row in Rows(usage))
+                    table.Add([.. row.Select(cell => (string)cell.Value!)]);
+                return table;
+            });
+        });
+    }
+
+    private static Command Prune(Shell shell)
+    {
+        var all = Flag.Switch(
+            "--all", "also remove named images that no container uses, and the whole build cache", "-a");
+        var volumes = Flag.Switch("--volumes", "also remove anonymous volumes that no container uses");
+        var filterOption = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
+        var force = Flag.Switch("--force", "ignored: the command asks no question", "-f");
+        var command = new Command("prune", "Remove stopped containers, images without a name, and unused build cache")
+            { all, volumes, filterOption, force };
+        return shell.On(command, async (session, parse, cancellation) =>
+        {
+            var filters = parse.GetValue(filterOption) ?? [];
+            if (parse.GetValue(volumes) && filters.Any(IsTime))
+                throw new RefusedException("the filter until does not work with --volumes", ExitCode.Usage);
+            await LocalImageCommands.CheckFiltersAsync(session, filters, cancellation);
+            // Remove containers before images and volumes, because these can be removed only when no container uses
+            // them.
+            var containers = await session.Containers.PruneAsync(
+                new() { Filters = { filters } }, cancellationToken: cancellation);
+            Show(session, "container", containers.Ids);
+            var bytes = containers.Bytes;
+            if (parse.GetValue(volumes))
+            {
+                var removed = await session.Volumes.PruneAsync(
+                    new() { Filters = { filters } }, cancellationToken: cancellation);
+                Show(session, "volume", removed.Names);
+                bytes += removed.Bytes;
+            }
+            var images = await session.Images.PruneAsync(
+                new() { All = parse.GetValue(all), Filters = { filters } }, cancellationToken: cancellation);
+            Show(session, "image", images.Removed);
+            bytes += images.Bytes + await PruneCacheAsync(session, parse.GetValue(all), filters, cancellation);
+            session.Error.WriteLine($"{Amount.Bytes(bytes)} freed");
+            return ExitCode.Done;
+        });
+    }
+
+    // The cache has no labels, so it stays if a label is asked for. Agents of the first release have no cache.
+    private static async Task<long> PruneCacheAsync(
+        Session session, bool all, string[] filters, CancellationToken cancellation)
+    {
+        if (filters.Any(filter => filter.StartsWith("label=", StringComparison.Ordinal)))
+            return 0;
+        var request = new PruneBuildCacheRequest
+        {
+            All = all, KeepsShared = !all, Until = filters.LastOrDefault(IsTime)?.Split('=', 2)[1] ?? "",
+        };
+        try
+        {
+            return (await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation)).Bytes;
+        }
+        catch (Grpc.Core.RpcException old) when (Session.IsUnknownMethod(old))
+        {
+            return 0;
+        }
+    }
+
+    private static bool IsTime(string filter) => filter.StartsWith("until=", StringComparison.Ordinal);
+
+    private static IEnumerable<JsonObject> Rows(DiskUsageResponse usage) =>
+    [
+        Row("Images", usage.Images), Row("Containers", usage.Containers), Row("Local Volumes", usage.Volumes),
+        .. usage.BuildCache is { } cache ? [Row("Build Cache", cache)] : Array.Empty<JsonObject>(),
+    ];
+
+    private static JsonObject Row(string type, DiskUsage usage) => new()
+    {
+        ["Type"] = type,
+        ["TotalCount"] = usage.Total.ToString(CultureInfo.InvariantCulture),
+        ["Active"] = usage.Active.ToString(CultureInfo.InvariantCulture),
+        ["Size"] = Amount.Bytes(usage.Bytes),
+        ["Reclaimable"] = $"{Amount.Bytes(usage.ReclaimableBytes)} "
+            + $"({(usage.Bytes == 0 ? 0 : 100 * usage.ReclaimableBytes / usage.Bytes)}%)",
+    };
+
+    private static void Show(Session session, string kind, IEnumerable<string> names)
+    {
+        foreach (var name in names)
+            session.Out.WriteLine($"{kind} {name}");
+    }
+}

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Compose.Values;
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Cli.Operating;
+
+/// <summary>Implements <c>orc cluster set</c>, which changes the settings of the whole cluster.</summary>
+internal static class ClusterSettings
+{
+    private static readonly string[] s_forms =
+    [
+        "rebalance=on, rebalance=off", "rebalance-after=DURATION such as 10m", "acme-directory=URL",
+        "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "acme-dns=PROVIDER:FILE",
+        "registry-copies=1 to 7", "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
+        "traefik-labels=warn|routes|ignore",
+    ];
+
+    private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";
+
+    public static Command Create(Shell shell)
+    {
+        var settings = new Argument<string[]>("SETTING")
+        {
+            Arity = ArgumentArity.OneOrMore,
+            Description = $"{Accepted}: whether running replicas move to nodes that have joined or returned; "
+                + "where certificates for tls: auto are ordered; "
+                + "how many nodes have each image of the cluster's registry; "
+                + "whether nodes get the logins for all registries; "
+                + "where new networks get their subnets; "
+                + "whether Traefik's labels make HTTP routes",
+        };
+        settings.Validators.Add(result =>
+        {
+            foreach (var token in result.Tokens.Where(t =>
+                !Read(t.Value, new UpdateCluster()) && SecretSetting.Parse(t.Value) is null))
+                result.AddError($"got \"{token.Value}\"; expected {FormOf(token.Value) ?? Accepted}");
+        });
+        return shell.On(new Command("set", "Change settings of the cluster") { settings }, async (session, parse, cancellation) =>
+        {
+            var update = new UpdateCluster();
+            var given = parse.GetRequiredValue(settings);
+            // Secrets come first, because a new certificate authority may accept no orders without its key.
+            await SecretSetting.SendAsync(
+                session, given.Select(SecretSetting.Parse).OfType<SecretSetting>(), cancellation);
+            foreach (var setting in given)
+                Read(setting, update);
+            var answer = await session.Api.UpdateClusterAsync(new UpdateClusterRequest { Update = update }, cancellationToken: cancellation);
+            session.Out.WriteLine(Describe(answer));
+            return ExitCode.Done;
+        });
+    }
+
+    public static string Describe(UpdateClusterResponse settings) =>
+        $"rebalance={(settings.Rebalance ? "on" : "off")}{(settings.RebalanceAfterMs > 0 ? $" rebalance-after={Amount.Seconds(settings.RebalanceAfterMs)}" : "")}"
+        + (settings.RegistryCopies > 0 ? $" registry-copies={settings.RegistryCopies}" : "")
+        + (settings.NeededLoginsOnly ? " node-logins=needed" : "")
+        + (settings.SubnetPool.Length > 0 ? $" subnet-pool={settings.SubnetPool}" : "")
+        + (settings.TraefikLabels.Length > 0 ? $" traefik-labels={settings.TraefikLabels}" : "")
+        + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
+
+    private static string? FormOf(string setting) =>
+        Array.Find(s_forms, form => form.Split('=')[0] == setting.Split('=')[0]);
+
+    private static string Said(string name, string value) => value.Length > 0 ? $" acme-{name}={value}" : "";
+
+    private static bool Read(string setting, UpdateCluster update)
+    {
+        switch (setting.Split('=', 2))
+        {
+            case ["rebalance", "on" or "off"]:
+                update.Rebalance = setting.EndsWith("on", StringComparison.Ordinal);
+                return true;
+            case ["rebalance-after", var after] when Duration.TryParse(after, out var milliseconds):
+                update.RebalanceAfterMs = milliseconds;
+                return true;
+            case ["node-logins", "all" or "needed"]:
+                update.NeededLoginsOnly = setting.EndsWith("needed", StringComparison.Ordinal);
+                return true;
+            case ["subnet-pool", var pool] when pool.Length == 0 || Model.Networks.SubnetPool.IsValid(pool):
+                update.SubnetPool = pool;
+                return true;
+            case ["traefik-labels", var mode] when mode.Length == 0 || RouteFacts.LabelModes.Contains(mode):
+                update.TraefikLabels = mode;
+                return true;
+            case ["registry-copies", [>= '1' and <= '7'] copies]:
+                update.RegistryCopies = copies[0] - '0';
+                return true;
+            case ["acme-directory", var url] when url.Length == 0 || (Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed.Scheme is "https" or "http"):
+                update.AcmeDirectory = url;
+                return true;
+            case ["acme-email", var address] when address.Length == 0 || address.Contains('@', StringComparison.Ordinal):
+                update.AcmeEmail = address;
+                return true;
+            case ["acme-root", var file] when file.Length == 0 || File.Exists(file):
+                update.AcmeRootPem = file.Length == 0 ? "" : File.ReadAllText(file);
+                return true;
+            default:
+                return false;
+        }
+    }
+}

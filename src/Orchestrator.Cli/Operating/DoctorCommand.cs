@@ -1,0 +1,98 @@
+using System.CommandLine;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Grpc.Core;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Cli.Operating;
+
+/// <summary>Implements `orc doctor`, which examines the whole cluster, or only this machine if there is no
+/// cluster.</summary>
+internal static class DoctorCommand
+{
+    public static Command Create(Shell shell)
+    {
+        var alone = Flag.Switch("--machine", "examine only this machine, even if it is in a cluster");
+        return shell.On(
+            new Command("doctor", "Find problems of this machine or of the cluster, and suggest what to do") { alone },
+            async (session, parse, cancellation) =>
+        {
+            var response = parse.GetValue(alone) ? await MachineAsync(cancellation) : await ClusterAsync(session, cancellation) ?? await MachineAsync(cancellation);
+            session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(response)) : Describe(response));
+            return response.Findings.Count == 0 ? ExitCode.Done : ExitCode.Failed;
+        });
+    }
+
+    /// <summary>Examines the whole cluster. Returns null if this machine knows no cluster.</summary>
+    private static async Task<ExamineResponse?> ClusterAsync(Session session, CancellationToken cancellation)
+    {
+        try
+        {
+            return await session.Api.ExamineAsync(new ExamineRequest(), cancellationToken: cancellation);
+        }
+        catch (RefusedException) when (!session.NamesContextFlag && !File.Exists(session.ContextPath))
+        {
+            return null;
+        }
+        catch (RpcException e) when (ServerChannel.IsServersFault(e))
+        {
+            var response = await MachineAsync(cancellation);
+            response.Findings.Insert(0, new Finding
+            {
+                Subject = "servers", Problem =
+                    "no leading server answers, so only this machine was examined: "
+                    + $"{e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}",
+                Remedy = "check whether the servers' machines are up, and read the log of orcd there. If a majority "
+                    + "of the servers is lost for good, run `orcd continue-alone` on one that is left; see "
+                    + "docs/operating/failures.md",
+            });
+            return response;
+        }
+    }
+
+    private static async Task<ExamineResponse> MachineAsync(CancellationToken cancellation)
+    {
+        var facts = MachineFacts.Parser.ParseFrom(await AskDaemonAsync(cancellation));
+        return new ExamineResponse { Examined = { Environment.MachineName }, Findings = { MachineChecks.Of(Environment.MachineName, facts) } };
+    }
+
+    private static async Task<byte[]> AskDaemonAsync(CancellationToken cancellation)
+    {
+        var beside = Path.Combine(AppContext.BaseDirectory, "orcd");
+        try
+        {
+            using var daemon = Process.Start(new ProcessStartInfo(File.Exists(beside) ? beside : "orcd", ["examine"]) { RedirectStandardOutput = true })!;
+            using var facts = new MemoryStream();
+            await daemon.StandardOutput.BaseStream.CopyToAsync(facts, cancellation);
+            await daemon.WaitForExitAsync(cancellation);
+            return daemon.ExitCode == 0 ? facts.ToArray() : throw new RefusedException(
+                $"this machine could not be examined: `orcd examine` failed with exit code {daemon.ExitCode}");
+        }
+        catch (Win32Exception)
+        {
+            throw new RefusedException(
+                "this machine cannot be examined, because the program orcd is neither in the directory of orc nor in "
+                + "$PATH; install it");
+        }
+    }
+
+    private static string Describe(ExamineResponse response)
+    {
+        var text = new StringBuilder();
+        // If several machines have the same problem, show it only once, with the names of all these machines.
+        var findings = response.Findings.GroupBy(f => (f.Subject, f.Problem, f.Remedy)).ToList();
+        foreach (var same in findings)
+            text.Append(same.First().Machine.Length > 0 ? $"{Text.OneLine(string.Join(", ", same.Select(f => f.Machine)))}: " : "").Append(same.Key.Subject).Append(": ")
+                .Append(Text.OneLine(same.Key.Problem)).Append("\n    ").Append(Text.OneLine(same.Key.Remedy)).Append('\n');
+        var machines = string.Join(", ", response.Examined.Select(Text.OneLine));
+        return text.Append(
+            findings.Count switch { 0 => "all is well", 1 => "1 finding", var count => $"{count} findings" })
+            .Append("; examined: ").Append(machines).Append('\n').ToString();
+    }
+}

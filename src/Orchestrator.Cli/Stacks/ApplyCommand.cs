@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Orchestrator.Cli.Building;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Cli.Waiting;
+using Orchestrator.Model;
+using Orchestrator.Model.Status;
+
+namespace Orchestrator.Cli.Stacks;
+
+internal static class ApplyCommand
+{
+    public static Command Create(Shell shell)
+    {
+        var compose = new ComposeOptions { AsksCluster = true };
+        var waiting = new WaitOptions(waitsByDefault: true);
+        var command = new Command("apply", "Deploy a compose file to the cluster, or update it");
+        compose.AddTo(command);
+        var build = Flag.Switch("--build", "build all services with build:, also if pull_policy says otherwise");
+        var noBuild = Flag.Switch("--no-build", "use the images that exist under the names of the services");
+        var progress = BuildCommand.Progress();
+        var node = BuildPlace.Option();
+        command.Add(build);
+        command.Add(noBuild);
+        command.Add(progress);
+        command.Add(node);
+        waiting.AddTo(command);
+        return shell.On(command, async (session, parse, cancellation) =>
+        {
+            var files = compose.Read(session, parse);
+            var built = parse.GetValue(noBuild) ? []
+                : await ServiceBuilds.BuildAsync(
+                    session, files, parse.GetValue(build), new(parse.GetValue(node), parse.GetValue(progress)!),
+                    cancellation);
+            var spec = files.Spec!;
+            var request = new ApplyStackRequest
+            {
+                Spec = spec, RequestId = Session.NewRequestId(), BuiltImages = { built },
+                FromRegistry = { files.FromRegistry },
+            };
+            var project = new OfferedProject(files);
+            var answer = await project.ApplyAsync(session, request, cancellation);
+            answer.Warnings.Add(project.WarningsFor(answer.Files));
+            var sent = answer.Files;
+            var code = await waiting.WaitAsync(
+                session, parse, spec.Name, Print(session, spec.Name, answer), cancellation);
+            if (code == ExitCode.Done && waiting.Waits(parse) && sent is { Awaited.Count: > 0 })
+                await OfferedProject.CheckArrivalAsync(session, request, sent, cancellation);
+            return code;
+        });
+    }
+
+    /// <summary>Prints what an apply has changed, and returns the change to wait for.</summary>
+    public static AppliedChange Print(Session session, string stack, ApplyStackResponse answer)
+    {
+        var change = new AppliedChange(answer.Revision, answer.Resolved);
+        // The spec contains the values of environment variables, and JSON output often ends up in logs.
+        (answer.Resolved, answer.Files) = (null, null);
+        session.Warn(answer.Warnings);
+        session.Out.Write(
+            session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(stack, answer.Actions));
+        return change;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections;
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Compose;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Stacks;
+
+/// <summary>Defines the options that name compose files, such as --file and --profile, and reads the files.</summary>
+internal sealed class ComposeOptions
+{
+    private const int MaxErrorsShown = 50;
+
+    private readonly Option<string[]> _files = new("--file", "-f")
+    {
+        Description = "compose file; repeat it for files that override the first; - reads standard input "
+            + "[COMPOSE_FILE, compose.yaml and compose.override.yaml here]",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string[]> _profiles = new("--profile")
+    {
+        Description = "include the services of this profile; * includes all [COMPOSE_PROFILES]",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<string[]> _environmentFiles = new("--env-file")
+    {
+        Description =
+            "file with variables; later files override earlier ones [COMPOSE_ENV_FILES, .env beside the compose file]",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string?> _name = new("--name", "-n")
+    {
+        Description = "name of the stack [COMPOSE_PROJECT_NAME, name: in the file, the file's directory]",
+        HelpName = "NAME",
+    };
+
+    /// <summary>True if the command has a cluster, whose settings then apply to the files.</summary>
+    public bool AsksCluster { get; init; }
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in new Option[] { _files, _profiles, _environmentFiles, _name })
+            command.Add(option);
+    }
+
+    public StackSpec Load(Session session, ParseResult parse) => Read(session, parse).Spec!;
+
+    /// <summary>Reads the files. Warnings go to the error stream.</summary>
+    /// <returns>The loaded files. The result contains no errors, because these are thrown as an exception.</returns>
+    /// <exception cref="RefusedException">The files are invalid. The message lists all errors.</exception>
+    public ComposeResult Read(Session session, ParseResult parse)
+    {
+        var files = parse.GetValue(_files) ?? [];
+        if (files.Count(f => f == "-") > 1)
+            throw new RefusedException(
+                "`-f -` is given twice, but standard input can be read only once; remove one of them", ExitCode.Usage);
+        // Relative paths in a compose file begin at the directory of the first file. Paths in the options, such as
+        // --file, begin at the current directory.
+        var directory = ComposeRequest.DirectoryOf(files, Directory.GetCurrentDirectory());
+        var result = ComposeLoader.Load(new ComposeRequest(directory, path => Open(session, path), ProcessEnvironment())
+        {
+            Files = files,
+            EnvFiles = parse.GetValue(_environmentFiles) ?? [],
+            Profiles = parse.GetValue(_profiles) ?? [],
+            StackName = parse.GetValue(_name),
+            TraefikLabels = () => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "",
+        });
+        session.Warn(result.Warnings);
+        return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
+    }
+
+    private static Stream? Open(Session session, string path) =>
+        path == "-" ? session.Streams.In : File.Exists(path) ? File.OpenRead(path) : null;
+
+    private static string Words(IReadOnlyList<Diagnostic> errors) =>
+        string.Join('\n', errors.Take(MaxErrorsShown)) + (errors.Count > MaxErrorsShown ? $"\nand {errors.Count - MaxErrorsShown} more errors" : "");
+
+    private static Dictionary<string, string> ProcessEnvironment() =>
+        Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(e => (string)e.Key, e => (string?)e.Value ?? "");
+}

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Terminal;
+using Orchestrator.Model;
+using Orchestrator.Model.History;
+
+namespace Orchestrator.Cli.Stacks;
+
+/// <summary>The options by which <c>orc logs</c> searches the logs of all nodes, with those of ended
+/// replicas.</summary>
+internal sealed class LogSearchOptions(LogOptionSet common)
+{
+    private readonly Option<string?> _text =
+        Flag.Text("--grep", "TEXT", "search for lines with this text, in any case");
+    private readonly Option<string[]> _stacks = Flag.Many("--stack", "STACK", "search all services of this stack");
+    private readonly Option<bool> _all = Flag.Switch("--all", "search without a text, also in removed replicas", "-a");
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in new Option[] { _text, _stacks, _all })
+            command.Add(option);
+    }
+
+    public bool IsAsked(ParseResult parse) =>
+        parse.GetValue(_text) is not null || parse.GetValue(_stacks) is [_, ..] || parse.GetValue(_all);
+
+    public async Task<int> RunAsync(
+        Session session, ParseResult parse, string source, LogLines lines, CancellationToken cancellation)
+    {
+        if (parse.GetValue(common.Follow))
+            throw new RefusedException("a search cannot follow; use orc logs -f NAME | grep TEXT", ExitCode.Usage);
+        var tail = parse.GetValue(common.Tail);
+        var found = tail == 0 ? new() : await new Histories.HistoriesClient(session.Servers)
+            .SearchLogsAsync(Read(parse, source, tail), cancellationToken: cancellation);
+        foreach (var line in found.Lines)
+            await lines.WriteAsync(line, cancellation);
+        if (found.HasOlder && found.Lines.Count != tail)
+            session.Warn([$"these are the newest {found.Lines.Count} lines; --until shows older ones"]);
+        if (found.Lines.Count == 0 && tail != 0 && (source.Length > 0 || parse.GetValue(_stacks) is [_, ..]))
+            session.Warn(["no line was found; check the name, because a search also accepts removed services"]);
+        session.Warn(found.Missed.Select(reason => $"lines may be missing: {reason}"));
+        return found.Missed.Count > 0 ? ExitCode.Failed : ExitCode.Done;
+    }
+
+    private SearchLogsRequest Read(ParseResult parse, string source, int tail) => new()
+    {
+        Source = source, Stacks = { parse.GetValue(_stacks) ?? [] }, Text = parse.GetValue(_text) ?? "",
+        SinceMs = parse.GetValue(common.Since), UntilMs = parse.GetValue(common.Until),
+        Limit = tail < 0 ? NewestLines.Most : Math.Min(tail, NewestLines.Most),
+    };
+}

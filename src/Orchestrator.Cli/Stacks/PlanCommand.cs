@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Output;
+using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Stacks;
+
+internal static class PlanCommand
+{
+    public static Command Create(Shell shell)
+    {
+        var compose = new ComposeOptions { AsksCluster = true };
+        var command = new Command("plan", "Show the changes that `orc apply` would make");
+        compose.AddTo(command);
+        return shell.On(command, async (session, parse, cancellation) =>
+        {
+            var files = compose.Read(session, parse);
+            var spec = files.Spec!;
+            var project = new OfferedProject(files);
+            var request = new PlanStackRequest
+            {
+                Files = project.Offer,
+                Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
+            };
+            var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
+            plan.Warnings.Add(project.WarningsFor(plan.Files));
+            plan.Files = null;
+            session.Warn(plan.Warnings);
+            session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));
+            return ExitCode.Done;
+        });
+    }
+
+    /// <summary>Describes what an apply would change. The text has a line for each service, network or other object
+    /// that changes, and one for each changed field.</summary>
+    public static string Describe(string stack, IEnumerable<PlannedAction> actions)
+    {
+        var changes = actions.Where(a => a.Verb != PlannedVerb.Unchanged).ToList();
+        if (changes.Count == 0)
+            return $"stack {stack}: nothing changes\n";
+        return $"stack {stack}:\n" + string.Concat(changes.Select(Describe));
+    }
+
+    private static string Describe(PlannedAction action)
+    {
+        var (sign, verb) = action.Verb switch
+        {
+            PlannedVerb.Create => ("+", "create"),
+            PlannedVerb.Update => ("~", "update"),
+            PlannedVerb.Replace => ("!", "replace the replicas of"),
+            PlannedVerb.Remove => ("-", "remove"),
+            _ => (" ", "leave"),
+        };
+        return $"  {sign} {verb} {action.Kind} {Text.OneLine(action.Name)}\n" + string.Concat(action.Fields.Concat(action.Placement).Select(f => $"      {Text.OneLine(f)}\n"));
+    }
+}

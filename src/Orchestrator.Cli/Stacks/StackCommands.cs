@@ -1,0 +1,81 @@
+using System.CommandLine;
+using System.Globalization;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Waiting;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Stacks;
+
+internal static class StackCommands
+{
+    public static Command Create(Shell shell) => new("stack", "List, roll back, limit and remove stacks")
+    {
+        List(shell), Remove(shell), History(shell), Rollback(shell), PolicyCommands.Allow(shell),
+        PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), PolicyCommands.List(shell),
+    };
+
+    public static Argument<string> Name() => new("STACK") { Description = "name of the stack" };
+
+    private static Command History(Shell shell)
+    {
+        var stack = Name();
+        return shell.On(new("history", "List the last applies of a stack") { stack }, async (session, parse, stop) =>
+        {
+            var request = new ListAppliesRequest { Stack = parse.GetRequiredValue(stack) };
+            var applies = (await session.Api.ListAppliesAsync(request, cancellationToken: stop)).Applies;
+            var table = new Table("APPLY", "TIME", "USER", "CHANGES");
+            foreach (var apply in applies)
+                table.Add($"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", apply.Changes));
+            return session.Show(() => JsonOutput.List(applies, JsonOutput.Of), () => table);
+        });
+    }
+
+    private static Command Rollback(Shell shell)
+    {
+        var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true));
+        var to = Flag.Number("--to", "a number from `orc stack history` [the apply before the last]");
+        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to };
+        waiting.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var (name, number) = (parse.GetRequiredValue(stack), int.CreateSaturating(parse.GetValue(to) ?? 0));
+            var answer = await session.Api.RevertStackAsync(
+                new() { Stack = name, Number = number, RequestId = Session.NewRequestId() }, cancellationToken: stop);
+            return await waiting.WaitAsync(session, parse, name, ApplyCommand.Print(session, name, answer), stop);
+        });
+    }
+
+    private static Command List(Shell shell) => shell.On(new Command("ls", "List stacks"), async (session, _, cancellation) =>
+    {
+        var stacks = (await session.Api.ListStacksAsync(new ListStacksRequest(), cancellationToken: cancellation)).Stacks;
+        return session.Show(() => JsonOutput.List(stacks, JsonOutput.Of), () =>
+        {
+            var table = new Table("NAME", "SERVICES", "NETWORKS", "VOLUMES", "APPLIED");
+            foreach (var stack in stacks.OrderBy(s => s.Name, StringComparer.Ordinal))
+                table.Add(stack.Name, Count(stack.Spec?.Services), Count(stack.Spec?.Networks), Count(stack.Spec?.Volumes), Ago(stack.UpdatedMs));
+            return table;
+        });
+    });
+
+    private static Command Remove(Shell shell)
+    {
+        var names = new Argument<string[]>("STACK") { Description = "stacks to remove", Arity = ArgumentArity.OneOrMore };
+        return shell.On(
+            new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes") { names },
+            async (session, parse, cancellation) =>
+        {
+            foreach (var name in parse.GetRequiredValue(names))
+            {
+                await session.Api.RemoveStackAsync(new RemoveStackRequest { Name = name, RequestId = Session.NewRequestId() }, cancellationToken: cancellation);
+                session.Out.WriteLine($"stack {name} is being removed");
+            }
+            return ExitCode.Done;
+        });
+    }
+
+    private static string Count<T>(IReadOnlyCollection<T>? items) => (items?.Count ?? 0).ToString(CultureInfo.InvariantCulture);
+
+    private static string Ago(long ms) => Text.Age(ms) is { Length: > 0 } age ? $"{age} ago" : "";
+}

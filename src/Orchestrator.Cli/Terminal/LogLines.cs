@@ -1,0 +1,65 @@
+using System.Globalization;
+using System.Text;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Terminal;
+
+/// <summary>Writes the log lines of containers unchanged. Lines that a container wrote to stderr go to the stderr of
+/// this program, and all others to its stdout.</summary>
+internal sealed class LogLines(Session session, bool timestamps, bool prefix)
+{
+    private const long NanosecondsOfMillisecond = 1_000_000;
+
+    private readonly Dictionary<string, WrittenLines> _written = [];
+    private int _width;
+    private bool _silent;
+
+    /// <summary>Later lines are left out, unless it is 0.</summary>
+    public long UntilMs { get; init; }
+
+    public bool AnySourceFailed { get; private set; }
+
+    /// <summary>The time of the newest line. If the stream breaks, the log is read again from this time on.</summary>
+    public long LatestMs => _written.Values.Select(w => w.LastNs).DefaultIfEmpty().Max() / NanosecondsOfMillisecond;
+
+    /// <summary>Prepares for reading the log again after the connection to the server broke. Lines that were already
+    /// shown are then not repeated. The first call also tells the user that the log is interrupted.</summary>
+    public void Reopen(string reason)
+    {
+        if (!_silent)
+            session.Error.WriteLine(
+                $"orc: no server can be reached; the log goes on when one answers again ({Text.OneLine(reason)})");
+        _silent = true;
+        foreach (var written in _written.Values)
+            written.Again();
+    }
+
+    public async Task WriteAsync(LogLine line, CancellationToken cancellation)
+    {
+        if (line.Error.Length > 0)
+        {
+            AnySourceFailed = true;
+            session.Error.WriteLine($"orc: {line.ReplicaName}: {Text.OneLine(line.Error)}");
+            return;
+        }
+        if (!_written.TryGetValue(line.ReplicaId, out var written))
+            _written[line.ReplicaId] = written = new WrittenLines();
+        if (!written.IsNew(line.TimeNs) || (UntilMs > 0 && line.TimeNs / NanosecondsOfMillisecond > UntilMs))
+            return;
+        _silent = false;
+        var target = line.Stderr ? session.Streams.RawError : session.Streams.RawOut;
+        await target.WriteAsync(Bytes(line), cancellation);
+        await target.FlushAsync(cancellation);
+    }
+
+    private byte[] Bytes(LogLine line)
+    {
+        _width = Math.Max(_width, line.ReplicaName.Length);
+        var head = (prefix ? $"{line.ReplicaName.PadRight(_width)} | " : "") + (timestamps ? Time(line.TimeNs) + " " : "");
+        return [.. Encoding.UTF8.GetBytes(head), .. line.Text.Span, (byte)'\n'];
+    }
+
+    private static string Time(long nanoseconds) =>
+        DateTime.UnixEpoch.AddTicks(nanoseconds / 100).ToString("yyyy-MM-ddTHH:mm:ss.fffffffZ", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Users;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Cli.Users;
+
+/// <summary>Implements <c>orc token</c>.</summary>
+internal static class AccessTokenCommands
+{
+    public static Command Create(Shell shell) => new("token", "Manage tokens for programs, and sessions of people")
+    {
+        List(shell), Make(shell), Rotate(shell), Remove(shell),
+    };
+
+    private static Command List(Shell shell) =>
+        shell.On(new("ls", "List tokens and sessions"), async (session, _, stop) =>
+    {
+        var logins = (await session.Accounts.ListLoginsAsync(new(), cancellationToken: stop)).Logins;
+        var table = new Table("ID", "NAME", "ROLES", "EXPIRES", "MADE BY", "FROM");
+        foreach (var login in logins)
+            table.Add(
+                login.Id, AccountRecords.NameOf(login), GrantText.Format(login.Grants),
+                login.ExpiresMs < session.Time.GetUtcNow().ToUnixTimeMilliseconds() ? "expired"
+                    : Times.Of(login.ExpiresMs),
+                login.CreatedBy, login.Address);
+        return session.Show(() => JsonOutput.List(logins, JsonOutput.Of), () => table);
+    });
+
+    private static Command Make(Shell shell)
+    {
+        var (name, roles) =
+            (new Argument<string>("NAME") { Description = "its name in audit records" }, new RoleOption());
+        var ttl = Flag.Milliseconds("--ttl", "time until the token expires, up to 366d; default: 30d");
+        var command = new Command("create", "Make a token, and print it. It is shown only once") { name, roles, ttl };
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            if (parse.GetValue(ttl) == 0)
+                throw new RefusedException("--ttl: got 0, but each token expires; expected up to 366d", ExitCode.Usage);
+            var request = new CreateTokenRequest
+            {
+                Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) }, LivesMs = parse.GetValue(ttl) ?? 0,
+            };
+            return Print(session, await session.Accounts.CreateTokenAsync(request, cancellationToken: stop));
+        });
+    }
+
+    private static Command Rotate(Shell shell)
+    {
+        var name = Name();
+        return shell.On(
+            new("rotate", "Replace a token, and print the new one. The old one is refused at once") { name },
+            async (session, parse, stop) => Print(session, await session.Accounts.RotateTokenAsync(
+                new() { Name = parse.GetRequiredValue(name) }, cancellationToken: stop)));
+    }
+
+    private static Command Remove(Shell shell)
+    {
+        var name = Name();
+        var command = new Command("rm", "Revoke a token or a session, and end its open calls") { name };
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var login = new LoginName { Name = parse.GetRequiredValue(name) };
+            await session.Accounts.RevokeLoginAsync(login, cancellationToken: stop);
+            return session.Say(login, $"{login.Name} is revoked");
+        });
+    }
+
+    private static int Print(Session session, IssuedLogin issued)
+    {
+        session.Error.WriteLine(
+            $"token {issued.Login.Id} expires on {Times.Of(issued.Login.ExpiresMs)}; a job needs it in "
+            + $"{AccessToken.Variable}, and {AccessToken.ServersVariable}={string.Join(',', issued.Servers)}");
+        return session.Say(issued, issued.Token);
+    }
+
+    private static Argument<string> Name() => new("ID|NAME") { Description = "from `orc token ls`" };
+}

@@ -1,0 +1,47 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Users;
+
+/// <summary>Implements <c>orc audit</c>.</summary>
+internal static class AuditCommand
+{
+    public static Command Create(Shell shell)
+    {
+        var (stack, user) =
+            (Flag.Text("--stack", "STACK", "only this stack"), Flag.Text("--user", "NAME", "only this user"));
+        var since = Flag.Milliseconds("--since", "only records that are newer, such as 2h");
+        var after = Flag.Number("--after", "only records with a higher number");
+        var command = new Command("audit", "Show changes, shells and refused calls; -o json prints one line for each")
+        {
+            stack, since, user, after,
+        };
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var request = new ListAuditRequest
+            {
+                Stack = parse.GetValue(stack) ?? "", User = parse.GetValue(user) ?? "",
+                SinceMs = session.Time.GetUtcNow().ToUnixTimeMilliseconds() - parse.GetValue(since) ?? 0,
+                After = ulong.CreateSaturating(parse.GetValue(after) ?? 0),
+            };
+            var records = (await session.Accounts.ListAuditAsync(request, cancellationToken: stop)).Records;
+            session.Out.Write(session.Json ? string.Concat(records.Select(JsonOutput.Line)) : Render(records));
+            return ExitCode.Done;
+        });
+    }
+
+    private static string Render(IEnumerable<AuditRecord> records)
+    {
+        var table = new Table("TIME", "USER", "FROM", "STACK", "RESULT", "ACTION");
+        foreach (var record in records)
+            table.Add(
+                $"{DateTimeOffset.FromUnixTimeMilliseconds(record.AtMs):u}", record.User.Length > 0 ? record.User : "-",
+                record.Address, record.Stack,
+                $"{record.Outcome}{(record.Repeats > 0 ? $" {record.Repeats + 1} times" : "")}".ToLowerInvariant(),
+                record.Reason.Length > 0 ? $"{record.Action}: {record.Reason}" : record.Action);
+        return table.Render(0);
+    }
+}

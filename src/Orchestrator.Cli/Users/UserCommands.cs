@@ -1,0 +1,104 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+using Orchestrator.Model.Users;
+
+namespace Orchestrator.Cli.Users;
+
+/// <summary>Implements <c>orc user</c>.</summary>
+internal static class UserCommands
+{
+    public static Command Create(Shell shell) => new("user", "Manage people and their roles")
+    {
+        List(shell), Add(shell), Set(shell), Reset(shell), Remove(shell),
+        new Command("group", "Give roles to groups of the OpenID Connect provider")
+        {
+            SetGroup(shell), RemoveGroup(shell),
+        },
+    };
+
+    private static Command List(Shell shell) => shell.On(new("ls", "List users and groups"), async (session, _, stop) =>
+    {
+        var all = await session.Accounts.ListUsersAsync(new(), cancellationToken: stop);
+        var table = new Table("NAME", "LOGIN", "ROLES");
+        foreach (var user in all.Users)
+            table.Add(
+                user.Name, user.InvitedUntilMs == 0 ? "password" : $"invited until {Times.Of(user.InvitedUntilMs)}",
+                GrantText.Format(user.Grants));
+        foreach (var group in all.Groups)
+            table.Add(group.Name, $"group of {all.Oidc?.Issuer ?? "no provider"}", GrantText.Format(group.Grants));
+        return session.Show(() => JsonOutput.Of(all), () => table);
+    });
+
+    private static Command Add(Shell shell)
+    {
+        var (name, roles) = (Name("USER"), new RoleOption());
+        return shell.On(new("add", "Add a user, and print an invitation") { name, roles }, (session, parse, stop) =>
+            InviteAsync(session, new() { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } }, stop));
+    }
+
+    private static Command Reset(Shell shell)
+    {
+        var name = Name("USER");
+        return shell.On(
+            new("reset", "End a user's password, authenticator and sessions, and print a new invitation") { name },
+            (session, parse, stop) =>
+                InviteAsync(session, new() { Name = parse.GetRequiredValue(name), Reset = true }, stop));
+    }
+
+    private static Command Set(Shell shell)
+    {
+        var (name, roles) = (Name("USER"), new RoleOption());
+        return shell.On(new("set", "Replace the roles of a user") { name, roles }, async (session, parse, stop) =>
+        {
+            var user = new Grantee { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } };
+            await session.Accounts.SetUserRolesAsync(user, cancellationToken: stop);
+            return session.Say(user, $"user {user.Name} has the roles {GrantText.Format(user.Grants)}");
+        });
+    }
+
+    private static Command Remove(Shell shell)
+    {
+        var name = Name("USER");
+        return shell.On(new("rm", "Remove a user, and end all sessions") { name }, async (session, parse, stop) =>
+        {
+            var user = new UserName { Name = parse.GetRequiredValue(name) };
+            var answer = await session.Accounts.RemoveUserAsync(user, cancellationToken: stop);
+            session.Warn(answer.Warnings);
+            return session.Say(answer, $"user {user.Name} is removed");
+        });
+    }
+
+    private static Command SetGroup(Shell shell)
+    {
+        var (name, roles) = (Name("GROUP"), new RoleOption());
+        return shell.On(new("set", "Replace the roles of a group") { name, roles }, (session, parse, stop) =>
+            SendAsync(session, new() { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } }, stop));
+    }
+
+    private static Command RemoveGroup(Shell shell)
+    {
+        var name = Name("GROUP");
+        return shell.On(new("rm", "Take all roles from a group") { name }, (session, parse, stop) =>
+            SendAsync(session, new() { Name = parse.GetRequiredValue(name) }, stop));
+    }
+
+    private static async Task<int> SendAsync(Session session, Grantee group, CancellationToken cancellation)
+    {
+        await session.Accounts.SetGroupRolesAsync(group, cancellationToken: cancellation);
+        return session.Say(group, $"the roles of group {group.Name} are: {GrantText.Format(group.Grants)}");
+    }
+
+    private static async Task<int> InviteAsync(Session session, InviteUserRequest user, CancellationToken cancellation)
+    {
+        var answer = await session.Accounts.InviteUserAsync(user, cancellationToken: cancellation);
+        session.Error.WriteLine(
+            $"{user.Name} can use this invitation until {Times.Of(answer.ExpiresMs)}: "
+            + $"orc auth accept --servers {string.Join(',', answer.Servers)}");
+        return session.Say(answer, answer.Invitation);
+    }
+
+    private static Argument<string> Name(string kind) => new(kind) { Description = "the name" };
+}

@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Volumes;
+
+/// <summary>Shows and removes the cluster's volumes for `orc volume`.</summary>
+internal static class ClusterVolumes
+{
+    /// <summary>Lists the volumes with these names, or all volumes if there are no names. The result has one entry for
+    /// each node that has a copy of a volume. It is empty if this machine knows no cluster.</summary>
+    public static async Task<IReadOnlyList<ClusterVolume>> ListAsync(Session session, IEnumerable<string> names, bool sizes, CancellationToken cancellation)
+    {
+        var request = new ListClusterVolumesRequest { Sizes = sizes };
+        request.Names.AddRange(names);
+        try
+        {
+            return (await session.Api.ListVolumesAsync(request, cancellationToken: cancellation)).Volumes;
+        }
+        catch (RefusedException e) when (e.ExitCode == ExitCode.Unreachable && session.HasEngine)
+        {
+            return [];
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            // The server is of an earlier release and does not know this request. So return an empty list, and show
+            // only the volumes of this machine.
+            return [];
+        }
+    }
+
+    public static async Task RemoveAsync(Session session, string name, string node, bool force, CancellationToken cancellation)
+    {
+        var answer = await session.Api.RemoveVolumeAsync(new RemoveClusterVolumeRequest { Name = name, Node = node, Force = force }, cancellationToken: cancellation);
+        if (answer.Left.Length > 0)
+            session.Warn([answer.Left]);
+    }
+
+    /// <summary>Removes unused volumes. Without --force it only lists them, so that the user can check the list before
+    /// data is lost.</summary>
+    public static async Task<int> PruneAsync(Session session, bool removes, CancellationToken cancellation)
+    {
+        var unused = (await ListAsync(session, [], sizes: true, cancellation)).Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy.Held.Length == 0 && v.Copy.RemovedNode.Length == 0).ToList();
+        // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
+        unused.RemoveAll(v => Model.Specs.DataPaths.IsPath(v.Name));
+        session.Warn(unused.Where(v => v.Doubt.Length > 0).Select(v => $"not pruned: {v.Doubt}").Distinct());
+        unused.RemoveAll(v => v.Doubt.Length > 0);
+        foreach (var volume in unused)
+        {
+            if (removes)
+                await RemoveAsync(session, volume.Name, volume.Copy.NodeId, force: false, cancellation);
+            session.Out.WriteLine($"{volume.Name} on {volume.Hostname}");
+        }
+        session.Error.WriteLine($"{unused.Count} {(removes ? "removed" : "that no service needs")}, {Amount.Bytes(unused.Sum(v => v.SizeBytes))}"
+            + (removes || unused.Count == 0 ? "" : "; --force removes them"));
+        return ExitCode.Done;
+    }
+
+    public static Table Table(IEnumerable<ClusterVolume> volumes, bool withSizes)
+    {
+        var withStandbys = volumes.Any(volume => volume.Standby is not null);
+        string[] Row(string[] first, string size, string users, string standby) =>
+            [.. first, .. withSizes ? (string[])[size] : [], users, .. withStandbys ? (string[])[standby] : []];
+        var table = new Table(Row(["VOLUME", "NODE", "SINCE"], "SIZE", "USED BY", "STANDBY"));
+        foreach (var v in volumes)
+            table.Add(Row([v.Name, v.Hostname, Text.Age(v.Copy.CreatedMs)], Size(v), Users(v), Standby(v.Standby)));
+        return table;
+    }
+
+    /// <summary>Returns the volumes of the cluster, followed by those of this machine. Volumes of the cluster have the
+    /// field "cluster" with the value true.</summary>
+    public static JsonArray Json(IEnumerable<ClusterVolume> cluster, IEnumerable<LocalVolume> local)
+    {
+        var list = JsonOutput.List(cluster, volume =>
+        {
+            var json = JsonOutput.Of(volume);
+            json["cluster"] = true;
+            return json;
+        });
+        foreach (var volume in local)
+            list.Add((JsonNode)JsonOutput.Of(volume));
+        return list;
+    }
+
+    /// <summary>Returns the volume in the format of `docker inspect`, with the nodes that have a copy of it.
+    /// <paramref name="here"/> is the volume as this machine describes it, or an empty object if it is only on other
+    /// nodes.</summary>
+    public static JsonObject Inspect(IReadOnlyList<ClusterVolume> copies, JsonObject here)
+    {
+        here["Name"] = copies[0].Name;
+        here["Stack"] = copies[0].Stack;
+        here["Copies"] = new JsonArray([.. copies.Select(c => (JsonNode)new JsonObject
+        {
+            ["Node"] = c.Hostname,
+            ["CreatedAt"] = DateTimeOffset.FromUnixTimeMilliseconds(c.Copy.CreatedMs).ToString("O"),
+            ["SizeBytes"] = c.Problem.Length > 0 ? null : c.SizeBytes,
+            ["UsedBy"] = new JsonArray([.. c.UsedBy.Select(u => (JsonNode)u)]),
+            ["Services"] = new JsonArray([.. c.Services.Select(u => (JsonNode)u)]),
+            ["DataId"] = c.Copy.Identity?.Id,
+            ["Generation"] = c.Copy.Identity?.Generation,
+            ["LeftBehind"] = c.Copy.LeftBehind,
+            ["NodeRemoved"] = c.Copy.RemovedNode.Length > 0,
+        })]);
+        return here;
+    }
+
+    private static string Standby(StandbyStatus? status) => status is null ? ""
+        : (status.Hostname.Length > 0 ? status.Hostname : "none")
+            + (status.HasLagMs ? $", {Amount.Time(status.LagMs)} behind" : "")
+            + (status.Problem.Length > 0 ? $" ({status.Problem})" : "");
+
+    private static string Size(ClusterVolume volume) => volume.Problem.Length > 0 ? "?" : Amount.Bytes(volume.SizeBytes);
+
+    private static string Users(ClusterVolume volume) => volume switch
+    {
+        { Copy: { LeftBehind: true, RemovedNode.Length: > 0 } } => "(old files, if the machine still has them: its node was removed)",
+        { Copy.RemovedNode.Length: > 0 } => "(its node was removed: services wait for the machine, or for a backup)",
+        { Doubt.Length: > 0 } when volume.Standby?.Problem != volume.Doubt => $"({volume.Doubt})",
+        { Copy.LeftBehind: true } => "(old files: the volume is elsewhere, or was given up)",
+        { Copy.Held.Length: > 0 } => $"({volume.Copy.Held})",
+        { UsedBy.Count: > 0 } => string.Join(", ", volume.UsedBy),
+        { Services.Count: > 0 } => $"({string.Join(", ", volume.Services)} will come back to it)",
+        _ => "",
+    };
+}

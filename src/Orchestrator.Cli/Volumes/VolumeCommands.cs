@@ -1,0 +1,163 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Containers;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Volumes;
+
+/// <summary>Implements `orc volume`. If the cluster has a volume of the given name, the command uses that one.
+/// Otherwise it uses the volume of this machine.</summary>
+internal static class VolumeCommands
+{
+    public static Command Create(Shell shell) => new("volume", "Manage volumes of the cluster and of this machine")
+    {
+        List(shell), Inspect(shell), Remove(shell), Prune(shell), VolumeTransferCommands.Move(shell),
+        VolumeTransferCommands.Snapshot(shell), VolumeTransferCommands.Restore(shell),
+        StandbyCommands.History(shell), StandbyCommands.Failover(shell), RecoveryCommands.Keep(shell),
+        RecoveryCommands.Replaced(shell), RecoveryCommands.Recover(shell), VolumeBackupCommands.Create(shell),
+        Make(shell),
+    };
+
+    private static Command Make(Shell shell)
+    {
+        var name = new Argument<string?>("NAME")
+        {
+            Description = "name of the volume [generated]",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var labels = Flag.Many("--label", "NAME[=VALUE]", "label");
+        var options = Flag.Many("--opt", "NAME=VALUE", "mount option: type, device or o");
+        return shell.On(
+            new Command("create", "Create a volume on this machine") { name, labels, options },
+            async (session, parse, cancellation) =>
+        {
+            var request = new CreateVolumeRequest { Name = parse.GetValue(name) ?? "" };
+            foreach (var label in (parse.GetValue(labels) ?? []).Select(l => l.Split('=', 2)))
+                request.Labels[label[0]] = label.ElementAtOrDefault(1) ?? "";
+            foreach (var option in (parse.GetValue(options) ?? []).Select(o => o.Split('=', 2)))
+                request.Options[option[0]] = option is ["type" or "device" or "o", var value] ? value
+                    : throw new RefusedException($"--opt {string.Join('=', option)}: expected type=, device= or o=", ExitCode.Usage);
+            session.Out.WriteLine((await session.Volumes.CreateAsync(request, cancellationToken: cancellation)).Name);
+            return ExitCode.Done;
+        });
+    }
+
+    private static Command List(Shell shell)
+    {
+        var quiet = Flag.Switch("--quiet", "print only the names of this machine's volumes", "-q");
+        var size = Flag.Switch("--size", "show the sizes of the cluster's volumes", "-s");
+        var filters = Flag.Many("--filter", "NAME=VALUE", "filter this machine's volumes: dangling, name, label", "-f");
+        var command = new Command("ls", "List the volumes of the cluster and of this machine") { quiet, size, filters };
+        command.Aliases.Add("list");
+        return shell.On(command, async (session, parse, cancellation) =>
+        {
+            var ofMachine = parse.GetValue(quiet) || parse.GetValue(filters) is { Length: > 0 };
+            var cluster = ofMachine ? [] : await ClusterVolumes.ListAsync(session, [], parse.GetValue(size), cancellation);
+            var local = ofMachine || session.HasEngine ? await ListLocalAsync(session, parse.GetValue(filters) ?? [], cancellation) : [];
+            if (!parse.GetValue(quiet))
+                return Show(session, cluster, [.. local.Where(v => !cluster.Any(c => c.Name == v.Name))], parse.GetValue(size));
+            foreach (var volume in local)
+                session.Out.WriteLine(volume.Name);
+            return ExitCode.Done;
+        });
+    }
+
+    private static async Task<IReadOnlyList<LocalVolume>> ListLocalAsync(Session session, IEnumerable<string> filters, CancellationToken cancellation)
+    {
+        var request = new ListVolumesRequest();
+        request.Filters.AddRange(filters);
+        return (await session.Volumes.ListAsync(request, cancellationToken: cancellation)).Volumes;
+    }
+
+    private static int Show(Session session, IReadOnlyList<ClusterVolume> cluster, IReadOnlyList<LocalVolume> local, bool withSizes)
+    {
+        if (session.Json || cluster.Count > 0)
+            session.Show(() => ClusterVolumes.Json(cluster, local), () => ClusterVolumes.Table(cluster, withSizes));
+        if (session.Json || (cluster.Count > 0 && local.Count == 0))
+            return ExitCode.Done;
+        session.Out.Write(cluster.Count > 0 ? "\n" : "");
+        return session.Show(() => ClusterVolumes.Json(cluster, local), () => Table(local));
+    }
+
+    private static Command Inspect(Shell shell)
+    {
+        var names = Names();
+        var format = Flag.Text("--format", "TEMPLATE", "print only this, for example '{{.Mountpoint}}'", "-f");
+        return shell.On(new Command("inspect", "Show everything about volumes, as JSON") { names, format }, async (session, parse, cancellation) =>
+        {
+            var found = new System.Text.Json.Nodes.JsonArray();
+            foreach (var name in parse.GetRequiredValue(names))
+                found.Add((System.Text.Json.Nodes.JsonNode)await InspectAsync(session, name, cancellation));
+            if (parse.GetValue(format) is not { } template)
+                session.Out.Write(JsonOutput.Text(found));
+            else
+                foreach (var one in found)
+                    session.Out.WriteLine(Template.Render(template, one!));
+            return ExitCode.Done;
+        });
+    }
+
+    /// <summary>Describes the volume on this machine, and lists the nodes that have a copy of it.</summary>
+    private static async Task<System.Text.Json.Nodes.JsonObject> InspectAsync(Session session, string name, CancellationToken cancellation)
+    {
+        var copies = await ClusterVolumes.ListAsync(session, [name], sizes: true, cancellation);
+        if (copies.Count == 0)
+            return DockerJson.Of(await session.Volumes.InspectAsync(new VolumeName { Name = name }, cancellationToken: cancellation));
+        var here = session.HasEngine ? (await ListLocalAsync(session, [], cancellation)).FirstOrDefault(v => v.Name == copies[0].Name) : null;
+        return ClusterVolumes.Inspect(copies, here is null ? [] : DockerJson.Of(here));
+    }
+
+    private static Command Remove(Shell shell)
+    {
+        var names = Names();
+        var force = Flag.Switch(
+            "--force", "also remove a volume that a service needs or whose node is down; ignore missing volumes", "-f");
+        var node = Flag.Text("--node", "NODE", "node of the volume, if the cluster has it on several nodes");
+        return shell.On(
+            new Command("rm", "Remove unused volumes and their data") { names, force, node },
+            (session, parse, cancellation) =>
+            LifeCommands.EachAsync(session, parse.GetRequiredValue(names), async n =>
+            {
+                if ((await ClusterVolumes.ListAsync(session, [n], sizes: false, cancellation)).Count > 0)
+                    await ClusterVolumes.RemoveAsync(session, n, parse.GetValue(node) ?? "", parse.GetValue(force), cancellation);
+                else
+                    await session.Volumes.RemoveAsync(new RemoveVolumeRequest { Name = n, Force = parse.GetValue(force) }, cancellationToken: cancellation);
+            }));
+    }
+
+    private static Command Prune(Shell shell)
+    {
+        var cluster =
+            Flag.Switch("--cluster", "list the cluster's volumes that no service needs; with --force, remove them");
+        var all = Flag.Switch("--all", "also remove named volumes", "-a");
+        var filters = Flag.Many("--filter", "NAME=VALUE", "filter: label, until");
+        var force =
+            Flag.Switch("--force", "with --cluster: remove the volumes; otherwise ignored, as nothing is asked", "-f");
+        return shell.On(new Command("prune", "Remove anonymous volumes of this machine that no container uses") { all, filters, cluster, force }, async (session, parse, cancellation) =>
+        {
+            if (parse.GetValue(cluster))
+                return await ClusterVolumes.PruneAsync(session, parse.GetValue(force), cancellation);
+            var request = new PruneVolumesRequest { All = parse.GetValue(all) };
+            request.Filters.AddRange(parse.GetValue(filters) ?? []);
+            var answer = await session.Volumes.PruneAsync(request, cancellationToken: cancellation);
+            foreach (var name in answer.Names)
+                session.Out.WriteLine(name);
+            session.Error.WriteLine($"{answer.Names.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
+            return ExitCode.Done;
+        });
+    }
+
+    private static Argument<string[]> Names() => new("VOLUME") { Description = "names", Arity = ArgumentArity.OneOrMore };
+
+    private static Table Table(IEnumerable<LocalVolume> volumes)
+    {
+        var table = new Table("NAME", "CREATED", "USED BY", "LABELS");
+        foreach (var volume in volumes)
+            table.Add(
+                volume.Name, Text.Age(volume.CreatedMs) + " ago", string.Join(", ", volume.UsedBy),
+                string.Join(", ", volume.Labels.OrderBy(l => l.Key, StringComparer.Ordinal).Select(l => l.Value.Length == 0 ? l.Key : $"{l.Key}={l.Value}")));
+        return table;
+    }
+}
