@@ -1,7 +1,7 @@
 using System.Net;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent;

@@ -10,7 +10,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Http.Serving;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Specs;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Daemon;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry;
 
 namespace Orchestrator.Daemon;

@@ -5,7 +5,7 @@ using Orchestrator.Agent;
 using Orchestrator.Agent.Hosting;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Daemon;

@@ -5,6 +5,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Registry;
+using Orchestrator.Registry.Hosting;
 
 namespace Orchestrator.Daemon;
 

@@ -4,7 +4,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store.Members;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Daemon;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Oci;
 

@@ -2,6 +2,8 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Http;
+using Orchestrator.Http.Proxy;
+using Orchestrator.Http.Serving;
 using Orchestrator.Model;
 using Prometheus;
 

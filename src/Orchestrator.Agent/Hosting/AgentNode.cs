@@ -26,7 +26,7 @@ using Orchestrator.Local;
 using Orchestrator.Local.Builds;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Oci.Sharing;
 using Orchestrator.Transport;
 using Orchestrator.Upgrading;

@@ -3,6 +3,7 @@ using Orchestrator.Engine.Images;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Oci.Sharing;
 
 namespace Orchestrator.Agent.Images;

@@ -4,7 +4,7 @@ using System.Net;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Chunks;
-using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Agent.Images;
 

@@ -5,6 +5,7 @@ using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Chunks;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Agent.Images;

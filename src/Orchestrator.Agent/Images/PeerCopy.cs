@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Agent.Images;

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Agent.Images;
 

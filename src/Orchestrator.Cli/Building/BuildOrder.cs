@@ -1,6 +1,7 @@
-using Orchestrator.Compose.Builds;
+using Orchestrator.Compose;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
+using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Cli.Building;

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Registries;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
+using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 

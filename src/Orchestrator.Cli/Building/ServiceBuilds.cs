@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Compose;
-using Orchestrator.Compose.Builds;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Oci;

@@ -9,6 +9,7 @@ using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Cli.Images;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Cli.Calls;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 

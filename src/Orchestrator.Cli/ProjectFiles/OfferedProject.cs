@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Stacks;

@@ -2,6 +2,7 @@ using System.Collections;
 using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Stacks;

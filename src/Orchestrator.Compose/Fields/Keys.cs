@@ -1,4 +1,5 @@
 using System.Collections;
+using Orchestrator.Compose.Stacks;
 using Orchestrator.Compose.Yaml;
 
 namespace Orchestrator.Compose.Fields;

@@ -1,3 +1,5 @@
+using Orchestrator.Compose.Yaml;
+
 namespace Orchestrator.Compose.Interpolation;
 
 /// <summary>

@@ -1,4 +1,4 @@
-using Orchestrator.Compose.Builds;
+using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Yaml;
 
 namespace Orchestrator.Compose.Projects;

@@ -1,3 +1,5 @@
+using Orchestrator.Compose.Yaml;
+
 namespace Orchestrator.Compose.Projects;
 
 /// <summary>Finds the compose files if the user names none.</summary>

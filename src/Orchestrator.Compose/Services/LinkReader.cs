@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Stacks;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;

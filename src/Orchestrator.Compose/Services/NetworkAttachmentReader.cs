@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Model.Networks;
 

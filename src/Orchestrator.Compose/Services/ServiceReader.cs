@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Compose.Builds;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Values;
 using Orchestrator.Model;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Net.Http.Headers;
-using Orchestrator.Oci.Archives;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Backups;
 

@@ -27,7 +27,7 @@ using Orchestrator.Control.Volumes;
 using Orchestrator.Control.Web;
 using Orchestrator.Linux;
 using Orchestrator.Model;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Transport;
 using Orchestrator.Upgrading;
 using Prometheus;

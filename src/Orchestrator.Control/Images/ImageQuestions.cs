@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Control.Images;
 

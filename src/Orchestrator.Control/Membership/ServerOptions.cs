@@ -3,7 +3,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Web;
 using Orchestrator.Model;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Control.Membership;
 

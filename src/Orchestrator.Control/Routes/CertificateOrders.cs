@@ -11,7 +11,7 @@ using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Control.Routes;
 

@@ -5,6 +5,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Control.Secrets;
 

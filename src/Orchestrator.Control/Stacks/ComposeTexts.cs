@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Orchestrator.DockerApi.Containers;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;

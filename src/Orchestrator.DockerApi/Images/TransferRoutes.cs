@@ -6,6 +6,7 @@ using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.DockerApi.Images;

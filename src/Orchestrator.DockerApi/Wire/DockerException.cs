@@ -8,7 +8,7 @@ using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.DockerApi.Wire;
 

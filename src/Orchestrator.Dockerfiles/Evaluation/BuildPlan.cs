@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Dockerfiles.Variables;
 using Orchestrator.Oci;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Dockerfiles.Variables;
 
 namespace Orchestrator.Dockerfiles.Evaluation;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Dockerfiles.Parsing;
 
 namespace Orchestrator.Dockerfiles.Evaluation;
 

@@ -56,7 +56,7 @@ public sealed class TreePasses : IDisposable
     }
 
     /// <summary>Writes a tar with the files that <see cref="Begin"/> has found.</summary>
-    /// <exception cref="Containers.ContainerException">A file cannot be read.</exception>
+    /// <exception cref="ContainerException">A file cannot be read.</exception>
     public async Task WriteAsync(Stream tar, bool isLast, CancellationToken cancellation)
     {
         var sum = await WholeTree.PackAsync(
@@ -123,7 +123,7 @@ public sealed class TreeCopy : IDisposable
         }
     }
 
-    /// <exception cref="Containers.ContainerException">The stream is not a valid tar, or its files cannot be
+    /// <exception cref="ContainerException">The stream is not a valid tar, or its files cannot be
     /// written.</exception>
     public async Task TakeAsync(Stream tar, CancellationToken cancellation) => _sums.Add(await WholeTree.TakeAsync(_path, tar, cancellation));
 

@@ -2,6 +2,7 @@ using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Building;
 

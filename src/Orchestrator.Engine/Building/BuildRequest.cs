@@ -1,6 +1,7 @@
 using Orchestrator.Dockerfiles.Evaluation;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Building;
 

@@ -3,6 +3,7 @@ using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Building;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
+using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Building.Preempting;

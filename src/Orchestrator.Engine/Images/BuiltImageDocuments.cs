@@ -1,4 +1,5 @@
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Images;
 

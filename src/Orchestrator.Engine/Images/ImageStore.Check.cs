@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Images;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Images;
 

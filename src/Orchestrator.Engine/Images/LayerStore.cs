@@ -2,6 +2,7 @@ using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Images;
 

@@ -1,7 +1,8 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Contexts;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
 
 namespace Orchestrator.Http.Contexts;
 

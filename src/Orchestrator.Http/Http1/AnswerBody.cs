@@ -1,3 +1,5 @@
+using Orchestrator.Http.Messages;
+
 namespace Orchestrator.Http.Http1;
 
 /// <summary>

@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Http1;
 

@@ -1,4 +1,6 @@
 using System.Buffers;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Http1;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Http1;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Grpc.Core;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Http2;
 

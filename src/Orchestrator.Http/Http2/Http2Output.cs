@@ -1,4 +1,6 @@
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Frames;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Http.Http2;

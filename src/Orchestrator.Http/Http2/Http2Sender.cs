@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Frames;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Http2;
 

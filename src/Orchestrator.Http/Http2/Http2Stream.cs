@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Diagnostics;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Frames;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Http.Http2;

@@ -1,3 +1,5 @@
+using Orchestrator.Http.Frames;
+
 namespace Orchestrator.Http.Http2;
 
 /// <summary>Limits the streams that a client wastes, because each costs this node much more than the client.</summary>

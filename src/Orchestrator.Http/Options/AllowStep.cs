@@ -1,5 +1,5 @@
 using System.Net;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Options;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Net.Http.Headers;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Options;
 

@@ -1,5 +1,6 @@
 using System.IO.Compression;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Options;
 

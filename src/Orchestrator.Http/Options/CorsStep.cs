@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf.Collections;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 
 namespace Orchestrator.Http.Options;

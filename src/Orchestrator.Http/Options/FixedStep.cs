@@ -1,4 +1,4 @@
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Options;
 

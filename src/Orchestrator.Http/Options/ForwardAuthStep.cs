@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 
 namespace Orchestrator.Http.Options;

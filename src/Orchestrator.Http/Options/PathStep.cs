@@ -1,5 +1,6 @@
 using System.Text;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 

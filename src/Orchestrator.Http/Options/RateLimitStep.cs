@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 
 namespace Orchestrator.Http.Options;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 
 namespace Orchestrator.Http.Options;

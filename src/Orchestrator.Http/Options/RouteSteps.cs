@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;

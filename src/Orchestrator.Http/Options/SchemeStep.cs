@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 using Orchestrator.Model.Trust;
 

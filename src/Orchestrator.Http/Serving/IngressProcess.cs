@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Prometheus;

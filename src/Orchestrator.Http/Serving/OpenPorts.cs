@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 

@@ -5,6 +5,7 @@ using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Local.Builds;
 

@@ -2,6 +2,7 @@ using Orchestrator.Engine.Images;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Local.UseCases;

@@ -5,6 +5,7 @@ using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Local.UseCases;

@@ -1,7 +1,7 @@
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
 using Orchestrator.Model;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Local.UseCases;
 

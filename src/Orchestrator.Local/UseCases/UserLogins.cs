@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Local.UseCases;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Oci.Archives;
 

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Oci.Content;
 

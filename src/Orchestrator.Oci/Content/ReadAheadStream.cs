@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Oci.Content;
 

@@ -1,5 +1,3 @@
-using Orchestrator.Oci.Content;
-
 namespace Orchestrator.Oci.Registry;
 
 /// <summary>Downloads the rest of a blob over several connections at the same time, because many registries limit the

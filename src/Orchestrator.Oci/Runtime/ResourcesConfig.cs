@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Orchestrator.Oci.Runtime.Reading;
 
 namespace Orchestrator.Oci.Runtime;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Orchestrator.Oci.Runtime.Reading;
 
 namespace Orchestrator.Oci.Runtime;
 
@@ -207,5 +206,5 @@ public static class RuntimeAnnotations
 [JsonSerializable(typeof(RuntimeConfig))]
 [JsonSerializable(typeof(ResourcesConfig))]
 [JsonSerializable(typeof(OverlayConfig))]
-[JsonSerializable(typeof(Seccomp.SeccompProfile))]
+[JsonSerializable(typeof(Oci.Runtime.SeccompProfile))]
 internal sealed partial class RuntimeJson : JsonSerializerContext;

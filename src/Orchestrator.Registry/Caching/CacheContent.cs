@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Registry.Caching;
 

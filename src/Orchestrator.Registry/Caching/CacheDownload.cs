@@ -1,8 +1,7 @@
 using System.Buffers;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Oci.Sharing;
-using Orchestrator.Registry.Serving;
 using Orchestrator.Registry.Storing;
 
 namespace Orchestrator.Registry.Caching;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Registry.Caching;
 

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
-using Orchestrator.Registry.Serving;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry.Storing;
 
 namespace Orchestrator.Registry.Caching;

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci;
-using Orchestrator.Registry.Serving;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry.Storing;
 
 namespace Orchestrator.Registry.Caching;

@@ -3,7 +3,6 @@ using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Model;
-using Orchestrator.Registry.Serving;
 
 namespace Orchestrator.Registry.Clustering;
 

@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Oci.Sharing;
-using Orchestrator.Registry.Serving;
 using Orchestrator.Registry.Sharing;
 using Orchestrator.Registry.Storing;
 using Digest = Orchestrator.Oci.Digest;

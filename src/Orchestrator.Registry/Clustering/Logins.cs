@@ -4,7 +4,6 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
 using Orchestrator.Passwords;
-using Orchestrator.Registry.Serving;
 using Orchestrator.Registry.Storing;
 
 namespace Orchestrator.Registry.Clustering;

@@ -2,7 +2,6 @@ using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Sharing;
-using Orchestrator.Registry.Serving;
 using Orchestrator.Registry.Storing;
 
 namespace Orchestrator.Registry.Sharing;

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
 using Orchestrator.Oci.Sharing;
-using Orchestrator.Registry.Serving;
 
 namespace Orchestrator.Registry.Sharing;
 

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci.Content;
-using Orchestrator.Registry.Serving;
 using Orchestrator.Registry.Users;
 
 namespace Orchestrator.Registry.Storing;

@@ -1,5 +1,3 @@
-using Orchestrator.Registry.Serving;
-
 namespace Orchestrator.Registry.Storing;
 
 /// <summary>A blob that this machine still receives. Clients can read it meanwhile.</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Registry.Serving;
-
 namespace Orchestrator.Registry.Storing;
 
 /// <summary>The repositories and users that the endpoints serve. They are in a directory or in a cluster.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Oci;
+using Orchestrator.Registry.Serving;
 
 namespace Orchestrator.Registry.Storing;
 

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Passwords;
-using Orchestrator.Registry.Serving;
 
 namespace Orchestrator.Registry.Users;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orchestrator.Keeping;
-using Orchestrator.Oci.Runtime.Reading;
+using Orchestrator.Oci.Runtime;
 
 namespace Orchestrator.Runtime.Containers;
 

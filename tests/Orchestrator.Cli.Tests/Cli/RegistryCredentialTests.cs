@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Orchestrator.Cli;
 using Orchestrator.Cli.Registries;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Oci;
 using Xunit;
 

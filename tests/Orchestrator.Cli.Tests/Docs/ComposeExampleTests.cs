@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Tests.Model;

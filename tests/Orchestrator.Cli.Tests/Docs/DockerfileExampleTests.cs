@@ -1,5 +1,5 @@
-using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
+using Orchestrator.Dockerfiles.Parsing;
 using Xunit;
 
 namespace Orchestrator.Tests.Docs;

@@ -1,7 +1,8 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Orchestrator.Compose;
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Compose.Stacks;
 using Xunit;
 
 namespace Orchestrator.Tests.Docs;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using CsCheck;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
 using Xunit;
 
 namespace Orchestrator.Tests.Http;

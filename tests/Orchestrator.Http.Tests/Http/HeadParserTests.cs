@@ -1,7 +1,8 @@
 using System.Text;
 using CsCheck;
 using Orchestrator.Http;
-using Orchestrator.Http.Http1;
+using Orchestrator.Http.Messages;
+using Orchestrator.Http.Proxy;
 using Xunit;
 
 namespace Orchestrator.Tests.Http;

@@ -1,7 +1,7 @@
 using System.Text;
 using CsCheck;
-using Orchestrator.Http.Http1;
-using Orchestrator.Http.Http2;
+using Orchestrator.Http.Frames;
+using Orchestrator.Http.Messages;
 using Xunit;
 
 namespace Orchestrator.Tests.Http;

@@ -1,6 +1,6 @@
 using System.Text;
 using CsCheck;
-using Orchestrator.Http.Http2;
+using Orchestrator.Http.Frames;
 using Xunit;
 using static Orchestrator.Tests.Http.RawFrames;
 

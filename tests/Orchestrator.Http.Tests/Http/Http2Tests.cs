@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Http.Http2;
+using Orchestrator.Http.Frames;
 using Xunit;
 using static Orchestrator.Tests.Http.RawFrames;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
-using Orchestrator.Http.Http1;
-using Orchestrator.Http.Http2;
+using Orchestrator.Http.Frames;
+using Orchestrator.Http.Messages;
 
 namespace Orchestrator.Tests.Http;
 

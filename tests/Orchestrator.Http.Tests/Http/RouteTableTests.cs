@@ -1,5 +1,5 @@
 using System.Net;
-using Orchestrator.Http;
+using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Http;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Orchestrator.Http.Http2;
+using Orchestrator.Http.Frames;
 using Xunit;
 using static Orchestrator.Tests.Http.RawFrames;
 

@@ -10,6 +10,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Http;
+using Orchestrator.Http.Proxy;
+using Orchestrator.Http.Serving;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 using Prometheus;

@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
+using Orchestrator.Dockerfiles.Parsing;
 using Orchestrator.Oci;
 using Xunit;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Evaluation;
+using Orchestrator.Dockerfiles.Parsing;
 using Xunit;
 
 namespace Orchestrator.Tests.Dockerfiles;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Xunit;
 
 namespace Orchestrator.Tests.Oci;

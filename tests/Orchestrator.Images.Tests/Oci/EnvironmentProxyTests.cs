@@ -1,4 +1,4 @@
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Xunit;
 
 namespace Orchestrator.Tests.Oci;

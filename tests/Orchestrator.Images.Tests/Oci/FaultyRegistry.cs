@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Tests.Oci;
 

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Text;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry.Storing;
 using Xunit;
 

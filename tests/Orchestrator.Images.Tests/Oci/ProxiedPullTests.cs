@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Xunit;
 
 namespace Orchestrator.Tests.Oci;

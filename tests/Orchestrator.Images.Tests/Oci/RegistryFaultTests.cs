@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Xunit;
 
 namespace Orchestrator.Tests.Oci;

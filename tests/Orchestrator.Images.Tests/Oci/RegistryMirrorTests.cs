@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Xunit;
 
 namespace Orchestrator.Tests.Oci;

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using TarEntry = System.Formats.Tar.TarEntry;
 using TarWriter = System.Formats.Tar.TarWriter;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Yaml;
 using Xunit;

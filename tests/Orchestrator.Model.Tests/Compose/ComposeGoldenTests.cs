@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;

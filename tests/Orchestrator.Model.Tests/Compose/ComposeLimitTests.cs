@@ -1,6 +1,7 @@
 using System.Text;
 using CsCheck;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;

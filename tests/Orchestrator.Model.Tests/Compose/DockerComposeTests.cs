@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Xunit;
 

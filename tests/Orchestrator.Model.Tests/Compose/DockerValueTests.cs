@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;

@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Compose.Stacks;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;

@@ -1,4 +1,4 @@
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;

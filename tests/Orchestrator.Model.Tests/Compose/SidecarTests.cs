@@ -1,4 +1,4 @@
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Tests.Model;
 using Xunit;

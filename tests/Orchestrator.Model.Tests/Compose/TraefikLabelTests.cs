@@ -1,6 +1,6 @@
 using System.Text.Json;
 using CsCheck;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model.Specs;
 using Xunit;
 

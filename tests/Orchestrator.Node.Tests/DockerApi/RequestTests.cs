@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.DockerApi.Containers;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;

@@ -1,6 +1,6 @@
 using Orchestrator.Oci;
 using Orchestrator.Oci.Sharing;
-using Orchestrator.Registry.Serving;
+using Orchestrator.Registry;
 using Orchestrator.Registry.Sharing;
 using Xunit;
 

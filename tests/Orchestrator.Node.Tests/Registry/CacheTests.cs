@@ -1,7 +1,9 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry;
+using Orchestrator.Registry.Hosting;
 using Orchestrator.Tests.Oci;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Orchestrator.Linux;
 using Orchestrator.Registry;
+using Orchestrator.Registry.Hosting;
 
 namespace Orchestrator.Tests.Registry;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry;
 using Orchestrator.Tests.Oci;
 using Xunit;

@@ -4,6 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Registry.Clustering;
 using Digest = Orchestrator.Oci.Digest;
 

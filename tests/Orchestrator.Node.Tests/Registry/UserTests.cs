@@ -6,6 +6,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Passwords;
 using Orchestrator.Registry;
+using Orchestrator.Registry.Hosting;
 using Orchestrator.Registry.Users;
 using Xunit;
 

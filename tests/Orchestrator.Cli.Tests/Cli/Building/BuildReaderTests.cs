@@ -2,6 +2,7 @@ using System.Text;
 using Orchestrator.Cli;
 using Orchestrator.Cli.Building;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Oci;
 using Orchestrator.Tests.Compose;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Tests.Model;

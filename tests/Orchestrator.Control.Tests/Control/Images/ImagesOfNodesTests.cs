@@ -2,7 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Model;
 using Xunit;
 using FakeCluster = Orchestrator.Tests.Model.FakeCluster;

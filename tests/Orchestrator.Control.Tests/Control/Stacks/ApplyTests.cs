@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
-using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
 using Xunit;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Images;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Oci.Content;
 using Xunit;
 using Digest = Orchestrator.Oci.Digest;

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Agent.Images;
 using Orchestrator.Model;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Content;
+using Orchestrator.Oci.Registry;
 using Xunit;
 using Digest = Orchestrator.Oci.Digest;
 

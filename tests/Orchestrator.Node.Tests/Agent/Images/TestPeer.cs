@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orchestrator.Model;
 using Orchestrator.Oci.Chunks;
 using Orchestrator.Oci.Sharing;
-using Orchestrator.Registry.Serving;
+using Orchestrator.Registry;
 
 namespace Orchestrator.Tests.Agent.Images;
 

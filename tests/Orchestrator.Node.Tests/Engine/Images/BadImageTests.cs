@@ -6,6 +6,7 @@ using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Layers;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Oci;
 using Xunit;
 using static Orchestrator.Tests.Oci.TestImage;

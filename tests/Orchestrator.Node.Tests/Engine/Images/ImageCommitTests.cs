@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Images;
 using Orchestrator.Linux;
 using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Oci;
 using Xunit;
 using static Orchestrator.Tests.Oci.TestImage;

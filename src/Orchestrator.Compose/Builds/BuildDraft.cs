@@ -1,4 +1,0 @@
-namespace Orchestrator.Compose.Builds;
-
-/// <summary>A build while its keys are being read.</summary>
-internal sealed record BuildDraft(ServiceBuild Build, StackDraft Stack);

@@ -1,0 +1,48 @@
+namespace Orchestrator.Compose.Fields;
+
+/// <summary>Keys of the Compose specification that are not supported. The value is the advice that the error message
+/// gives.</summary>
+internal static class UnsupportedKeys
+{
+    private const string MacAddress = "the node chooses the MAC address of each container; leave it out";
+    private const string Limits = "write deploy.resources.limits";
+
+    public static Dictionary<string, string> Stack { get; } = new()
+    {
+        ["models"] = "run the model as a service",
+    };
+
+    public static Dictionary<string, string> ServiceNetwork { get; } = new()
+    {
+        ["ipv6_address"] = "the IPv6 address of a service follows from its `ipv4_address`; leave it out",
+        ["link_local_ips"] = "use the service's name",
+        ["mac_address"] = MacAddress,
+        ["driver_opts"] = "leave it out",
+    };
+
+    public static Dictionary<string, string> Resources { get; } = new()
+    {
+        ["devices"] = "it belongs under reservations",
+        ["generic_resources"] = "it belongs under reservations",
+        ["pids"] = "it belongs under limits",
+    };
+
+    public static Dictionary<string, string> Service { get; } = new()
+    {
+        ["cgroup_parent"] = "the agent chooses the cgroup of its containers; leave it out",
+        ["cpu_count"] = Limits + ".cpus",
+        ["cpu_percent"] = Limits + ".cpus",
+        ["credential_spec"] = "it is only for Windows; leave it out",
+        ["mac_address"] = MacAddress,
+        ["models"] = "run the model as a service",
+        ["post_start"] = "run the command in the container's entrypoint, before the program",
+        ["pre_start"] =
+            "make the command a service of its own, and let this one wait for it by `depends_on` with `condition: "
+            + "service_completed_successfully`",
+        ["pre_stop"] =
+            "let the program do this when it gets its `stop_signal`; it then has the time of `stop_grace_period`",
+        ["provider"] = "run it as a service with an image",
+        ["storage_opt"] = "containers share the disk of their node; leave it out",
+        ["use_api_socket"] = "mount the socket that the program needs, by `type: bind` under `volumes`",
+    };
+}

@@ -1,0 +1,36 @@
+using Orchestrator.Compose.Projects;
+using Orchestrator.Compose.Yaml;
+using Orchestrator.Model;
+
+namespace Orchestrator.Compose.Loading;
+
+/// <summary>
+/// The compose files of a project as one document. The files of `include` and `extends` are merged into it, variables
+/// are expanded, and services are removed if none of their profiles was requested.
+/// </summary>
+public sealed class ComposeDocument
+{
+    private readonly StackSpec _spec;
+    private readonly YamlMapping _root;
+
+    internal ComposeDocument(StackSpec spec, YamlMapping root, IReadOnlyList<string> profiles)
+    {
+        _spec = spec;
+        _root = root;
+        Profiles = profiles;
+    }
+
+    /// <summary>The names of all profiles in the files, including those that the user has not requested.</summary>
+    public IReadOnlyList<string> Profiles { get; }
+
+    /// <summary>
+    /// Writes the document as one compose file that needs neither the other files nor the environment (<c>orc compose
+    /// config</c>).
+    /// </summary>
+    public string ToYaml()
+    {
+        var whole = InlinedFiles.Apply((YamlMapping)SelfContained.Rewrite(_root), _spec);
+        var name = new YamlEntry("name", whole.At, new YamlScalar(whole.At, _spec.Name, plain: false));
+        return YamlWriter.Write(new YamlMapping(whole.At, [name, .. whole.Entries.Where(e => e.Key is not ("name" or "version"))]));
+    }
+}

@@ -1,0 +1,75 @@
+using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Interpolation;
+using Orchestrator.Compose.Projects;
+using Orchestrator.Compose.Services;
+using Orchestrator.Compose.Stacks;
+using Orchestrator.Compose.Yaml;
+
+namespace Orchestrator.Compose.Loading;
+
+/// <summary>Converts the compose files of a project to a StackSpec, the message that servers can apply.</summary>
+public static class ComposeLoader
+{
+    /// <summary>Loads a project that has only one compose file. The parameters are explained at
+    /// <see cref="ComposeRequest"/>.</summary>
+    public static ComposeResult Load(
+        string file, string directory, Func<string, Stream?> open, IReadOnlyDictionary<string, string> environment, string? stackName = null) =>
+        Load(new ComposeRequest(directory, open, environment) { Files = [file], StackName = stackName });
+
+    public static ComposeResult Load(ComposeRequest request)
+    {
+        var report = new Report(Path.Combine(request.Directory, UsualFiles.First));
+        var variables = new ProjectVariables(request, report);
+        variables.Read();
+        var files = request.Files.Count > 0 ? request.Files : UsualFiles.Find(request, variables.Find, report);
+        if (request.Files.Count == 0)
+            request = request with { Directory = ComposeRequest.DirectoryOf(files, request.Directory) };
+        variables.ReadBeside(request.Directory);
+        if (files.Count == 0)
+            report.Error(default, "", "there is no such file; name a compose file");
+        else
+            report = report with { File = files[0] };
+        var name = "";
+        string? Lookup(string variable) => variable != StackName.Variable ? variables.Find(variable)
+            : name.Length > 0 ? name : request.StackName ?? variables.Find(variable) ?? "";
+        var tree = new ComposeTree(request.Open, report);
+        var roots = tree.ReadFiles(files, request.Directory, Lookup);
+        if (report.HasErrors)
+            return new ComposeResult(null, report.Errors, report.Warnings);
+        name = StackName.Find(roots, request.StackName, request.Directory, variables.Find, report);
+        return tree.Merge(roots, []) is { } merged ? Read(merged, request, name, Lookup, report) : new ComposeResult(null, report.Errors, report.Warnings);
+    }
+
+    /// <summary>Reads a file in the format of <c>.env</c>. Warnings count as errors, because a dollar sign in a
+    /// password must not vanish as an unknown variable.</summary>
+    public static (IReadOnlyDictionary<string, string> Variables, IReadOnlyList<Diagnostic> Errors) ReadVariables(
+        string path, Func<string, Stream?> open)
+    {
+        var report = new Report(path);
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (name, value) in EnvironmentFile.Read(SourceFile.Read(open, path).Text ?? "", _ => null, report))
+            variables[name] = value;
+        return (variables, [.. report.Errors, .. report.Warnings]);
+    }
+
+    private static ComposeResult Read(YamlMapping merged, ComposeRequest request, string name, Func<string, string?> lookup, Report report)
+    {
+        var draft = new StackDraft(request.Open) { Spec = { Name = name }, TraefikMode = request.TraefikLabels };
+        var asked = request.Profiles.Count > 0 ? request.Profiles
+            : (lookup(Profiles.Variable) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        // Read the values only if there is no error yet. Otherwise a value with an invalid variable would be reported
+        // twice.
+        var readable = !report.HasErrors;
+        var root = readable ? Profiles.Apply(merged, asked, draft.Inactive, report) : merged;
+        if (readable)
+            StackReader.Read(new Field("", "", root.At, root, report), draft);
+        return report.HasErrors ? new ComposeResult(null, report.Errors, report.Warnings)
+            : new ComposeResult(draft.Spec, [], report.Warnings)
+            {
+                Document = new ComposeDocument(draft.Spec, root, [.. Profiles.Names(merged)]),
+                Builds = draft.Builds,
+                ProjectPaths = draft.BindSources.Sent,
+                FromRegistry = draft.FromRegistry,
+            };
+    }
+}

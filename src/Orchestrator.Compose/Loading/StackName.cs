@@ -1,0 +1,66 @@
+using System.Text.RegularExpressions;
+using Orchestrator.Compose.Interpolation;
+using Orchestrator.Compose.Yaml;
+
+namespace Orchestrator.Compose.Loading;
+
+internal static partial class StackName
+{
+    public const string Variable = "COMPOSE_PROJECT_NAME";
+
+    private const string Accepted = "1 to 63 lower-case letters, digits, - and _, with a letter or digit at both ends";
+
+    public static string Find(IReadOnlyList<YamlMapping> roots, string? given, string directory, Func<string, string?> lookup, Report report)
+    {
+        if (given is not null)
+            return Checked(given, default, "", "the stack name", report);
+        if (lookup(Variable) is { Length: > 0 } fromEnvironment)
+            return Checked(fromEnvironment, default, "", Variable, report);
+        if (roots.SelectMany(r => r.Entries).LastOrDefault(e => e.Key == "name").Value is YamlScalar { IsNull: false } written)
+            // Do not report an error in a variable here, because all values are expanded again later, and the error is
+            // reported then.
+            return Template.Expand(written.Value, lookup) is { Error: null } name
+                ? FromFile(name.Value, written.At, report) : "";
+        return FromDirectory(directory, report);
+    }
+
+    private static string Checked(string name, Position at, string field, string what, Report report)
+    {
+        if (!Valid().IsMatch(name))
+            report.Error(at, field, $"{(what.Length == 0 ? "got" : $"{what} is")} \"{name}\"; expected {Accepted}");
+        return name;
+    }
+
+    private static string FromFile(string written, Position at, Report report)
+    {
+        var name = Adapted(written);
+        if (name.Length > 0 && name != written)
+            report.Warn(at, "name",
+                $"the stack is called \"{name}\" instead, because a name can have only lower-case letters, digits, - "
+                + "and _");
+        return Checked(name.Length > 0 ? name : written, at, "name", "", report);
+    }
+
+    // Converts the name of a directory to a valid name for a stack, in the same way as Docker Compose.
+    private static string Adapted(string written)
+    {
+        var name = Outside().Replace(written.ToLowerInvariant(), "").Trim('-', '_');
+        return name[..Math.Min(name.Length, 63)].TrimEnd('-', '_');
+    }
+
+    private static string FromDirectory(string directory, Report report)
+    {
+        var name = Adapted(Path.GetFileName(Path.TrimEndingDirectorySeparator(directory)));
+        if (name.Length == 0)
+            report.Error(default, "",
+                "the stack has no name, and the name of the directory cannot be used for it; add `name:` at the top of "
+                + "the file");
+        return name;
+    }
+
+    [GeneratedRegex(@"^[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Valid();
+
+    [GeneratedRegex("[^a-z0-9_-]", RegexOptions.CultureInvariant)]
+    private static partial Regex Outside();
+}

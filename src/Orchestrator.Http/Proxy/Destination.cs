@@ -1,0 +1,33 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Http.Proxy;
+
+/// <summary>The service that gets the requests for one host and path. <c>Backends</c> are its ready replicas.</summary>
+public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnlyList<T> Backends)
+{
+    /// <summary>
+    /// The percentage of requests that the canaries get together. Canaries are replicas with a new version. It is 0 if
+    /// there are none.
+    /// </summary>
+    public int CanaryPercent { get; init; }
+
+    public IReadOnlyList<T> Canaries { get; init; } = [];
+
+    public IReadOnlyList<T> Others { get; init; } = [];
+
+    /// <summary>The service for <c>forward_auth</c>; null if its URL names none of the cluster.</summary>
+    public Destination<T>? Auth { get; init; }
+
+    /// <summary>The steps that a request passes. They are set before the table is used.</summary>
+    internal RouteStep[] Steps { get; set; } = [];
+
+    /// <summary>The counters of the route, kept here so that only the first request looks them up.</summary>
+    internal RouteRecords? Records { get; set; }
+
+    /// <summary>
+    /// Returns the replicas that may get a request: canaries or others, depending on a random number.
+    /// </summary>
+    /// <param name="draw">A random number from 0 to 99.</param>
+    public IReadOnlyList<T> For(int draw) =>
+        Canaries.Count == 0 || Others.Count == 0 ? Backends : draw < CanaryPercent ? Canaries : Others;
+}

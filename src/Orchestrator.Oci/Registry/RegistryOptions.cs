@@ -1,0 +1,73 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Orchestrator.Oci.Registry;
+
+public sealed record RegistryCredentials(string Username, string Password)
+{
+    /// <summary>A token that is exchanged for access tokens at the registry's token service. It replaces user name and
+    /// password.</summary>
+    public string? IdentityToken { get; init; }
+
+    /// <summary>A token that is sent to the registry unchanged.</summary>
+    public string? RegistryToken { get; init; }
+
+    /// <summary>Returns only the user name, because this text may appear in messages.</summary>
+    public override string ToString() => Username;
+}
+
+public sealed record RegistryOptions
+{
+    /// <summary>The registries ("host" or "host:port") that use plain HTTP. Registries on loopback always do.</summary>
+    public IReadOnlySet<string> InsecureRegistries { get; init; } = new HashSet<string>();
+
+    /// <summary>The mirrors from which images are pulled before the registry is asked, in this order. Pushes never use
+    /// them.</summary>
+    public IReadOnlyList<RegistryMirror> Mirrors { get; init; } = [];
+
+    /// <summary>The directory in which Docker keeps certificates of authorities, as in "HOST:PORT/ca.crt".</summary>
+    public string CertificateDirectory { get; init; } = "/etc/docker/certs.d";
+
+    /// <summary>Returns certificates of further authorities. Certificates that they issue are trusted for all
+    /// registries.</summary>
+    public Func<IEnumerable<X509Certificate2>> TrustedRoots { get; init; } = () => [];
+
+    /// <summary>Returns the credentials for a registry, named as in <see cref="ImageReference.Registry"/>. It is called
+    /// when the registry asks for authorization. Null: there are none.</summary>
+    public Func<string, CancellationToken, ValueTask<RegistryCredentials?>> FindCredentials { get; init; } = (_, _) => default;
+
+    /// <summary>The number of attempts for a request if the network or the registry (5xx, 429) fails.</summary>
+    public int AttemptsMax { get; init; } = 4;
+
+    /// <summary>The delay before the second attempt. It doubles with each further one.</summary>
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The longest time that an attempt waits if the registry names a time (Retry-After). If it names a longer
+    /// one, the request fails at once.</summary>
+    public TimeSpan RetryAfterMax { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The longest time until a connection exists.</summary>
+    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The longest time without an answer from the registry before an attempt fails.</summary>
+    public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time for the answer to a complete upload. Registries verify and move large layers first.</summary>
+    public TimeSpan UploadEndTimeout { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>The longest time without data during a download before it continues on a new connection.</summary>
+    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time after which a large download continues over several connections. A fast registry has sent the
+    /// whole blob by then, so one connection is enough.</summary>
+    internal TimeSpan RangesAfter { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The proxy for all connections.</summary>
+    internal EnvironmentProxy Proxy { get; init; } = EnvironmentProxy.Current;
+
+    /// <summary>The clock for the delays between attempts.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Changes how connections are made. Tests need this, because their HTTPS registries have no host name and
+    /// no trusted certificate.</summary>
+    internal Action<SocketsHttpHandler> Connecting { get; init; } = _ => { };
+}

@@ -1,4 +1,0 @@
-namespace Orchestrator.Registry.Serving;
-
-/// <param name="Code">A code from <see cref="ErrorCodes"/>.</param>
-internal sealed record RegistryError(string Code, string Message);
