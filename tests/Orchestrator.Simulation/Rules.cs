@@ -3,6 +3,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Reconciling;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.State;
 

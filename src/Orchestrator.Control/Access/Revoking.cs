@@ -74,7 +74,7 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
     {
         var server = store.State.Cluster!.Servers.Single(s => s.Id == id);
         if (store.State.FormatLevel < FormatLevel.Second)
-            throw Refusals.Precondition(LevelRules.AccessError);
+            throw Refusals.Precondition(LevelErrors.AccessError);
         if (store.State.Cluster.Servers.Count == 1)
             throw Refusals.Precondition($"server {server.Hostname} is the only server of the cluster");
         if (server.RaftAddress == store.LeaderRaftAddress)

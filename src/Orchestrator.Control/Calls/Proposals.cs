@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
@@ -66,7 +67,7 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
     public void NeedLevel(int level, string feature)
     {
         if (Level < level)
-            throw Refusals.Precondition(LevelRules.TooEarly(feature));
+            throw Refusals.Precondition(LevelErrors.TooEarly(feature));
     }
 
     /// <summary>

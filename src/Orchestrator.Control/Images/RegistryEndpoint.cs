@@ -127,7 +127,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
     {
         var state = await StateAsync(context);
         if (state.FormatLevel < FormatLevel.Second)
-            throw Refusals.Precondition(LevelRules.RegistryError);
+            throw Refusals.Precondition(LevelErrors.RegistryError);
         RegistryAccess.Demand(state, user, needed, proposals.NowMs);
         return state;
     }

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
 

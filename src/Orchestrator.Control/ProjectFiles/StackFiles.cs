@@ -31,7 +31,7 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         if (state.FormatLevel >= FormatLevel.Third && offered.Paths.Count > 0)
             Resolve(spec, offered, state, answers, versions, resolved);
         else if (offered.Paths.Count > 0)
-            resolved.Warnings.Add(LevelRules.TooEarly("sending the files beside the compose file"));
+            resolved.Warnings.Add(LevelErrors.TooEarly("sending the files beside the compose file"));
         if (state.FormatLevel >= FormatLevel.Fourth)
             resolved.Add(ExistingData.Of(state, spec, answers, paths.ContainsKey));
         resolved.Warnings.AddRange(FleetingPaths.Warnings(state, spec, answers).Distinct(StringComparer.Ordinal));

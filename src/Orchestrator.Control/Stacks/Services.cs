@@ -3,6 +3,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.State;
 

@@ -3,6 +3,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store;

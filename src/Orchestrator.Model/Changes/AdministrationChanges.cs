@@ -2,7 +2,6 @@ using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Changes;
 
@@ -14,7 +13,7 @@ internal static class AdministrationChanges
 
     public static Refusal? Apply(Draft draft, Operation operation) => operation switch
     {
-        _ when draft.Level < FormatLevel.Third => Refuse.Invalid(LevelRules.TooEarly("this command")),
+        _ when draft.Level < FormatLevel.Third => Refuse.Invalid(LevelErrors.TooEarly("this command")),
         { ChangeAccounts: { } change } => new AccountChanges(draft).Apply(change),
         { ChangeAlerts: { } change } => AlertChanges.Apply(draft, change),
         { AppendAudit: { } audit } => Append(draft, audit.Records),

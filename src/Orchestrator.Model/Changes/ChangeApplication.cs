@@ -20,9 +20,17 @@ namespace Orchestrator.Model.Changes;
 
 /// <summary>Applies all operations of a change, or none. A change that was applied before, or that comes from the
 /// leader of an earlier Raft term, is not applied.</summary>
-internal static class ChangeApplication
+public static class ChangeApplication
 {
-    public static (ClusterState, ChangeResult) Apply(ClusterState state, Change change, ulong revision, ulong term)
+    /// <summary>Returns the state after <paramref name="change"/>, and the result of the change. The same state and
+    /// change give the same result on every server. The method never throws. If an operation cannot be applied, the
+    /// whole change is refused.</summary>
+    /// <param name="state">The state before the change.</param>
+    /// <param name="change">The change to apply.</param>
+    /// <param name="revision">The Raft index of the log entry. It must be higher than that of the last change.</param>
+    /// <param name="term">The Raft term of the log entry.</param>
+    public static (ClusterState State, ChangeResult Result) Apply(
+        this ClusterState state, Change change, ulong revision, ulong term)
     {
         var newest = Math.Max(state.Term, term);
         var missedMs = ClockChanges.MissedBy(change, state.Cluster);
@@ -46,6 +54,10 @@ internal static class ChangeApplication
                 ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
+        foreach (var id in draft.UpdatedServices)
+            DependencyRestart.Follow(draft, id);
+        foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))
+            IdentityChanges.Name(draft, volume);
         draft.Finish();
         return null;
     }

@@ -14,7 +14,8 @@ public static class HeldReplica
     /// <param name="nowMs">The leader's clock.</param>
     public static string? Explain(ClusterState state, Replica replica, long nowMs)
     {
-        if (!replica.IsLive() || state.Nodes.GetValueOrDefault(replica.NodeId) is not { } node || !LostReplicas.IsHeld(replica, node))
+        if (!replica.IsLive() || state.Nodes.GetValueOrDefault(replica.NodeId) is not { } node
+            || !NodeRules.IsHeld(replica, node))
             return null;
         if (!replica.Spec.IsFenced())
             return $"{node.Hostname} stopped answering together with other nodes, probably because the network failed, "

@@ -12,11 +12,6 @@ public static class LostReplicas
     private const long PatienceMs = 30_000;
     private const int ShareOfRound = 100;
 
-    /// <summary>Returns whether the replica's node is down, but the replica is not replaced yet because it may still
-    /// run.</summary>
-    public static bool IsHeld(Replica replica, Node node) =>
-        node.Status == NodeStatus.NodeDown && (replica.Spec.IsFenced() || node.CutOff);
-
     /// <summary>Returns replicas of services with a stable identity whose nodes were silent for too long. The nodes
     /// themselves must have killed them by now.</summary>
     /// <param name="state">The state of the cluster.</param>
@@ -41,7 +36,7 @@ public static class LostReplicas
         let silentMs = silenceOf(node.Id).Ms
         where silentMs >= patienceMs
         from replica in state.ReplicasOn(node.Id).All.Values
-        where replica.IsLive() && IsHeld(replica, node)
+        where replica.IsLive() && NodeRules.IsHeld(replica, node)
             && (!replica.Spec.IsFenced() || silentMs >= StableIdentity.GoneAfterMs(replica.Spec))
             && !LeaseExtensions.Outstanding(state, replica, node).Any()
         select replica;

@@ -1,6 +1,5 @@
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Images;
 
@@ -24,7 +23,7 @@ internal static class RegistryChanges
             _ => null,
         };
         return apply is null ? Refuse.Invalid("the change holds an operation of a kind that this server does not know")
-            : draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelRules.RegistryError)
+            : draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelErrors.RegistryError)
             : apply();
     }
 
@@ -33,9 +32,9 @@ internal static class RegistryChanges
         if (RegistryRules.Error(put) is { } error)
             return Refuse.Invalid(error);
         if (put.Manifest.Repository == FileBlobs.Repository && draft.Level < FormatLevel.Third)
-            return Refuse.Conflict(LevelRules.TooEarly("sending files"));
+            return Refuse.Conflict(LevelErrors.TooEarly("sending files"));
         if (put.Manifest.Repository == MadeImages.Repository && draft.Level < FormatLevel.Third)
-            return Refuse.Conflict(LevelRules.TooEarly("a spare copy of a built image"));
+            return Refuse.Conflict(LevelErrors.TooEarly("a spare copy of a built image"));
         if (draft.Node(put.NodeId) is null)
             return Refuse.NotFound($"node {put.NodeId}: there is no such node, so it cannot have an image");
         var repository = RepositoryOf(draft, put.Manifest.Repository);

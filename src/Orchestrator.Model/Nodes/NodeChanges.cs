@@ -64,7 +64,7 @@ internal static class NodeChanges
     public static Refusal? SetSurroundings(Draft draft, SetSurroundings set)
     {
         if (draft.Level < FormatLevel.Third)
-            return Refuse.Conflict(Validation.LevelRules.TooEarly("the surroundings of a node"));
+            return Refuse.Conflict(LevelErrors.TooEarly("the surroundings of a node"));
         if (draft.Node(set.NodeId)?.Clone() is not { } next)
             return Unknown(set.NodeId);
         next.Surroundings = set.Surroundings?.Clone();
@@ -75,7 +75,7 @@ internal static class NodeChanges
     public static Refusal? AnnounceStop(Draft draft, AnnounceStop announce)
     {
         if (draft.Level < FormatLevel.Fourth)
-            return Refuse.Conflict(Validation.LevelRules.TooEarly("the planned stop of a node"));
+            return Refuse.Conflict(LevelErrors.TooEarly("the planned stop of a node"));
         if (draft.Node(announce.NodeId)?.Clone() is not { } next)
             return Unknown(announce.NodeId);
         // The node has no process in the state if it has not registered since the cluster reached this level.

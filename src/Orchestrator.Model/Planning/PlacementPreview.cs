@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.State;

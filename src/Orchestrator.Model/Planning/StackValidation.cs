@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Standbys;

@@ -1,6 +1,5 @@
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.ProjectFiles;
 
@@ -94,7 +93,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     private string NotSent => $"{offer.Path} cannot be sent to the nodes: {offer.Problem}; to use the nodes' own path, "
         + "add `x-orc-send: false`";
 
-    private string TooEarly => LevelRules.TooEarly($"sending the edits in {offer.Path}");
+    private string TooEarly => LevelErrors.TooEarly($"sending the edits in {offer.Path}");
 
     internal static string BeganEmpty(string path) => $"{path} is data on the cluster, because it began empty; {Copy}";
 

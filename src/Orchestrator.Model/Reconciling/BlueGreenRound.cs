@@ -16,7 +16,7 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
 
     // The number of records of ended replicas that each version keeps in a slot, which is the numbered place of a
     // replica. It is half the usual number, because two versions share the slot.
-    private const int HistoryMax = ServiceRound.HistoryMax / 2;
+    private const int HistoryMax = Settlement.HistoryMax / 2;
 
     private readonly ServiceReplicas _all = round.State.ReplicasOf(service.Id);
     private readonly AskedSlots _asked = AskedSlots.Of(round.State, service);

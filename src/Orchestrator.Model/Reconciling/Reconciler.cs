@@ -1,3 +1,4 @@
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 

@@ -15,11 +15,9 @@ namespace Orchestrator.Model.Reconciling;
 /// <param name="isAnotherVersion">True if the service has another spec here than in the state.</param>
 /// <param name="historyMax">The number of ended replicas that stay in a slot.</param>
 internal sealed partial class ServiceRound(
-    Round round, Service service, ServiceReplicas replicas, bool isAnotherVersion = false, int historyMax = ServiceRound.HistoryMax)
+    Round round, Service service, ServiceReplicas replicas, bool isAnotherVersion = false,
+    int historyMax = Settlement.HistoryMax)
 {
-    /// <summary>The number of ended replicas that each slot keeps, so that users can examine them.</summary>
-    public const int HistoryMax = 2;
-
     private const long PlacingMs = 1000;
 
     private readonly AskedSlots _asked = AskedSlots.Of(round.State, service);

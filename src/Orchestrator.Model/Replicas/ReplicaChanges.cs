@@ -1,5 +1,4 @@
 using Orchestrator.Model.Networks;
-using Orchestrator.Model.Restoring;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -57,8 +56,6 @@ internal static class ReplicaChanges
         return null;
     }
 
-    /// <summary>Changes the desired state of a replica. A replica without a node ends at once, because no agent has to
-    /// stop it.</summary>
     public static Refusal? SetDesired(Draft draft, SetDesired set)
     {
         if (draft.Replica(set.ReplicaId) is not { } replica)
@@ -67,13 +64,7 @@ internal static class ReplicaChanges
             return null;
         if (set.Desired != DesiredState.DesiredShutdown)
             return Refuse.Invalid($"replica {replica.Id}: desired state went to shutdown and never goes back; create another replica");
-        var next = replica.Copy();
-        next.Desired = set.Desired;
-        if (set.Message.Length > 0)
-            (next.Message, next.Reason) = (set.Message, set.Reason);
-        if (!replica.IsPlaced() && replica.IsLive())
-            next.Observed = new Observed { State = ReplicaState.Shutdown, FinishedMs = draft.NowMs };
-        draft.Put(next);
+        draft.Stop(replica, set.Message, set.Reason);
         return null;
     }
 

@@ -1,4 +1,3 @@
-using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -23,8 +22,7 @@ internal static class AdoptedGenerations
             && user.Desired == DesiredState.DesiredRunning))
             IdentityChanges.Use(draft, held.Name, nodeId);
         foreach (var user in VolumeNames.Users(draft.ReplicasOn(nodeId), held.Name).Where(MustBePlacedAnew).ToList())
-            ReplicaChanges.SetDesired(
-                draft, new SetDesired { ReplicaId = user.Id, Desired = DesiredState.DesiredShutdown });
+            draft.Stop(user);
     }
 
     /// <summary>Returns whether a replica that a machine reports may go on with the files that it has there. It must

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -18,6 +19,16 @@ internal static class Adoption
     /// replaced by a rollout.
     /// </summary>
     private const ulong UnknownRevision = 0;
+
+    /// <summary>
+    /// Adds the unclaimed replicas of a stack to its services, after a user has applied the stack again.
+    /// </summary>
+    public static void Claim(Draft draft, string stack)
+    {
+        bool IsWanted(FoundReplica u) => u.Stack == stack && draft.Service(u.ServiceId) is { Removing: false };
+        foreach (var (node, held) in Unclaimed.Remove(draft, IsWanted))
+            Adopt(draft, node, held);
+    }
 
     public static Refusal? Apply(Draft draft, Operation operation)
     {

@@ -1,7 +1,7 @@
 using Orchestrator.Model.Autoscaling;
 using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
-using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Services;
@@ -37,7 +38,7 @@ internal static class StackChanges
         RemoveUnlisted(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
             return obstacle;
-        Unclaimed.Claim(draft, spec.Name);
+        Adoption.Claim(draft, spec.Name);
         PathFindings.Put(draft, put);
         return null;
     }
@@ -52,7 +53,7 @@ internal static class StackChanges
         foreach (var service in ServicesOf(draft, name))
             ServiceChanges.StartRemoval(draft, service);
         draft.RemoveStack(name);
-        StackHistories.Set(draft, name, null);
+        draft.Put(name, history: null);
         return null;
     }
 

@@ -26,13 +26,7 @@ internal static class StackHistories
                 applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, user));
             stack.Series?.HasApply = true;
         }
-        Set(draft, stack.Name, new() { Applies = { applies.TakeLast(AppliesMost) } });
-    }
-
-    public static void Set(Draft draft, string stack, StackHistory? history)
-    {
-        draft.Secrets.Follow(VersionsIn(draft.Histories.GetValueOrDefault(stack)), VersionsIn(history));
-        draft.Histories = history is null ? draft.Histories.Remove(stack) : draft.Histories.SetItem(stack, history);
+        draft.Put(stack.Name, new StackHistory { Applies = { applies.TakeLast(AppliesMost) } });
     }
 
     private static StackApply ApplyOf(Stack stack, int number, string user) => new()
@@ -40,7 +34,4 @@ internal static class StackHistories
         Stack = stack.Name, Number = number, Revision = stack.Revision, AtMs = stack.UpdatedMs, User = user,
         Spec = stack.Spec,
     };
-
-    private static IEnumerable<string> VersionsIn(StackHistory? history) =>
-        history?.Applies.SelectMany(apply => apply.Spec.Services).SelectMany(SecretUsers.VersionsIn) ?? [];
 }

@@ -1,6 +1,5 @@
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Standbys;
@@ -13,25 +12,13 @@ internal static class StandbyChanges
     public static Refusal? Apply(Draft draft, ChangeStandby change)
     {
         if (draft.Level < FormatLevel.Third)
-            return Refuse.Conflict(LevelRules.TooEarly("x-orc-standby"));
+            return Refuse.Conflict(LevelErrors.TooEarly("x-orc-standby"));
         if (draft.Level < FormatLevel.Fourth && (change.Compare is not null || change.TrimsExtenders))
-            return Refuse.Conflict(LevelRules.TooEarly("the comparison with a standby"));
+            return Refuse.Conflict(LevelErrors.TooEarly("the comparison with a standby"));
         if (change.Volumes.FirstOrDefault(seen => HasChanged(draft, seen, change)) is { } changed)
             return Refuse.Conflict($"volume {changed.Name}: it has changed meanwhile; try again");
         return change.Volumes.Select((seen, index) => Apply(draft, change, draft.Edit(seen.Name), index))
             .FirstOrDefault(refusal => refusal is not null);
-    }
-
-    /// <summary>Begins an epoch, so that no earlier copy of a standby is promoted.</summary>
-    public static void BeginEpoch(Draft draft, VolumeCopy copy)
-    {
-        var earlier = copy.Standby;
-        copy.Standby = new VolumeStandby { Epoch = draft.Revision, Arrival = copy.Arrival };
-        if (draft.Level < FormatLevel.Fourth)
-            return;
-        (copy.Standby.Policy, copy.Standby.NodeId) = (earlier?.Policy, earlier?.NodeId ?? "");
-        copy.Standby.Extenders.AddRange(earlier?.Extenders ?? []);
-        copy.Standby.Comparison = new StandbyComparison { Process = draft.Node(copy.NodeId)?.Process ?? "" };
     }
 
     /// <summary>Forgets that a node may extend leases, because a user has said that its machine is off. No answer to a
@@ -97,7 +84,7 @@ internal static class StandbyChanges
     private static void Assign(Draft draft, VolumeCopy copy, VolumeStandby assign)
     {
         if (copy.Standby is null || copy.Standby.Arrival != copy.Arrival)
-            BeginEpoch(draft, copy);
+            IdentityChanges.BeginEpoch(draft, copy);
         (copy.Standby!.Policy, copy.Standby.NodeId, copy.Standby.Moves) = (assign.Policy, assign.NodeId, assign.Moves);
         if (draft.Level < FormatLevel.Fourth)
             return;

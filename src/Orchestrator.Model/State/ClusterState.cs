@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using Orchestrator.Model.Changes;
 
 namespace Orchestrator.Model.State;
 
@@ -98,15 +97,6 @@ public sealed class ClusterState
 
     /// <summary>The replicas on a node, including ended ones, and the resources that the live ones reserve.</summary>
     public NodeReplicas ReplicasOn(string nodeId) => ByNode.GetValueOrDefault(nodeId, NodeReplicas.None);
-
-    /// <summary>Returns the state after <paramref name="change"/>, and the result of the change. The same state and
-    /// change give the same result on every server. The method never throws. If an operation cannot be applied, the
-    /// whole change is refused.</summary>
-    /// <param name="change">The change to apply.</param>
-    /// <param name="revision">The Raft index of the log entry. It must be higher than that of the last change.</param>
-    /// <param name="term">The Raft term of the log entry.</param>
-    public (ClusterState State, ChangeResult Result) Apply(Change change, ulong revision, ulong term) =>
-        ChangeApplication.Apply(this, change, revision, term);
 
     /// <summary>
     /// Checks the invariants of the whole state, for example of a backup. After normal changes, only the changed

@@ -1,8 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Model.Restoring;
-using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.State;
 
@@ -58,7 +55,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
 
     public AuditTrail Audit { get; set; } = from.Audit;
 
-    public ImmutableSortedDictionary<string, StackHistory> Histories { get; set; } = from.Histories;
+    public ImmutableSortedDictionary<string, StackHistory> Histories { get; private set; } = from.Histories;
 
     public ImmutableSortedDictionary<string, string> KeptHostnames { get; set; } = from.KeptHostnames;
 
@@ -71,6 +68,11 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     public IEnumerable<Node> Nodes => _nodes.Values;
 
     public IEnumerable<Volume> Volumes => _volumes.Values;
+
+    /// <summary>The ids of the services whose rollout this change has completed.</summary>
+    public IEnumerable<string> UpdatedServices => _updated;
+
+    public IEnumerable<Volume> EditedVolumes => _volumesMade.Values;
 
     public Stack? Stack(string name) => _stacks.GetValueOrDefault(name);
 
@@ -118,6 +120,15 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         Secrets.Release(Stack(name));
         _stacks.Remove(name);
         _sweepsNetworks = true;
+    }
+
+    /// <summary>Replaces the list of a stack's applies. Null removes it.</summary>
+    public void Put(string stack, StackHistory? history)
+    {
+        static IEnumerable<string> VersionsIn(StackHistory? history) =>
+            history?.Applies.SelectMany(apply => apply.Spec.Services).SelectMany(SecretUsers.VersionsIn) ?? [];
+        Secrets.Follow(VersionsIn(Histories.GetValueOrDefault(stack)), VersionsIn(history));
+        Histories = history is null ? Histories.Remove(stack) : Histories.SetItem(stack, history);
     }
 
     public void Put(Service service)
@@ -213,6 +224,21 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         _slotsToSettle.Add((replica.ServiceId, replica.Slot));
     }
 
+    /// <summary>Tells a replica to stop. A replica without a node ends at once, because no agent has to stop it.
+    /// </summary>
+    public void Stop(Replica replica, string message = "", ReplicaReason reason = ReplicaReason.None)
+    {
+        if (replica.Desired == DesiredState.DesiredShutdown)
+            return;
+        var next = replica.Copy();
+        next.Desired = DesiredState.DesiredShutdown;
+        if (message.Length > 0)
+            (next.Message, next.Reason) = (message, reason);
+        if (!replica.IsPlaced() && replica.IsLive())
+            next.Observed = new Observed { State = ReplicaState.Shutdown, FinishedMs = nowMs };
+        Put(next);
+    }
+
     public void Remove(Replica replica)
     {
         Secrets.Follow(Replica(replica.Id), null);
@@ -226,8 +252,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         _slotsToSettle.Add((replica.ServiceId, replica.Slot));
     }
 
-    /// <summary>Notes that the rollout of the service is complete, so that <see cref="Finish"/> can restart the
-    /// services that depend on it.</summary>
+    /// <summary>Notes that the rollout of the service is complete, so that the services that depend on it can be
+    /// restarted.</summary>
     public void NoteUpdated(Service service) => _updated.Add(service.Id);
 
     /// <summary>Makes <see cref="Finish"/> remove networks that nothing uses any more.</summary>
@@ -237,11 +263,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     /// called after all operations.</summary>
     public void Finish()
     {
-        foreach (var id in _updated)
-            DependencyRestart.Follow(this, id);
         SweepNetworks();
-        foreach (var volume in _volumesMade.Values.Where(_ => Level >= FormatLevel.Fourth))
-            IdentityChanges.Name(this, volume);
         _volumes.RemoveRange(_volumesMade.Values.Where(v => v.Copies.Count == 0).Select(v => v.Name));
         Secrets.Sweep(IsListed);
         foreach (var (serviceId, slot) in _slotsToSettle)
@@ -365,6 +387,6 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     // Returns whether a service of any stack uses the network. Services with a virtual IP there are checked first,
     // because a search through all replicas takes longer.
     private bool IsUsed(string network) =>
-        _services.Values.Any(s => s.VirtualIps.ContainsKey(network)) || Unclaimed.Uses(_nodes.Values, network)
+        _services.Values.Any(s => s.VirtualIps.ContainsKey(network)) || NetworkUsers.HasUnclaimed(_nodes.Values, network)
         || _services.Values.Any(s => NetworkUsers.IsOn(s, ReplicasOf(s.Id), network));
 }

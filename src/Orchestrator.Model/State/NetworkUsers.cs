@@ -12,6 +12,9 @@ public static class NetworkUsers
 
     internal static bool IsOn(Replica replica, string network) => NetworkNames.IdsOf(replica.Stack, replica.Spec).Contains(network);
 
+    internal static bool HasUnclaimed(IEnumerable<Node> nodes, string network) =>
+        nodes.Any(n => n.Unclaimed.Any(u => NetworkNames.IdsOf(u.Stack, u.Spec).Contains(network)));
+
     // Returns whether a run of a job is going to use the network. Only its spec shows this, because a run has no
     // virtual IP, and its replicas may not exist yet.
     private static bool IsToRunOn(Service service, string network) =>

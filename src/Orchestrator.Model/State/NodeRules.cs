@@ -1,4 +1,3 @@
-using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.State;
@@ -7,10 +6,15 @@ namespace Orchestrator.Model.State;
 internal static class NodeRules
 {
     /// <summary>Returns whether the replica must be replaced now, because its node is down or was removed. Some
-    /// replicas may still run on a node that is down (<see cref="LostReplicas.IsHeld"/>). They are not replaced yet,
+    /// replicas may still run on a node that is down (<see cref="IsHeld"/>). They are not replaced yet,
     /// because they could then run twice.</summary>
     public static bool IsLost(Replica replica, Node? node) =>
-        replica.IsPlaced() && (node is null || (node.Status == NodeStatus.NodeDown && !LostReplicas.IsHeld(replica, node)));
+        replica.IsPlaced() && (node is null || (node.Status == NodeStatus.NodeDown && !IsHeld(replica, node)));
+
+    /// <summary>Returns whether the replica's node is down, but the replica is not replaced yet because it may still
+    /// run.</summary>
+    public static bool IsHeld(Replica replica, Node node) =>
+        node.Status == NodeStatus.NodeDown && (replica.Spec.IsFenced() || node.CutOff);
 
     /// <summary>Returns whether the replica must leave its node, because the node is drained or the service's
     /// constraints do not allow it.</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Model.Reconciling;
-
 namespace Orchestrator.Model.State;
 
 /// <summary>Decides whether the reconciler, which starts and stops replicas, has nothing to do for a slot, such as
@@ -7,9 +5,13 @@ namespace Orchestrator.Model.State;
 /// old record to remove.</summary>
 internal static class Settlement
 {
+    /// <summary>The number of ended replicas that each slot keeps, so that users can examine them.</summary>
+    public const int HistoryMax = 2;
+
     public static bool IsSettled(SlotReplicas slot, int number, Service? service, Func<string, Node?> node, Cluster? cluster)
     {
-        if (service is null || service.Removing || IsBeyond(service, number) || slot.All.Length > ServiceRound.HistoryMax + 1)
+        if (service is null || service.Removing || IsBeyond(service, number)
+            || slot.All.Length > HistoryMax + 1)
             return false;
         var live = 0;
         foreach (var replica in slot.All)

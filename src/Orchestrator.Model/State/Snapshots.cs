@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Model.State;
 
@@ -56,7 +55,7 @@ internal static class Snapshots
         foreach (var replica in snapshot.Replicas)
             draft.Load(WithSpec(replica, draft));
         foreach (var history in snapshot.Histories)
-            StackHistories.Set(draft, history.Applies[0].Stack, history);
+            draft.Put(history.Applies[0].Stack, history);
         draft.Finish();
         return draft.ToState(state.Answered);
     }

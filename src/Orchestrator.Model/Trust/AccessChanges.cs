@@ -1,5 +1,4 @@
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Trust;
 
@@ -15,7 +14,7 @@ internal static class AccessChanges
     private const int RevisionBits = 22;
 
     public static Refusal? Apply(Draft draft, ChangeAccess change) =>
-        draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelRules.AccessError)
+        draft.Level < FormatLevel.Second ? Refuse.Conflict(LevelErrors.AccessError)
         : AccessRules.Error(change) is { } error ? Refuse.Invalid(error)
         : change.KindCase switch
         {

@@ -1,6 +1,7 @@
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Templating;
+using static Orchestrator.Model.LevelErrors;
 
 namespace Orchestrator.Model.Validation;
 
@@ -9,20 +10,6 @@ namespace Orchestrator.Model.Validation;
 /// first.</summary>
 public static class LevelRules
 {
-    /// <summary>
-    /// The error if the cluster's registry is used while a server may still run the first release, which does not know
-    /// the registry.
-    /// </summary>
-    public const string RegistryError = "the cluster's registry cannot be used yet, because a server of the cluster "
-        + "runs an earlier release; 'orc cluster info' names it";
-
-    /// <summary>
-    /// The error for changes of join tokens and certificates while a server may still run the first release. That
-    /// server would go on accepting revoked ones.
-    /// </summary>
-    public const string AccessError = "join tokens, contexts and certificates cannot be changed yet, because a server "
-        + "of the cluster runs an earlier release; upgrade all servers first ('orc cluster info' names the old ones)";
-
     /// <summary>Returns the reason why the cluster's settings cannot be changed in this way yet, or null if they
     /// can.</summary>
     public static string? Error(UpdateCluster update, int level) =>
@@ -48,10 +35,6 @@ public static class LevelRules
     public static IEnumerable<string> Errors(StackSpec spec, int level) =>
         (level < FormatLevel.Second ? Parts(spec) : []).Concat(level < FormatLevel.Third ? ThirdParts(spec) : [])
             .Distinct(StringComparer.Ordinal).Select(TooEarly);
-
-    public static string TooEarly(string feature) =>
-        $"{feature} cannot be used yet, because a server of the cluster runs an earlier release; "
-        + "'orc cluster info' names it";
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>
         spec.Services.SelectMany(service => ThirdParts(service).Select(part => $"service {service.Name}: {part}"));

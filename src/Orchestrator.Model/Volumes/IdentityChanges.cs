@@ -1,7 +1,4 @@
-using Orchestrator.Model.Replicas;
-using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Volumes;
 
@@ -39,6 +36,18 @@ internal static class IdentityChanges
             ? DataIdentities.Next(OriginOf(draft, copy), known) : null;
     }
 
+    /// <summary>Begins an epoch, so that no earlier copy of a standby is promoted.</summary>
+    public static void BeginEpoch(Draft draft, VolumeCopy copy)
+    {
+        var earlier = copy.Standby;
+        copy.Standby = new VolumeStandby { Epoch = draft.Revision, Arrival = copy.Arrival };
+        if (draft.Level < FormatLevel.Fourth)
+            return;
+        (copy.Standby.Policy, copy.Standby.NodeId) = (earlier?.Policy, earlier?.NodeId ?? "");
+        copy.Standby.Extenders.AddRange(earlier?.Extenders ?? []);
+        copy.Standby.Comparison = new StandbyComparison { Process = draft.Node(copy.NodeId)?.Process ?? "" };
+    }
+
     /// <summary>Notes that a replica uses the copy in a restored cluster. A node that returns later may have a newer
     /// generation, which must not replace these writes unasked. So they get a generation of their own.</summary>
     public static void Use(Draft draft, string name, string nodeId)
@@ -63,14 +72,13 @@ internal static class IdentityChanges
     public static void StopUsers(Draft draft, string name, string nodeId)
     {
         foreach (var user in VolumeNames.Users(draft.ReplicasOn(nodeId), name).ToList())
-            ReplicaChanges.SetDesired(
-                draft, new SetDesired { ReplicaId = user.Id, Desired = DesiredState.DesiredShutdown });
+            draft.Stop(user);
     }
 
     public static Refusal? Keep(Draft draft, KeepVolume keep)
     {
         if (draft.Level < FormatLevel.Fourth)
-            return Refuse.Conflict(LevelRules.TooEarly("orc volume keep"));
+            return Refuse.Conflict(LevelErrors.TooEarly("orc volume keep"));
         if (draft.Volume(keep.Name)?.On(keep.NodeId) is null)
             return Refuse.NotFound($"volume {keep.Name}: its nodes have changed meanwhile; try again");
         var volume = draft.Edit(keep.Name);
@@ -86,7 +94,7 @@ internal static class IdentityChanges
         chosen.Arrival = keep.Arrival;
         // The standby's copy may be newer than the chosen files, and must never be promoted for them.
         if (chosen.Standby is not null)
-            StandbyChanges.BeginEpoch(draft, chosen);
+            BeginEpoch(draft, chosen);
         return null;
     }
 

@@ -1,5 +1,4 @@
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Volumes;
 
@@ -26,7 +25,7 @@ public static class InheritedVolumes
     internal static Refusal? Apply(Draft draft, InheritVolume inherit)
     {
         if (draft.Level < FormatLevel.Third)
-            return Refuse.Conflict(LevelRules.TooEarly("a volume of a machine that has joined anew"));
+            return Refuse.Conflict(LevelErrors.TooEarly("a volume of a machine that has joined anew"));
         if (draft.Volume(inherit.Name) is not { } known || draft.Node(inherit.NodeId) is null
             || known.On(inherit.FromNodeId) is not { LeftBehind: false, Held: "" } || !MayInherit(known, inherit.NodeId)
             || inherit.FromNodeId == inherit.NodeId || draft.Node(inherit.FromNodeId)?.Status == NodeStatus.NodeReady)

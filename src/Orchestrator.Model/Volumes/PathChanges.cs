@@ -1,6 +1,5 @@
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Volumes;
 
@@ -23,7 +22,7 @@ internal static class PathChanges
     public static Refusal? SetKind(Draft draft, SetPathKind set)
     {
         if (draft.Level < FormatLevel.Third)
-            return Refuse.Conflict(LevelRules.TooEarly("the kind of a path"));
+            return Refuse.Conflict(LevelErrors.TooEarly("the kind of a path"));
         if (draft.Volume(set.Name)?.On(set.NodeId)?.WouldChange(set.Kind) == true && DataPaths.IsPath(set.Name))
             draft.Edit(set.Name).On(set.NodeId)!.Kind = set.Kind;
         return null;

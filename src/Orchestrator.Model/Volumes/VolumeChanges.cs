@@ -1,4 +1,3 @@
-using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -91,7 +90,7 @@ internal static class VolumeChanges
         draft.Edit(hold.Name).On(hold.NodeId)!.Held = hold.Reason;
         // A sidecar can follow its volume only if the service that it joins follows, too.
         foreach (var user in SidecarLinks.WithOwners(users, draft.ReplicasOn(hold.NodeId).All.Values))
-            ReplicaChanges.SetDesired(draft, new SetDesired { ReplicaId = user.Id, Desired = DesiredState.DesiredShutdown });
+            draft.Stop(user);
         return null;
     }
 

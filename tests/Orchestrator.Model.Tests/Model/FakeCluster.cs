@@ -1,6 +1,7 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Reconciling;

@@ -21,12 +21,12 @@ internal sealed class EarlierRelease
         var context = new AssemblyLoadContext("earlier release");
         // Both releases must use the same protobuf library, which the default context has.
         var model = context.LoadFromAssemblyPath(Path.GetFullPath(modelPath));
-        var state = model.GetType(typeof(ClusterState).FullName!)!;
+        var state = model.GetType("Orchestrator.Model.ClusterState")!;
         var change = model.GetType(typeof(Change).FullName!)!;
         _empty = state.GetProperty(nameof(ClusterState.Empty))!.GetValue(null)!;
         _parser = change.GetProperty(nameof(Change.Parser))!.GetValue(null)!;
         _parse = _parser.GetType().GetMethod(nameof(MessageParser.ParseFrom), [typeof(byte[])])!;
-        _apply = state.GetMethod(nameof(ClusterState.Apply))!;
+        _apply = state.GetMethod("Apply")!;
         _digest = state.GetMethod(nameof(ClusterState.Digest))!;
     }
 

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;

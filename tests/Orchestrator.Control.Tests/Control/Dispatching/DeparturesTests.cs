@@ -1,5 +1,6 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;

@@ -2,6 +2,7 @@ using CsCheck;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model;
 using Xunit;

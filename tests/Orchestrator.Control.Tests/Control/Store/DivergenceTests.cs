@@ -1,5 +1,6 @@
 using Orchestrator.Backups;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Model.Changes;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

@@ -4,6 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Orchestrator.Backups;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Xunit;
 

@@ -2,6 +2,7 @@ using CsCheck;
 using Orchestrator.Backups;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Xunit;
 

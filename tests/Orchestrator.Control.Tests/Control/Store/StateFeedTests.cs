@@ -1,6 +1,7 @@
 using CsCheck;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Xunit;
 

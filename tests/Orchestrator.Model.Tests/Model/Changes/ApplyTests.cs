@@ -1,5 +1,6 @@
 using Google.Protobuf.Reflection;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Xunit;
 

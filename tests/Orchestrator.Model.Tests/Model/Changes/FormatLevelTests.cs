@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 using Xunit;

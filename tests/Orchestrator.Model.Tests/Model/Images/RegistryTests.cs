@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
 using Xunit;

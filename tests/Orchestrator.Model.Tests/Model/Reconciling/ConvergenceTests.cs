@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using CsCheck;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.State;
 using Xunit;

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
 using Xunit;
 

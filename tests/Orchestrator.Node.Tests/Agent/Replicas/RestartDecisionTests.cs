@@ -1,6 +1,7 @@
 using Orchestrator.Local;
 using Orchestrator.Model;
 using Xunit;
+using RestartDecision = Orchestrator.Local.RestartDecision;
 
 namespace Orchestrator.Tests.Agent.Replicas;
 

@@ -1,7 +1,6 @@
-using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
-namespace Orchestrator.Model.Restoring;
+namespace Orchestrator.Model.Replicas;
 
 /// <summary>
 /// Manages replicas that run on a node, but whose service is missing in the backup from which the cluster was restored.
@@ -16,16 +15,6 @@ internal static class Unclaimed
         var next = node.Clone();
         next.Unclaimed.Add(held.Clone());
         draft.Put(next);
-    }
-
-    /// <summary>
-    /// Adds the unclaimed replicas of a stack to its services, after a user has applied the stack again.
-    /// </summary>
-    public static void Claim(Draft draft, string stack)
-    {
-        bool IsWanted(FoundReplica u) => u.Stack == stack && draft.Service(u.ServiceId) is { Removing: false };
-        foreach (var (node, held) in Remove(draft, IsWanted))
-            Adoption.Adopt(draft, node, held);
     }
 
     /// <summary>Removes the unclaimed replicas of a service, so that their agents stop them.</summary>
@@ -45,10 +34,7 @@ internal static class Unclaimed
             Remove(draft, u => u.ReplicaId == report.ReplicaId);
     }
 
-    public static bool Uses(IEnumerable<Node> nodes, string network) =>
-        nodes.Any(n => n.Unclaimed.Any(u => NetworkNames.IdsOf(u.Stack, u.Spec).Contains(network)));
-
-    private static List<(Node Node, FoundReplica Held)> Remove(Draft draft, Func<FoundReplica, bool> isMeant)
+    public static List<(Node Node, FoundReplica Held)> Remove(Draft draft, Func<FoundReplica, bool> isMeant)
     {
         var removed = new List<(Node, FoundReplica)>();
         foreach (var node in draft.Nodes.Where(n => n.Unclaimed.Any(isMeant)).ToList())
