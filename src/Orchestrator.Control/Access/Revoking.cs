@@ -5,7 +5,6 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Access;
 

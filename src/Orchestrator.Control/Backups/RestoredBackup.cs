@@ -1,5 +1,3 @@
-using Orchestrator.Control.Membership;
-
 namespace Orchestrator.Control.Backups;
 
 /// <summary>

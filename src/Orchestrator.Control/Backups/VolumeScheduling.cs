@@ -42,8 +42,8 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
             return await PutAsync(new() { Volume = ended.Volume, Node = ended.Node }, caller, cancellation);
         }
         var schedule = Complete(store.State, request);
-        using var reservation = work.VolumeBackups.Reserve(schedule);
-        var reports = await work.VolumeBackups.MakeAsync(schedule, isFirst: true, cancellation);
+        using var reservation = work.Get<VolumeBackupLoop>().Reserve(schedule);
+        var reports = await work.Get<VolumeBackupLoop>().MakeAsync(schedule, isFirst: true, cancellation);
         (schedule.Record.Done, schedule.Record.Failed) = (reports[0], reports.ElementAtOrDefault(1));
         return schedule.Record.Done.Error is { Length: > 0 } error
             ? throw Refusals.Precondition($"the backups were not scheduled, because the first one failed: {error}")
@@ -55,8 +55,8 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
         var schedule = Find(store.State, name.Volume, name.Node);
-        using var reservation = work.VolumeBackups.Reserve(schedule);
-        var report = await work.VolumeBackups.MakeAndRecordAsync(schedule, cancellation);
+        using var reservation = work.Get<VolumeBackupLoop>().Reserve(schedule);
+        var report = await work.Get<VolumeBackupLoop>().MakeAndRecordAsync(schedule, cancellation);
         return report.Error.Length > 0
             ? throw Refusals.Precondition(
                 $"the backup of volume {schedule.Volume} {(report.Bytes > 0 ? "was stored, but" : "failed:")} "

@@ -7,7 +7,7 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Control.Calls;
 
 /// <summary>Connects gRPC methods to their handlers. Unlike a generated base class, it lets several subjects share one
-/// service. Each handler gets its caller.</summary>
+/// service. A handler gets its caller, or the whole call if it needs headers or the connection.</summary>
 internal sealed class MethodBinder(ReplicatedStore store) : IServiceMethodProvider<MethodBinder>
 {
     public const string Package = "orchestrator.v1";
@@ -17,9 +17,7 @@ internal sealed class MethodBinder(ReplicatedStore store) : IServiceMethodProvid
     /// <param name="name">Such as "Api/ApplyStack".</param>
     public void Unary<TIn, TOut>(string name, Func<TIn, Caller, CancellationToken, Task<TOut>> handle)
         where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
-        _methods.Add(all => all.AddUnaryMethod(
-            Describe<TIn, TOut>(MethodType.Unary, name), [],
-            (_, request, call) => handle(request, Caller.Of(call), call.CancellationToken)));
+        Unary<TIn, TOut>(name, (request, call) => handle(request, Caller.Of(call), call.CancellationToken));
 
     /// <summary>Adds a method that answers from the caller's part of the state.</summary>
     public void Read<TIn, TOut>(string name, Func<ClusterState, TIn, TOut> answer)
@@ -29,16 +27,37 @@ internal sealed class MethodBinder(ReplicatedStore store) : IServiceMethodProvid
     public void Stream<TIn, TOut>(
         string name, Func<TIn, IServerStreamWriter<TOut>, Caller, CancellationToken, Task> handle)
         where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
-        _methods.Add(all => all.AddServerStreamingMethod(
-            Describe<TIn, TOut>(MethodType.ServerStreaming, name), [],
-            (_, request, answers, call) => handle(request, answers, Caller.Of(call), call.CancellationToken)));
+        Stream<TIn, TOut>(
+            name, (request, answers, call) => handle(request, answers, Caller.Of(call), call.CancellationToken));
 
     public void Duplex<TIn, TOut>(
         string name, Func<IAsyncStreamReader<TIn>, IServerStreamWriter<TOut>, Caller, CancellationToken, Task> handle)
         where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        Duplex<TIn, TOut>(
+            name, (requests, answers, call) => handle(requests, answers, Caller.Of(call), call.CancellationToken));
+
+    public void Unary<TIn, TOut>(string name, Func<TIn, ServerCallContext, Task<TOut>> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        _methods.Add(all => all.AddUnaryMethod(
+            Describe<TIn, TOut>(MethodType.Unary, name), [], (_, request, call) => handle(request, call)));
+
+    public void Stream<TIn, TOut>(string name, Func<TIn, IServerStreamWriter<TOut>, ServerCallContext, Task> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        _methods.Add(all => all.AddServerStreamingMethod(
+            Describe<TIn, TOut>(MethodType.ServerStreaming, name), [],
+            (_, request, answers, call) => handle(request, answers, call)));
+
+    public void Upload<TIn, TOut>(string name, Func<IAsyncStreamReader<TIn>, ServerCallContext, Task<TOut>> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
+        _methods.Add(all => all.AddClientStreamingMethod(
+            Describe<TIn, TOut>(MethodType.ClientStreaming, name), [], (_, requests, call) => handle(requests, call)));
+
+    public void Duplex<TIn, TOut>(
+        string name, Func<IAsyncStreamReader<TIn>, IServerStreamWriter<TOut>, ServerCallContext, Task> handle)
+        where TIn : class, IMessage<TIn>, new() where TOut : class, IMessage<TOut>, new() =>
         _methods.Add(all => all.AddDuplexStreamingMethod(
             Describe<TIn, TOut>(MethodType.DuplexStreaming, name), [],
-            (_, requests, answers, call) => handle(requests, answers, Caller.Of(call), call.CancellationToken)));
+            (_, requests, answers, call) => handle(requests, answers, call)));
 
     public void OnServiceMethodDiscovery(ServiceMethodProviderContext<MethodBinder> context) =>
         _methods.ForEach(add => add(context));

@@ -7,7 +7,6 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Calls;
 

@@ -1,6 +1,8 @@
 using Grpc.Core;
+using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Routes;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
@@ -33,8 +35,11 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state), .. WorkloadChecks.Of(state, NowMs),
         .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
         .. DataFindings.Of(state), .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
-        .. work.Certificates.List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
+        .. work.Get<CertificateOrders>().List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
     ];
+
+    public void Bind(MethodBinder api) =>
+        api.Unary<ExamineRequest, ExamineResponse>("Api/Examine", (_, _, stop) => RunAsync(stop));
 
     public async Task<ExamineResponse> RunAsync(CancellationToken cancellation)
     {

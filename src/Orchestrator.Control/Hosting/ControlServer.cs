@@ -12,10 +12,12 @@ using Orchestrator.Control.Images;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Metrics;
+using Orchestrator.Control.Networks;
 using Orchestrator.Control.Nodes;
-using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Control.Replicas;
 using Orchestrator.Control.Roles;
+using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Stacks;
 using Orchestrator.Control.Store;
@@ -40,6 +42,12 @@ namespace Orchestrator.Control.Hosting;
 /// </summary>
 public sealed class ControlServer : IAsyncDisposable
 {
+    private static readonly Action<LeaderWork>[] s_leading =
+    [
+        ReplicaMethods.Lead, NodeMethods.Lead, StackMethods.Lead, ImageMethods.Lead, BackupMethods.Lead,
+        RouteMethods.Lead, VolumeMethods.Lead,
+    ];
+
     private readonly ServerDirectory _directory;
     private readonly ServerSettings _settings;
     private readonly Identity _identity;
@@ -73,7 +81,9 @@ public sealed class ControlServer : IAsyncDisposable
         var time = TimeProvider.System;
         _proposals = new Proposals(store, time, metrics, loggers.CreateLogger("changes"));
         DataKey Key() => directory.DataKey.For(store.State.Cluster);
-        _leader = new Leader(store, _proposals, options.Heartbeat, time, metrics, () => directory.DataKey.Find(store.State.Cluster), loggers);
+        DataKey? FindKey() => directory.DataKey.Find(store.State.Cluster);
+        _leader = new Leader(
+            new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers), s_leading);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
         _upkeep = new Upkeep(directory, settings, identity, store, time, _logger);
         var calls = new OpenCalls(time);
@@ -91,7 +101,7 @@ public sealed class ControlServer : IAsyncDisposable
         _registry = new RegistryClient(registries);
         StateMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Count ?? 0);
         StandbyMetrics.AddTo(metrics, store, () => _leader.Current?.Sessions.Standbys());
-        CertificateMetrics.AddTo(metrics, () => _leader.Current?.Certificates.List(store.State) ?? []);
+        CertificateMetrics.AddTo(metrics, () => RouteMethods.List(Parts));
         _metrics = options.Metrics is { } address ? metrics.ServerOn(address) : null;
         var images = new ImageResolver(_registry) { Nodes = () => _leader.Current?.Sessions.Images.Nodes };
         _upgrade = UpgradeOf(options, store, identity);
@@ -102,31 +112,21 @@ public sealed class ControlServer : IAsyncDisposable
         var levels = new ServerLevels(identity, Level);
         var info = new ClusterInfo(store, _proposals, levels, identity);
         _levelUpkeep = new LevelUpkeep(_servers, levels, store, _proposals, _logger);
-        var relay = new NodeRelay(store, _leader);
         _audit = new AuditWriter(store, _proposals, identity, time, loggers.CreateLogger("audit"));
         var authorization =
-            new Control.Hosting.Authorization(identity, refusals, revocations, calls, _admission) { Audit = _audit };
+            new Authorization(identity, refusals, revocations, calls, _admission) { Audit = _audit };
         var loginCheck = new LoginCheck(store, calls, _audit, time);
         _web = new(store, settings.Member(Id), WebSettingsOf(authorization), Key, options.RunWeb, _logger);
         _monitoring = new(Parts, directory.Root, metrics, loggers.CreateLogger("monitoring"));
-        var api = BindMethods(images, relay, registries, info, look);
+        var api = BindMethods(images, registries, logins, look);
+        new JoiningEndpoint(store, _proposals, time, refusals, _logger).Bind(api);
+        new MembershipEndpoint(store, _proposals, _servers, directory.DataKey, look, info, time)
+        {
+            Audit = _audit, Web = _web,
+        }.Bind(api);
         _api = ApiHost.Build(
-            new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store,
-            authorization, refusals, loggers, [api, loginCheck, new CallGuard(store, loginCheck, _audit),
-            new AccessEndpoint(store, _proposals, _servers, identity, time),
-            new DispatcherEndpoint(
-                _leader, new ReplicaSecrets(store, Key), logins,
-                new UnlockedServers(directory.DataKey, identity, store)),
-            new JoiningEndpoint(store, _proposals, time, refusals, _logger),
-            new RegistryEndpoint(store, _proposals, time),
-            new MembershipEndpoint(store, _proposals, _servers, directory.DataKey, look, info, time)
-            {
-                Audit = _audit, Web = _web,
-            },
-            new SharingEndpoint(_leader), new ReleasesEndpoint(_upgrade),
-            new UpgradesEndpoint(_upgrade, new MachineCalls(store, _leader, _upgrade, identity)),
-            new UploadsEndpoint(relay, _proposals, Key, new CopyWait(store, time).WaitAsync),
-            .. RelayedServices.Create(relay, _leader)]);
+            new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store, authorization,
+            refusals, loggers, new ApiHandlers(api, loginCheck, new CallGuard(store, loginCheck, _audit)));
     }
 
     public string Id => _identity.Current.Id;
@@ -259,20 +259,29 @@ public sealed class ControlServer : IAsyncDisposable
     private ServerParts Parts => new(_store, _proposals, _leader, _directory.DataKey, _identity, TimeProvider.System);
 
     private MethodBinder BindMethods(
-        ImageResolver images, NodeRelay relay, RegistryOptions registries, ClusterInfo info, ServerLook look)
+        ImageResolver images, RegistryOptions registries, RegistryLogins logins, ServerLook look)
     {
-        var (api, parts) = (new MethodBinder(_store), Parts);
-        var examination = new Examination(_store, _leader, look, _identity) { FindMonitored = _monitoring.Find };
-        _monitoring.Bind(api);
-        StackMethods.Bind(api, parts, images, relay);
-        VolumeMethods.Bind(api, parts);
+        var (api, parts, relay) = (new MethodBinder(_store), Parts, new NodeRelay(_store, _leader));
+        AccessMethods.Bind(api, parts, _servers);
+        BackupMethods.Bind(api, parts);
+        ImageMethods.Bind(api, parts);
+        NetworkMethods.Bind(api, parts);
+        NodeMethods.Bind(api, parts, logins);
+        RelayMethods.Bind(api, parts, relay);
+        ReplicaMethods.Bind(api, parts);
+        RouteMethods.Bind(api, parts);
         SecretMethods.Bind(api, parts, registries);
-        ClusterMethods.Bind(api, parts, info, examination);
+        StackMethods.Bind(api, parts, images, relay);
+        UpgradeMethods.Bind(api, parts, _upgrade);
         UserMethods.Bind(api, parts, _audit);
+        VolumeMethods.Bind(api, parts);
+        WebSwitchMethods.Bind(api, parts);
+        new Examination(_store, _leader, look, _identity) { FindMonitored = _monitoring.Find }.Bind(api);
+        _monitoring.Bind(api);
         return api;
     }
 
-    private WebSettings WebSettingsOf(Control.Hosting.Authorization authorization)
+    private WebSettings WebSettingsOf(Authorization authorization)
     {
         var own = _settings.Listen is "0.0.0.0" or "::" ? IPAddress.Loopback : IPAddress.Parse(_settings.Listen);
         var server = new IPEndPoint(own, _settings.ApiPort);

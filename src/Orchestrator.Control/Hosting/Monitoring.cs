@@ -10,7 +10,6 @@ using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
-using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Hosting;
 
@@ -96,23 +95,12 @@ internal sealed class Monitoring : IAsyncDisposable
         ];
     }
 
-    private void Bind(MethodBinder api, AlertSettings settings)
+    private static void Bind(MethodBinder api, AlertSettings settings)
     {
         api.Unary<Nothing, AlertBook>("Alerting/ListAlerts", settings.ListAsync);
         api.Unary<SetChannelRequest, Nothing>("Alerting/SetChannel", settings.SetChannelAsync);
         api.Unary<ChannelName, Nothing>("Alerting/RemoveChannel", settings.RemoveChannelAsync);
         api.Unary<ChannelName, Nothing>("Alerting/TestChannel", settings.TestChannelAsync);
         api.Unary<SetSilenceRequest, AlertSilence>("Alerting/SetSilence", settings.SilenceAsync);
-        api.Read<Nothing, ListCertificatesResponse>(
-            "Alerting/ListCertificates", (seen, _) => new() { Certificates = { CertificatesOf(seen) } });
     }
-
-    private IEnumerable<CertificateStatus> CertificatesOf(ClusterState seen) =>
-        from found in _parts.Leader.Current?.Certificates.List(_parts.Store.State) ?? []
-        where seen.Services.ContainsKey(found.Service)
-        select new CertificateStatus
-        {
-            Service = found.Service, Host = found.Host, Secret = found.Secret, Failure = found.Failure ?? "",
-            ExpiresMs = found.Life?.End.ToUnixTimeMilliseconds() ?? 0,
-        };
 }

@@ -5,7 +5,6 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Images;
@@ -15,13 +14,26 @@ namespace Orchestrator.Control.Images;
 /// client, and the rights of that user decide whether a call is allowed.
 /// </summary>
 internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposals, TimeProvider time)
-    : ClusterRegistry.ClusterRegistryBase
 {
     private const int NamesMost = 1000;
 
     private readonly CopyWait _copies = new(store, time);
 
-    public override async Task<CheckRegistryUserResponse> CheckRegistryUser(
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<CheckRegistryUserRequest, CheckRegistryUserResponse>(
+            "ClusterRegistry/CheckRegistryUser", CheckRegistryUserAsync);
+        api.Unary<ListRepositoriesRequest, ListRepositoriesResponse>(
+            "ClusterRegistry/ListRepositories", ListRepositoriesAsync);
+        api.Unary<GetRepositoryRequest, GetRepositoryResponse>("ClusterRegistry/GetRepository", GetRepositoryAsync);
+        api.Unary<PutManifestRequest, PutManifestResponse>("ClusterRegistry/PutManifest", PutManifestAsync);
+        api.Unary<RemoveTagRequest, RemoveTagResponse>("ClusterRegistry/RemoveTag", RemoveTagAsync);
+        api.Unary<RemoveManifestRequest, RemoveManifestResponse>("ClusterRegistry/RemoveManifest", RemoveManifestAsync);
+        api.Unary<SignRegistryCertificateRequest, SignRegistryCertificateResponse>(
+            "ClusterRegistry/SignRegistryCertificate", SignRegistryCertificateAsync);
+    }
+
+    private async Task<CheckRegistryUserResponse> CheckRegistryUserAsync(
         CheckRegistryUserRequest request, ServerCallContext context)
     {
         var state = await StateAsync(context);
@@ -32,7 +44,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
         };
     }
 
-    public override async Task<ListRepositoriesResponse> ListRepositories(
+    private async Task<ListRepositoriesResponse> ListRepositoriesAsync(
         ListRepositoriesRequest request, ServerCallContext context)
     {
         var state = await StateAsync(context, request.User, RegistryRight.Pull);
@@ -42,7 +54,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
         return new() { Names = { after.Take(limit) } };
     }
 
-    public override async Task<GetRepositoryResponse> GetRepository(
+    private async Task<GetRepositoryResponse> GetRepositoryAsync(
         GetRepositoryRequest request, ServerCallContext context)
     {
         var state = await StateAsync(context, request.User, RegistryRight.Pull);
@@ -58,7 +70,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
             };
     }
 
-    public override async Task<PutManifestResponse> PutManifest(PutManifestRequest request, ServerCallContext context)
+    private async Task<PutManifestResponse> PutManifestAsync(PutManifestRequest request, ServerCallContext context)
     {
         var state = await StateAsync(context, request.User, RegistryRight.Push);
         if (request.Manifest is not { } manifest)
@@ -77,7 +89,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
             ? new() { Missing = { removed } } : throw Refusals.Of(refusal);
     }
 
-    public override async Task<RemoveTagResponse> RemoveTag(RemoveTagRequest request, ServerCallContext context)
+    private async Task<RemoveTagResponse> RemoveTagAsync(RemoveTagRequest request, ServerCallContext context)
     {
         await StateAsync(context, request.User, RegistryRight.Push);
         var remove = new RemoveTag { Repository = request.Repository, Name = request.Name };
@@ -86,7 +98,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
             ? new() { Removed = refusal is null } : throw Refusals.Of(refusal);
     }
 
-    public override async Task<RemoveManifestResponse> RemoveManifest(
+    private async Task<RemoveManifestResponse> RemoveManifestAsync(
         RemoveManifestRequest request, ServerCallContext context)
     {
         var state = await StateAsync(context, request.User, RegistryRight.Push);
@@ -101,7 +113,7 @@ internal sealed class RegistryEndpoint(ReplicatedStore store, Proposals proposal
             ? new() { NeededBy = index } : throw Refusals.Of(refusal);
     }
 
-    public override async Task<SignRegistryCertificateResponse> SignRegistryCertificate(
+    private async Task<SignRegistryCertificateResponse> SignRegistryCertificateAsync(
         SignRegistryCertificateRequest request, ServerCallContext context)
     {
         var state = await StateAsync(context);

@@ -9,11 +9,17 @@ namespace Orchestrator.Control.Images;
 /// <summary>
 /// The gRPC service by which agents find blobs (files of images) on other nodes. Only the leader serves it.
 /// </summary>
-internal sealed class SharingEndpoint(Leader leader) : ImageSharing.ImageSharingBase
+internal sealed class SharingEndpoint(Leader leader)
 {
     private const int FailedMost = 100, TextMost = 200;
 
-    public override async Task<FindBlobResponse> FindBlob(FindBlobRequest request, ServerCallContext context)
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<FindBlobRequest, FindBlobResponse>("ImageSharing/FindBlob", FindBlobAsync);
+        api.Unary<ReportBlobRequest, ReportBlobResponse>("ImageSharing/ReportBlob", ReportBlobAsync);
+    }
+
+    private async Task<FindBlobResponse> FindBlobAsync(FindBlobRequest request, ServerCallContext context)
     {
         if (request.FailedNodeIds.Count > FailedMost || request.Image.Length > TextMost)
             throw Refusals.Invalid($"failed_node_ids may have {FailedMost} entries, and image {TextMost} characters");
@@ -21,7 +27,7 @@ internal sealed class SharingEndpoint(Leader leader) : ImageSharing.ImageSharing
         return images.Find(Caller.Of(context).Id, request, DigestOf(request.Digest));
     }
 
-    public override async Task<ReportBlobResponse> ReportBlob(ReportBlobRequest request, ServerCallContext context)
+    private async Task<ReportBlobResponse> ReportBlobAsync(ReportBlobRequest request, ServerCallContext context)
     {
         var images = (await leader.CurrentAsync(context.CancellationToken)).Sessions.Images;
         images.End(Caller.Of(context).Id, request);

@@ -1,7 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Calls;
-using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
 
@@ -11,11 +8,12 @@ namespace Orchestrator.Control.Leading;
 /// Starts the tasks that only the leader runs when this server becomes the leader, and stops them when it loses the
 /// leadership.
 /// </summary>
-internal sealed class Leader(
-    ReplicatedStore store, Proposals proposals, HeartbeatRule rule, TimeProvider time, ControlMetrics metrics, Func<DataKey?> key, ILoggerFactory loggers)
+/// <param name="settings">The parts of this server.</param>
+/// <param name="subjects">Each one adds its loops to the work of a new leadership.</param>
+internal sealed class Leader(LeaderSettings settings, IReadOnlyList<Action<LeaderWork>> subjects)
 {
     private static readonly TimeSpan s_pauseAfterFailure = TimeSpan.FromMilliseconds(200), s_takeover = TimeSpan.FromSeconds(3);
-    private readonly ILogger _logger = loggers.CreateLogger("leader");
+    private readonly ILogger _logger = settings.Loggers.CreateLogger("leader");
     private volatile TaskCompletionSource<LeaderWork> _work = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The tasks of the leader, or null if this server is not the leader.</summary>
@@ -33,7 +31,7 @@ internal sealed class Leader(
         }
         catch (TimeoutException)
         {
-            throw new NotLeaderException(store.LeaderRaftAddress);
+            throw new NotLeaderException(settings.Store.LeaderRaftAddress);
         }
     }
 
@@ -41,7 +39,7 @@ internal sealed class Leader(
     {
         while (true)
         {
-            var leadership = await store.WaitForLeadershipAsync(cancellation);
+            var leadership = await settings.Store.WaitForLeadershipAsync(cancellation);
             using var until = CancellationTokenSource.CreateLinkedTokenSource(cancellation, leadership.Lost);
             try
             {
@@ -58,13 +56,15 @@ internal sealed class Leader(
                     "this server leads the cluster, and one of its tasks failed (term {Term}); all of them start again",
                     leadership.Term);
             }
-            await Task.Delay(s_pauseAfterFailure, time, cancellation);
+            await Task.Delay(s_pauseAfterFailure, settings.Time, cancellation);
         }
     }
 
     private async Task LeadAsync(Leadership leadership, CancellationTokenSource until)
     {
-        var work = new LeaderWork(store, proposals, leadership, rule, time, metrics, key, loggers, until.Token);
+        var work = new LeaderWork(settings, leadership, until.Token);
+        foreach (var addTo in subjects)
+            addTo(work);
         _work.TrySetResult(work);
         try
         {

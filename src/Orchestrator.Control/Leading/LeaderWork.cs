@@ -1,101 +1,70 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Backups;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Images;
-using Orchestrator.Control.Metrics;
-using Orchestrator.Control.Nodes;
-using Orchestrator.Control.Replicas;
-using Orchestrator.Control.Routes;
-using Orchestrator.Control.Stacks;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
-using Orchestrator.Control.Volumes;
-using Orchestrator.Model;
 
 namespace Orchestrator.Control.Leading;
 
-/// <summary>The tasks that run only while this server is the leader.</summary>
+/// <summary>Holds what exists only while this server is the leader. Each subject adds its own loops and objects.
+/// </summary>
 internal sealed class LeaderWork
 {
-    private readonly ReconcilingLoop _reconciling;
-    private readonly LivenessLoop _liveness;
-    private readonly AutoscalingLoop _autoscaling;
-    private readonly RegistryLoop _registry;
-    private readonly BackupLoop _backups;
-    private readonly StandbyLoop _standbys;
-    private readonly ClockSteps _clock;
-    private readonly LeaderProposals _proposals;
-    private readonly Proposals _proposer;
-    private readonly ReturnWait _returns;
-    private readonly IReadOnlyList<Operation> _held;
+    private readonly List<Func<CancellationToken, Task>> _firstSteps = [], _loops = [];
+    private readonly Dictionary<Type, object> _parts = [];
 
-    public LeaderWork(
-        ReplicatedStore store, Proposals proposer, Leadership leadership, HeartbeatRule rule, TimeProvider time, ControlMetrics metrics, Func<DataKey?> key,
-        ILoggerFactory loggers, CancellationToken lost)
+    public LeaderWork(LeaderSettings settings, Leadership leadership, CancellationToken lost)
     {
-        var logger = loggers.CreateLogger("leader");
-        var proposals = new LeaderProposals(proposer, leadership.Term, logger);
-        var heartbeats = Heartbeats.Of(store.State, rule, time);
-        Heartbeats = heartbeats;
-        (Lost, Term, Key) = (lost, leadership.Term, key);
-        _held = VolumeHold.All(store.State);
-        (_proposals, _proposer) = (proposals, proposer);
-        var clock = proposer.Clock;
-        _clock = new ClockSteps(store, proposals, clock, logger);
-        Uses = new ReplicaUses(clock);
-        Sessions = new Sessions(store, proposals, clock, rule, heartbeats, new Departures(time), Uses, logger)
+        (Settings, Lost, Term) = (settings, lost, leadership.Term);
+        Logger = settings.Loggers.CreateLogger("leader");
+        Proposals = new LeaderProposals(settings.Proposals, Term, Logger);
+        Heartbeats = Heartbeats.Of(Store.State, settings.Heartbeat, settings.Time);
+        Uses = new ReplicaUses(Clock);
+        var (returns, departures) = (new ReturnWait(Store, settings.Time, Logger), new Departures(settings.Time));
+        Sessions = new Sessions(Store, Proposals, Clock, settings.Heartbeat, Heartbeats, departures, Uses, Logger)
         {
-            Returned = (_returns = new ReturnWait(store, time, logger)).Over,
+            Returned = returns.Over,
         };
         Streams = new AgentStreams(Sessions);
-        _reconciling = new ReconcilingLoop(store, proposals, clock, metrics);
-        _liveness = new LivenessLoop(store, proposals, heartbeats, Sessions.ConfirmAsync, clock, logger)
-        {
-            Returned = _returns.Over,
-        };
-        _autoscaling = new AutoscalingLoop(store, proposals, Uses, clock, logger);
-        _registry = new RegistryLoop(store, proposals, Sessions.Images, clock);
-        _standbys = new StandbyLoop(store, proposals, Sessions, Transfers, clock, logger);
-        _backups = new BackupLoop(store, proposals, key, clock, loggers.CreateLogger("backups"));
-        VolumeBackups = new VolumeBackupLoop(
-            store, proposals, Streams, new(store, new(proposer, this, Actors.Leader), Streams), key, clock,
-            loggers.CreateLogger("backups"), lost);
-        Certificates = new CertificateOrders(
-            store, proposals, Sessions, key, time, loggers.CreateLogger("certificates"));
+        Returns = returns;
+        AddLoop(new ClockSteps(Store, Proposals, Clock, Logger).RunAsync);
+        AddLoop(Sessions.RunAsync);
     }
 
+    public LeaderSettings Settings { get; }
+    public ILogger Logger { get; }
+    public LeaderProposals Proposals { get; }
     public Sessions Sessions { get; }
     public AgentStreams Streams { get; }
-    public RunningTransfers Transfers { get; } = new();
     public ReplicaUses Uses { get; }
     public Heartbeats Heartbeats { get; }
-    public CertificateOrders Certificates { get; }
-    public VolumeBackupLoop VolumeBackups { get; }
+    public ReturnWait Returns { get; }
     public CancellationToken Lost { get; }
     public ulong Term { get; }
-    public Func<DataKey?> Key { get; }
 
-    /// <summary>Records the planned stop of a node. The record is made even if its agent ends before the answer.
-    /// </summary>
-    public Task AnnounceAsync(AnnounceStop stop) => _proposer.Level < FormatLevel.Fourth ? Task.CompletedTask
-        : _proposals.TryProposeAsync([new Operation { AnnounceStop = stop }], Lost, Actors.Agents([stop.NodeId]));
+    public ReplicatedStore Store => Settings.Store;
+    public LeaderClock Clock => Settings.Proposals.Clock;
+    public Func<DataKey?> Key => Settings.Key;
+
+    /// <summary>Adds a step that ends before any loop begins.</summary>
+    public void AddFirstStep(Func<CancellationToken, Task> step) => _firstSteps.Add(step);
+
+    public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(loop);
+
+    /// <summary>Keeps an object of a subject for this leadership, so that the subject's calls can find it.</summary>
+    public T Keep<T>(T part)
+        where T : class
+    {
+        _parts.Add(typeof(T), part);
+        return part;
+    }
+
+    public T Get<T>() => (T)_parts[typeof(T)];
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        // The previous leader blocked volumes while it moved them to other nodes. Its transfers ended with its
-        // leadership, so replicas may use these volumes again.
-        if (_held.Count > 0)
-            await _proposals.ProposeAsync(_held, cancellation);
-        await Together.RunAsync(
-            cancellation, _clock.RunAsync, ReconcileAsync, _liveness.RunAsync, _autoscaling.RunAsync,
-            _registry.RunAsync, _backups.RunAsync, VolumeBackups.RunAsync, Certificates.RunAsync, Sessions.RunAsync,
-            _standbys.RunAsync);
-    }
-
-    private async Task ReconcileAsync(CancellationToken cancellation)
-    {
-        await _returns.RunAsync(cancellation);
-        await _reconciling.RunAsync(cancellation);
+        foreach (var step in _firstSteps)
+            await step(cancellation);
+        await Together.RunAsync(cancellation, [.. _loops]);
     }
 }

@@ -16,14 +16,19 @@ namespace Orchestrator.Control.Membership;
 /// </summary>
 internal sealed class JoiningEndpoint(
     ReplicatedStore store, Proposals proposals, TimeProvider time, RefusalLog refusals, ILogger logger)
-    : Joining.JoiningBase
 {
     private const int HostnameMost = 253;
 
-    public override Task<GetAuthorityResponse> GetAuthority(GetAuthorityRequest request, ServerCallContext context) =>
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<GetAuthorityRequest, GetAuthorityResponse>("Joining/GetAuthority", GetAuthorityAsync);
+        api.Unary<JoinRequest, JoinResponse>("Joining/Join", JoinAsync);
+    }
+
+    private Task<GetAuthorityResponse> GetAuthorityAsync(GetAuthorityRequest request, ServerCallContext context) =>
         Task.FromResult(new GetAuthorityResponse { CaCertificatePem = Cluster().CaCertificatePem });
 
-    public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
+    private async Task<JoinResponse> JoinAsync(JoinRequest request, ServerCallContext context)
     {
         await store.ReadBarrierAsync(context.CancellationToken);
         var (cluster, access) = (Cluster(), store.State.Access);

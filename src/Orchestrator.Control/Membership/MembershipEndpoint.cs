@@ -17,12 +17,33 @@ namespace Orchestrator.Control.Membership;
 
 internal sealed class MembershipEndpoint(
     ReplicatedStore store, Proposals proposals, ServerList servers, HeldKey key, ServerLook look, ClusterInfo info, TimeProvider time)
-    : Model.Membership.MembershipBase
 {
     private readonly NodeRenewals _renewals = new(proposals, time);
     private readonly NodeDeparture _departure = new(store, proposals);
 
-    public override async Task<AddServerResponse> AddServer(AddServerRequest request, ServerCallContext context)
+    public required AuditWriter Audit { private get; init; }
+
+    public required WebUpkeep Web { private get; init; }
+
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<GetClusterInfoRequest, GetClusterInfoResponse>("Api/GetClusterInfo", info.AnswerAsync);
+        api.Unary<UpdateClusterRequest, UpdateClusterResponse>("Api/UpdateCluster", info.UpdateAsync);
+        api.Unary<AddServerRequest, AddServerResponse>("Membership/AddServer", AddServerAsync);
+        api.Unary<RemoveServerRequest, RemoveServerResponse>("Membership/RemoveServer", RemoveServerAsync);
+        api.Unary<AuditRecords, Nothing>("Membership/RecordAudit", RecordAuditAsync);
+        api.Unary<DescribeWebRequest, WebServerStatus>("Membership/DescribeWeb", DescribeWebAsync);
+        api.Unary<GetDataKeyRequest, GetDataKeyResponse>("Membership/GetDataKey", GetDataKeyAsync);
+        api.Unary<PutDataKeyRequest, PutDataKeyResponse>("Membership/PutDataKey", PutDataKeyAsync);
+        api.Unary<FollowLockRequest, FollowLockResponse>("Membership/FollowLock", FollowLockAsync);
+        api.Unary<GetClusterInfoRequest, GetClusterInfoResponse>("Membership/DescribeCluster", DescribeClusterAsync);
+        api.Unary<ExamineServerRequest, ServerFacts>("Membership/ExamineServer", ExamineServerAsync);
+        api.Unary<ReportLockedRequest, ReportLockedResponse>("Membership/ReportLocked", ReportLockedAsync);
+        api.Unary<RenewRequest, RenewResponse>("Membership/Renew", RenewAsync);
+        api.Unary<LeaveClusterRequest, LeaveClusterResponse>("Membership/LeaveCluster", LeaveClusterAsync);
+    }
+
+    private async Task<AddServerResponse> AddServerAsync(AddServerRequest request, ServerCallContext context)
     {
         if (request.Server is not { Id.Length: > 0 } server || server.Id != Caller.Of(context).Id)
             throw Refusals.Invalid("a server can only add itself: the id must be that of its certificate");
@@ -31,32 +52,28 @@ internal sealed class MembershipEndpoint(
         return new AddServerResponse { Servers = { members }, DataKey = key.Current is { } held ? ByteString.CopyFrom(held.ToBytes()) : ByteString.Empty };
     }
 
-    public override async Task<RemoveServerResponse> RemoveServer(RemoveServerRequest request, ServerCallContext context)
+    private async Task<RemoveServerResponse> RemoveServerAsync(RemoveServerRequest request, ServerCallContext context)
     {
         await servers.RemoveAsync(request.Id, Caller.Of(context), context.CancellationToken);
         return new RemoveServerResponse();
     }
 
-    public required AuditWriter Audit { private get; init; }
-
-    public required WebUpkeep Web { private get; init; }
-
-    public override async Task<Nothing> RecordAudit(AuditRecords request, ServerCallContext context)
+    private async Task<Nothing> RecordAuditAsync(AuditRecords request, ServerCallContext context)
     {
         await Audit.CommitAsync(request, context.CancellationToken);
         return new();
     }
 
-    public override Task<WebServerStatus> DescribeWeb(DescribeWebRequest request, ServerCallContext context) =>
+    private Task<WebServerStatus> DescribeWebAsync(DescribeWebRequest request, ServerCallContext context) =>
         Web.DescribeAsync(request.Revision, context.CancellationToken);
 
-    public override Task<GetDataKeyResponse> GetDataKey(GetDataKeyRequest request, ServerCallContext context) =>
+    private Task<GetDataKeyResponse> GetDataKeyAsync(GetDataKeyRequest request, ServerCallContext context) =>
         store.State.Cluster is { LockedKey.IsEmpty: false }
             ? throw Refusals.Precondition(
                 "the cluster is locked, so this server gets the key for secrets only by 'orc cluster unlock'")
             : Task.FromResult(new GetDataKeyResponse { DataKey = ByteString.CopyFrom(key.For(store.State.Cluster).ToBytes()) });
 
-    public override Task<PutDataKeyResponse> PutDataKey(PutDataKeyRequest request, ServerCallContext context)
+    private Task<PutDataKeyResponse> PutDataKeyAsync(PutDataKeyRequest request, ServerCallContext context)
     {
         var unlocked = new DataKey(request.DataKey.ToByteArray());
         if (store.State.Cluster?.DataKeyId is { Length: > 0 } id && id != unlocked.Id)
@@ -68,7 +85,7 @@ internal sealed class MembershipEndpoint(
         return Task.FromResult(new PutDataKeyResponse());
     }
 
-    public override async Task<FollowLockResponse> FollowLock(FollowLockRequest request, ServerCallContext context)
+    private async Task<FollowLockResponse> FollowLockAsync(FollowLockRequest request, ServerCallContext context)
     {
         var state = await store.WaitForRevisionAfterAsync(Math.Max(request.Revision, 1) - 1, context.CancellationToken);
         key.Follow(state.Cluster!);
@@ -76,12 +93,14 @@ internal sealed class MembershipEndpoint(
     }
 
     // While a server or the leader is missing, the other servers call this every few seconds.
-    public override Task<GetClusterInfoResponse> DescribeCluster(GetClusterInfoRequest request, ServerCallContext context) =>
+    private Task<GetClusterInfoResponse> DescribeClusterAsync(
+        GetClusterInfoRequest request, ServerCallContext context) =>
         Task.FromResult(info.Get(request, withDigest: false));
 
-    public override Task<ServerFacts> ExamineServer(ExamineServerRequest request, ServerCallContext context) => look.LookAsync(request, context.CancellationToken);
+    private Task<ServerFacts> ExamineServerAsync(
+        ExamineServerRequest request, ServerCallContext context) => look.LookAsync(request, context.CancellationToken);
 
-    public override async Task<ReportLockedResponse> ReportLocked(ReportLockedRequest request, ServerCallContext context)
+    private async Task<ReportLockedResponse> ReportLockedAsync(ReportLockedRequest request, ServerCallContext context)
     {
         var report = new SetServerLocked { ServerId = Caller.Of(context).Id, Locked = request.Locked };
         var result = await proposals.ProposeAsync(
@@ -93,7 +112,7 @@ internal sealed class MembershipEndpoint(
     /// Renews a valid certificate with the same role and id. A node also gets a new one if its certificate expired
     /// while it was off.
     /// </summary>
-    public override async Task<RenewResponse> Renew(RenewRequest request, ServerCallContext context)
+    private async Task<RenewResponse> RenewAsync(RenewRequest request, ServerCallContext context)
     {
         var caller = Caller.Of(context);
         var cluster = store.State.Cluster ?? throw Refusals.Unavailable("this server is still joining the cluster");
@@ -121,8 +140,7 @@ internal sealed class MembershipEndpoint(
             new() { RenewAdministrator = new() { Name = caller.Id, AuthorityStep = cluster.AuthorityStep } }, caller,
             cancellation);
 
-    public override async Task<LeaveClusterResponse> LeaveCluster(
-        LeaveClusterRequest request, ServerCallContext context)
+    private async Task<LeaveClusterResponse> LeaveClusterAsync(LeaveClusterRequest request, ServerCallContext context)
     {
         await _departure.RunAsync(Caller.Of(context), request, context.CancellationToken);
         return new LeaveClusterResponse();

@@ -59,6 +59,3 @@ public sealed record ServerOptions
     /// this program again, so other hosts than orcd must replace it.</summary>
     public Func<WebSettings, Action, CancellationToken, Task> RunWeb { get; init; } = WebProcess.RunAsync;
 }
-
-/// <summary>The server cannot start with its options. The message is for people.</summary>
-public sealed class ServerStartException(string message) : Exception(message);

@@ -1,4 +1,3 @@
-using Orchestrator.Control.Membership;
 using Prometheus;
 
 namespace Orchestrator.Control.Metrics;

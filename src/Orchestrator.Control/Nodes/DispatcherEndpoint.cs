@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
 
@@ -10,17 +11,35 @@ namespace Orchestrator.Control.Nodes;
 /// The gRPC service that agents connect to. Only the leader serves it, so all streams end when the server stops
 /// leading.
 /// </summary>
-internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, RegistryLogins logins, UnlockedServers others) : Dispatcher.DispatcherBase
+internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, RegistryLogins logins, UnlockedServers others)
 {
     private const int NameMost = 1000, VersionsMost = 10_000;
 
-    public override Task Session(IAsyncStreamReader<AgentMessage> requestStream, IServerStreamWriter<ServerMessage> responseStream, ServerCallContext context) =>
+    public void Bind(MethodBinder api)
+    {
+        api.Duplex<AgentMessage, ServerMessage>("Dispatcher/Session", SessionAsync);
+        api.Duplex<StreamChunk, StreamChunk>("Dispatcher/Attach", AttachAsync);
+        api.Unary<GetSecretsRequest, GetSecretsResponse>("Dispatcher/GetSecrets", GetSecretsAsync);
+        api.Unary<GetDockerPermitsRequest, DockerPermits>("Dispatcher/GetDockerPermits", GetDockerPermitsAsync);
+        api.Unary<GetLoginRequest, GetLoginResponse>("Dispatcher/GetLogin", GetLoginAsync);
+        api.Unary<GetCertificatesRequest, GetSecretsResponse>("Dispatcher/GetCertificates", GetCertificatesAsync);
+        api.Unary<GetChallengeRequest, GetChallengeResponse>("Dispatcher/GetChallenge", GetChallengeAsync);
+        api.Unary<AnnounceRestartRequest, AnnounceRestartResponse>("Dispatcher/AnnounceRestart", AnnounceRestartAsync);
+        api.Unary<AnnounceNodeStopRequest, AnnounceRestartResponse>(
+            "Dispatcher/AnnounceNodeStop", AnnounceNodeStopAsync);
+    }
+
+    private Task SessionAsync(
+        IAsyncStreamReader<AgentMessage> requestStream, IServerStreamWriter<ServerMessage> responseStream,
+        ServerCallContext context) =>
         ServeAsync(context, (work, nodeId, cancellation) => work.Sessions.ServeAsync(nodeId, requestStream, responseStream, cancellation));
 
-    public override Task Attach(IAsyncStreamReader<StreamChunk> requestStream, IServerStreamWriter<StreamChunk> responseStream, ServerCallContext context) =>
+    private Task AttachAsync(
+        IAsyncStreamReader<StreamChunk> requestStream, IServerStreamWriter<StreamChunk> responseStream,
+        ServerCallContext context) =>
         ServeAsync(context, (work, nodeId, cancellation) => work.Streams.AttachAsync(nodeId, requestStream, responseStream, cancellation));
 
-    public override async Task<GetSecretsResponse> GetSecrets(GetSecretsRequest request, ServerCallContext context)
+    private async Task<GetSecretsResponse> GetSecretsAsync(GetSecretsRequest request, ServerCallContext context)
     {
         Check(request.ReplicaId, "replica_id");
         return await others.AskAsync(
@@ -29,13 +48,13 @@ internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, 
             ?? await secrets.GetAsync(Caller.Of(context).Id, request.ReplicaId, context.CancellationToken);
     }
 
-    public override Task<DockerPermits> GetDockerPermits(GetDockerPermitsRequest request, ServerCallContext context)
+    private Task<DockerPermits> GetDockerPermitsAsync(GetDockerPermitsRequest request, ServerCallContext context)
     {
         Check(request.ReplicaId, "replica_id");
         return secrets.GetDockerPermitsAsync(Caller.Of(context).Id, request.ReplicaId, context.CancellationToken);
     }
 
-    public override async Task<GetLoginResponse> GetLogin(GetLoginRequest request, ServerCallContext context)
+    private async Task<GetLoginResponse> GetLoginAsync(GetLoginRequest request, ServerCallContext context)
     {
         Check(request.Registry, "registry");
         if (!await logins.IsForAsync(Caller.Of(context).Id, request.Registry, context.CancellationToken))
@@ -49,7 +68,8 @@ internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, 
         return new GetLoginResponse { Username = known?.Username ?? "", Password = known?.Password ?? "" };
     }
 
-    public override async Task<GetSecretsResponse> GetCertificates(GetCertificatesRequest request, ServerCallContext context)
+    private async Task<GetSecretsResponse> GetCertificatesAsync(
+        GetCertificatesRequest request, ServerCallContext context)
     {
         if (request.Versions.Count > VersionsMost)
             throw Refusals.Invalid($"versions: {request.Versions.Count} are asked for at once; at most {VersionsMost} are answered");
@@ -59,28 +79,32 @@ internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, 
             ?? await secrets.GetCertificatesAsync(request.Versions.ToHashSet(StringComparer.Ordinal), context.CancellationToken);
     }
 
-    public override async Task<GetChallengeResponse> GetChallenge(GetChallengeRequest request, ServerCallContext context)
+    private async Task<GetChallengeResponse> GetChallengeAsync(GetChallengeRequest request, ServerCallContext context)
     {
         Check(request.Token, "token");
-        return new() { Answer = (await leader.CurrentAsync(context.CancellationToken)).Certificates.AnswerTo(request.Token) ?? "" };
+        var orders = (await leader.CurrentAsync(context.CancellationToken)).Get<CertificateOrders>();
+        return new GetChallengeResponse { Answer = orders.AnswerTo(request.Token) ?? "" };
     }
 
-    public override async Task<AnnounceRestartResponse> AnnounceRestart(
+    private async Task<AnnounceRestartResponse> AnnounceRestartAsync(
         AnnounceRestartRequest request, ServerCallContext context)
     {
         (await leader.CurrentAsync(context.CancellationToken)).Heartbeats.AnnounceRestart(Caller.Of(context).Id);
         return new();
     }
 
-    public override async Task<AnnounceRestartResponse> AnnounceNodeStop(
+    private async Task<AnnounceRestartResponse> AnnounceNodeStopAsync(
         AnnounceNodeStopRequest request, ServerCallContext context)
     {
         Check(request.Process, "process");
         if (!Enum.IsDefined(request.Stop))
             throw Refusals.Invalid("stop has an unknown value");
         var work = await leader.CurrentAsync(context.CancellationToken);
-        await work.AnnounceAsync(
-            new AnnounceStop { NodeId = Caller.Of(context).Id, Process = request.Process, Stop = request.Stop });
+        var stop = new AnnounceStop { NodeId = Caller.Of(context).Id, Process = request.Process, Stop = request.Stop };
+        // The record is made even if the agent ends before the answer.
+        if (work.Settings.Proposals.Level >= FormatLevel.Fourth)
+            await work.Proposals.TryProposeAsync(
+                [new Operation { AnnounceStop = stop }], work.Lost, Actors.Agents([stop.NodeId]));
         return new AnnounceRestartResponse();
     }
 

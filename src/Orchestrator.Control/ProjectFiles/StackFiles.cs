@@ -7,7 +7,6 @@ using Orchestrator.Model.Policies;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.ProjectFiles;
 

@@ -17,7 +17,7 @@ namespace Orchestrator.Control.ProjectFiles;
 /// <param name="awaitCopy">Waits for the spare copy of a blob, given its repository and digest.</param>
 internal sealed class UploadsEndpoint(
     NodeRelay relay, Proposals proposals, Func<DataKey> key, Func<string, string, CancellationToken, Task> awaitCopy)
-    : ProjectUploads.ProjectUploadsBase, IDisposable
+    : IDisposable
 {
     private const string Method = "/orchestrator.v1.NodeFiles/StoreBlob";
 
@@ -27,7 +27,12 @@ internal sealed class UploadsEndpoint(
     private readonly SemaphoreSlim _turns = new(2);
     private readonly ConcurrentDictionary<string, bool> _busyStacks = [];
 
-    public override async Task<UploadFilesResponse> Upload(
+    public void Bind(MethodBinder api)
+    {
+        api.Upload<UploadFilesRequest, UploadFilesResponse>("ProjectUploads/Upload", UploadAsync);
+    }
+
+    private async Task<UploadFilesResponse> UploadAsync(
         IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context)
     {
         // The deployers of one stack must not take all turns.

@@ -7,9 +7,14 @@ using Orchestrator.Model.Images;
 namespace Orchestrator.Control.Relaying;
 
 /// <summary>Tells a client which node builds its images.</summary>
-internal sealed class BuildersEndpoint(NodeRelay relay, Leader leader) : Builders.BuildersBase
+internal sealed class BuildersEndpoint(NodeRelay relay, Leader leader)
 {
-    public override async Task<ChooseBuilderResponse> Choose(ChooseBuilderRequest request, ServerCallContext context)
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<ChooseBuilderRequest, ChooseBuilderResponse>("Builders/Choose", ChooseAsync);
+    }
+
+    private async Task<ChooseBuilderResponse> ChooseAsync(ChooseBuilderRequest request, ServerCallContext context)
     {
         var work = await leader.CurrentAsync(context.CancellationToken);
         var state = await relay.ReadStateAsync(context.CancellationToken);

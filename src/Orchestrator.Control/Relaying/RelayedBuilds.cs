@@ -9,11 +9,16 @@ using Orchestrator.Oci;
 namespace Orchestrator.Control.Relaying;
 
 /// <summary>Passes builds on to the node that the client names.</summary>
-internal sealed class RelayedBuilds(NodeRelay relay) : LocalBuilds.LocalBuildsBase
+internal sealed class RelayedBuilds(NodeRelay relay)
 {
-    public override async Task Build(
-        IAsyncStreamReader<BuildInput> requests, IServerStreamWriter<BuildOutput> responses,
-        ServerCallContext context)
+    public void Bind(MethodBinder api)
+    {
+        api.Duplex<BuildInput, BuildOutput>("LocalBuilds/Build", BuildAsync);
+        api.Unary<PruneBuildCacheRequest, PruneBuildCacheResponse>("LocalBuilds/PruneCache", PruneCacheAsync);
+    }
+
+    private async Task BuildAsync(
+        IAsyncStreamReader<BuildInput> requests, IServerStreamWriter<BuildOutput> responses, ServerCallContext context)
     {
         if (!await requests.MoveNext(context.CancellationToken) || requests.Current.Options is null)
             throw Refusals.Invalid("the first message of a build must contain its options");
@@ -50,7 +55,7 @@ internal sealed class RelayedBuilds(NodeRelay relay) : LocalBuilds.LocalBuildsBa
     private static double Limit(double asked, long quota) =>
         quota == 0 || (asked >= 1 && asked < quota) ? asked : quota;
 
-    public override async Task<PruneBuildCacheResponse> PruneCache(
+    private async Task<PruneBuildCacheResponse> PruneCacheAsync(
         PruneBuildCacheRequest request, ServerCallContext context) => await relay.AskAsync<PruneBuildCacheResponse>(
         await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
 }

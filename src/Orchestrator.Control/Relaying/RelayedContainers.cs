@@ -6,26 +6,35 @@ using Orchestrator.Model;
 namespace Orchestrator.Control.Relaying;
 
 /// <summary>Passes calls about a replica on to its node. The node gets the replica's id in place of its name.</summary>
-internal sealed class RelayedContainers(NodeRelay relay) : LocalContainers.LocalContainersBase
+internal sealed class RelayedContainers(NodeRelay relay)
 {
-    public override async Task<TopResponse> Top(LocalName request, ServerCallContext context)
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<LocalName, TopResponse>("LocalContainers/Top", TopAsync);
+        api.Stream<StatsRequest, StatsResponse>("LocalContainers/Stats", StatsAsync);
+        api.Stream<CopyOutRequest, CopyChunk>("LocalContainers/CopyOut", CopyOutAsync);
+        api.Upload<CopyChunk, CopyInResponse>("LocalContainers/CopyIn", CopyInAsync);
+        api.Duplex<PortData, PortData>("LocalContainers/ForwardPort", ForwardPortAsync);
+    }
+
+    private async Task<TopResponse> TopAsync(LocalName request, ServerCallContext context)
     {
         (var node, request.Name) = await FindAsync(request.Name, context);
         return await relay.AskAsync<TopResponse>(node, NodeRelay.Only(request), context);
     }
 
-    public override Task Stats(
+    private Task StatsAsync(
         StatsRequest request, IServerStreamWriter<StatsResponse> responses, ServerCallContext context) =>
         new ReplicaStats(relay, context).RunAsync(request, responses);
 
-    public override async Task CopyOut(
+    private async Task CopyOutAsync(
         CopyOutRequest request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context)
     {
         (var node, request.Name) = await FindAsync(request.Name, context);
         await relay.CallAsync<CopyChunk>(node, NodeRelay.Only(request), responses.WriteAsync, context);
     }
 
-    public override async Task<CopyInResponse> CopyIn(IAsyncStreamReader<CopyChunk> requests, ServerCallContext context)
+    private async Task<CopyInResponse> CopyInAsync(IAsyncStreamReader<CopyChunk> requests, ServerCallContext context)
     {
         if (!await requests.MoveNext(context.CancellationToken) || requests.Current.Start is not { } start)
             throw Refusals.Invalid("the first message of a copy must name the destination");
@@ -33,7 +42,7 @@ internal sealed class RelayedContainers(NodeRelay relay) : LocalContainers.Local
         return await relay.AskAsync<CopyInResponse>(node, FromCurrent(requests), context);
     }
 
-    public override async Task ForwardPort(
+    private async Task ForwardPortAsync(
         IAsyncStreamReader<PortData> requests, IServerStreamWriter<PortData> responses, ServerCallContext context)
     {
         if (!await requests.MoveNext(context.CancellationToken))

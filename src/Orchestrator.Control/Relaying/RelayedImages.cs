@@ -1,33 +1,42 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Relaying;
 
 /// <summary>Passes the calls about images that belong to a build on to the node that the client names.</summary>
-internal sealed class RelayedImages(NodeRelay relay) : LocalImages.LocalImagesBase
+internal sealed class RelayedImages(NodeRelay relay)
 {
-    public override async Task<LocalImage> Inspect(ImageName request, ServerCallContext context)
+    public void Bind(MethodBinder api)
+    {
+        api.Unary<ImageName, LocalImage>("LocalImages/Inspect", InspectAsync);
+        api.Stream<PushImageRequest, PushImageResponse>("LocalImages/Push", PushAsync);
+        api.Stream<SaveImagesRequest, CopyChunk>("LocalImages/Save", SaveAsync);
+        api.Stream<ImageName, CopyChunk>("LocalImages/ExportImage", ExportImageAsync);
+    }
+
+    private async Task<LocalImage> InspectAsync(ImageName request, ServerCallContext context)
     {
         request.Name = relay.Confine(context).CheckImage(request.Name);
         return await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
     }
 
-    public override Task Push(
+    private Task PushAsync(
         PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context)
     {
         request.Reference = relay.Confine(context).CheckImage(request.Reference);
         return PassAsync(request, responses, context);
     }
 
-    public override Task Save(
+    private Task SaveAsync(
         SaveImagesRequest request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context)
     {
         var names = request.Names.Select(relay.Confine(context).CheckImage);
         return PassAsync(new SaveImagesRequest { Names = { names }, Platform = request.Platform }, responses, context);
     }
 
-    public override Task ExportImage(
+    private Task ExportImageAsync(
         ImageName request, IServerStreamWriter<CopyChunk> responses, ServerCallContext context)
     {
         request.Name = relay.Confine(context).CheckImage(request.Name);

@@ -127,9 +127,9 @@ internal static class MethodTable
 
     private static MethodRow[] Resources() =>
     [
-        List("Api/ListNetworks"), List("Api/ListSecrets", Secrets),
-        OnCluster<CreateSecretRequest>("Api/CreateSecret", Secrets, r => $"store {Word(r.Kind)} {r.Name}"),
-        OnCluster<RemoveSecretRequest>("Api/RemoveSecret", Secrets, r => $"remove {Word(r.Kind)} {r.Name}"),
+        List("Api/ListNetworks"), List("Api/ListSecrets", Right.Secrets),
+        OnCluster<CreateSecretRequest>("Api/CreateSecret", Right.Secrets, r => $"store {Word(r.Kind)} {r.Name}"),
+        OnCluster<RemoveSecretRequest>("Api/RemoveSecret", Right.Secrets, r => $"remove {Word(r.Kind)} {r.Name}"),
         OnCluster<CreateNetworkRequest>("Api/CreateNetwork", Own, r => $"create network {r.Network?.Name}"),
         OnCluster<RemoveNetworkRequest>("Api/RemoveNetwork", Own, r => $"remove network {r.Name}"),
         OnCluster("Api/ListRegistry", View), OnCluster("Api/ListRegistryUsers", Own),

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
+using Orchestrator.Control.Routes;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
@@ -19,7 +20,7 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         foreach (var status in services.Where(s => s.Service.Spec.Autoscale is not null))
             AddLoad(state, status);
         foreach (var status in services.Where(s => s.Service.Spec.Http.Count > 0))
-            status.Troubles.AddRange(leader.Current?.Certificates.TroublesOf(status.Service) ?? []);
+            status.Troubles.AddRange(leader.Current?.Get<CertificateOrders>().TroublesOf(status.Service) ?? []);
         return new ListServicesResponse { Services = { services } };
     }
 

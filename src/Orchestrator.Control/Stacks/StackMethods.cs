@@ -1,15 +1,14 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Control.Leading;
-using Orchestrator.Control.Nodes;
 using Orchestrator.Control.Policies;
+using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Relaying;
-using Orchestrator.Control.Replicas;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Stacks;
 
-/// <summary>The methods for stacks, services and replicas.</summary>
+/// <summary>The methods for stacks and services, and the loop that scales services.</summary>
 internal static class StackMethods
 {
     public static void Bind(MethodBinder api, ServerParts parts, ImageResolver images, NodeRelay relay)
@@ -21,8 +20,12 @@ internal static class StackMethods
         BindParts(api, new(parts.Store, parts.Proposals, resolver, stacks));
         BindServices(api, new(parts.Store, parts.Proposals, parts.Leader));
         BindRuns(api, new(parts.Store, parts.Proposals, images, parts.Leader));
-        BindReplicas(api, parts);
+        new UploadsEndpoint(relay, parts.Proposals, parts.Key, new CopyWait(parts.Store, parts.Time).WaitAsync)
+            .Bind(api);
     }
+
+    public static void Lead(LeaderWork work) =>
+        work.AddLoop(new AutoscalingLoop(work.Store, work.Proposals, work.Uses, work.Clock, work.Logger).RunAsync);
 
     private static void BindStacks(MethodBinder api, ServerParts parts, StackCalls stacks)
     {
@@ -66,20 +69,5 @@ internal static class StackMethods
         api.Unary<StopRunRequest, StopRunResponse>("Api/StopRun", runs.StopAsync);
         api.Stream<WatchRunRequest, WatchRunResponse>(
             "Api/WatchRun", (request, answers, _, stop) => runs.WatchAsync(request.Run, answers, stop));
-    }
-
-    private static void BindReplicas(MethodBinder api, ServerParts parts)
-    {
-        var (store, leader) = (parts.Store, parts.Leader);
-        var nodes = new NodeCalls(store, parts.Proposals, leader);
-        api.Read<ListReplicasRequest, ListReplicasResponse>("Api/ListReplicas", (state, request) =>
-            ReplicaCalls.List(state, request, parts.Time.GetUtcNow().ToUnixTimeMilliseconds(), nodes.ReplicaTroubles));
-        // The room on a node depends on all stacks.
-        api.Read<WhyReplicaRequest, WhyReplicaResponse>(
-            "Api/WhyReplica", (seen, request) => ReplicaCalls.Why(store.State, Lookup.Replica(seen, request.Replica)));
-        api.Unary<ListEndpointsRequest, ListEndpointsResponse>(
-            "Api/ListEndpoints", new Endpoints(store, leader).ListAsync);
-        api.Stream<LogsRequest, LogLine>("Api/Logs", new Logs(store, leader).StreamAsync);
-        api.Duplex<ExecInput, ExecOutput>("Api/Exec", new Exec(store, leader).RunAsync);
     }
 }

@@ -1,5 +1,5 @@
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Membership;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Trust;
@@ -76,7 +76,7 @@ internal sealed class HeldKey
             if (cluster.LockedKey.IsEmpty && !IsWritten())
                 Write(_key);
             else if (!cluster.LockedKey.IsEmpty && !_isKeptOnDisk)
-                ServerDirectory.Put(_file, null);
+                DurableFile.Delete(_file);
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class HeldKey
 
     private bool IsWritten() => File.Exists(_file) && File.ReadAllBytes(_file).AsSpan().SequenceEqual(_key!.ToBytes());
 
-    private void Write(DataKey key) => ServerDirectory.Put(_file, key.ToBytes());
+    private void Write(DataKey key) => DurableFile.Write(_file, key.ToBytes());
 
     private static DataKey Load(string file)
     {

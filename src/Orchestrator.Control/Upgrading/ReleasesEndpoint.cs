@@ -10,11 +10,17 @@ namespace Orchestrator.Control.Upgrading;
 /// The gRPC service that sends the archive of a release to other machines. It also answers the leader's calls for the
 /// upgrade of this server.
 /// </summary>
-internal sealed class ReleasesEndpoint(MachineUpgrade upgrade) : Releases.ReleasesBase
+internal sealed class ReleasesEndpoint(MachineUpgrade upgrade)
 {
     private const int PieceBytes = 1 << 20;
 
-    public override async Task Read(
+    public void Bind(MethodBinder api)
+    {
+        api.Stream<ReadReleaseRequest, ReleaseData>("Releases/Read", ReadAsync);
+        api.Unary<UpgradeCall, UpgradeAnswer>("Releases/CallServer", CallServerAsync);
+    }
+
+    private async Task ReadAsync(
         ReadReleaseRequest request, IServerStreamWriter<ReleaseData> responseStream, ServerCallContext context)
     {
         await using var archive = Open(request.Digest);
@@ -24,7 +30,7 @@ internal sealed class ReleasesEndpoint(MachineUpgrade upgrade) : Releases.Releas
                 new ReleaseData { Data = ByteString.CopyFrom(buffer, 0, read) }, context.CancellationToken);
     }
 
-    public override Task<UpgradeAnswer> CallServer(UpgradeCall request, ServerCallContext context) =>
+    private Task<UpgradeAnswer> CallServerAsync(UpgradeCall request, ServerCallContext context) =>
         upgrade.AnswerAsync(request, context.CancellationToken);
 
     private Stream Open(string digest)

@@ -7,9 +7,15 @@ using Orchestrator.Upgrading;
 namespace Orchestrator.Control.Upgrading;
 
 /// <summary>The gRPC service for <c>orc upgrade</c>, on the leader.</summary>
-internal sealed class UpgradesEndpoint(MachineUpgrade own, MachineCalls machines) : Upgrades.UpgradesBase
+internal sealed class UpgradesEndpoint(MachineUpgrade own, MachineCalls machines)
 {
-    public override async Task<UploadReleaseResponse> Upload(
+    public void Bind(MethodBinder api)
+    {
+        api.Upload<ReleaseData, UploadReleaseResponse>("Upgrades/Upload", UploadAsync);
+        api.Unary<UpgradeCall, UpgradeAnswer>("Upgrades/Call", CallAsync);
+    }
+
+    private async Task<UploadReleaseResponse> UploadAsync(
         IAsyncStreamReader<ReleaseData> requestStream, ServerCallContext context)
     {
         if (!await requestStream.MoveNext(context.CancellationToken))
@@ -27,7 +33,7 @@ internal sealed class UpgradesEndpoint(MachineUpgrade own, MachineCalls machines
         return new UploadReleaseResponse();
     }
 
-    public override Task<UpgradeAnswer> Call(UpgradeCall request, ServerCallContext context) =>
+    private Task<UpgradeAnswer> CallAsync(UpgradeCall request, ServerCallContext context) =>
         machines.CallAsync(request, context.CancellationToken);
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(

@@ -2,7 +2,6 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Volumes;
 

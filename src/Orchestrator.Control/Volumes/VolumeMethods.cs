@@ -1,11 +1,10 @@
-using Orchestrator.Control.Backups;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Volumes;
 
-/// <summary>The methods for volumes and for backups.</summary>
+/// <summary>The methods for volumes, and the loop for their standbys.</summary>
 internal static class VolumeMethods
 {
     public static void Bind(MethodBinder api, ServerParts parts)
@@ -19,8 +18,16 @@ internal static class VolumeMethods
         api.Stream<MoveVolumeRequest, VolumeProgress>("Api/MoveVolume", transfers.MoveAsync);
         BindStandbys(api, parts);
         BindRecovery(api, parts, transfers);
-        BindSchedules(api, parts);
-        BindStored(api, new StoredVolumeBackups(parts.Store, transfers, parts.Key, parts.Time));
+    }
+
+    public static void Lead(LeaderWork work)
+    {
+        // The transfers of the previous leader ended with its leadership, so replicas may use their volumes again.
+        if (VolumeHold.All(work.Store.State) is [_, ..] held)
+            work.AddFirstStep(cancellation => work.Proposals.ProposeAsync(held, cancellation));
+        var transfers = work.Keep(new RunningTransfers());
+        work.AddLoop(
+            new StandbyLoop(work.Store, work.Proposals, work.Sessions, transfers, work.Clock, work.Logger).RunAsync);
     }
 
     private static void BindStandbys(MethodBinder api, ServerParts parts)
@@ -49,25 +56,5 @@ internal static class VolumeMethods
             "Api/RemoveReplacedFiles", (request, _, stop) => replaced.RemoveAsync(request, stop));
         api.Stream<RecoverVolumeRequest, VolumeProgress>(
             "Api/RecoverVolume", new VolumeRecovery(parts.Store, parts.Leader, transfers, rewind).RunAsync);
-    }
-
-    private static void BindSchedules(MethodBinder api, ServerParts parts)
-    {
-        var backup = new ClusterBackup(parts.Store, parts.Proposals, parts.HeldKey, parts.Time);
-        var ofCluster = new BackupSchedule(parts.Store, parts.Proposals, parts.Leader, parts.Key, parts.Time);
-        var ofVolumes = new VolumeScheduling(parts.Store, parts.Proposals, parts.Leader, parts.Key);
-        api.Stream<BackupClusterRequest, BackupData>("Api/BackupCluster", backup.WriteAsync);
-        api.Unary<ScheduleBackupsRequest, BackupRecord>("Api/ScheduleBackups", ofCluster.HandleAsync);
-        api.Unary<ScheduleVolumeRequest, VolumeSchedule>("Api/ScheduleVolumeBackups", ofVolumes.ScheduleAsync);
-        api.Unary<VolumeScheduleName, VolumeSchedule>(
-            "Api/BackupVolume", (name, _, stop) => ofVolumes.BackupNowAsync(name, stop));
-    }
-
-    private static void BindStored(MethodBinder api, StoredVolumeBackups stored)
-    {
-        api.Unary<VolumeScheduleName, ListVolumeBackupsResponse>("Api/ListVolumeBackups", stored.ListAsync);
-        api.Stream<RestoreVolumeBackupRequest, VolumeProgress>("Api/RestoreVolumeBackup", stored.RestoreAsync);
-        api.Stream<VerifyVolumeBackupRequest, VolumeProgress>(
-            "Api/VerifyVolumeBackup", (request, answers, _, stop) => stored.VerifyAsync(request, answers, stop));
     }
 }

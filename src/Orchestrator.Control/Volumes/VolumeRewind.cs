@@ -30,7 +30,7 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
         var work = await leader.CurrentAsync(cancellation);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         var progress = new TransferProgress(responses);
-        using var transfer = work.Transfers.Begin(store.State);
+        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
         parts = parts.ConvertAll(part => part with { Arrival = transfer.NewArrival() });
         var streams = new VolumeStreams(work.Streams);
         try

@@ -53,7 +53,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
                 $"volume {volume.Name} cannot be moved, because its node {from.Hostname} is down; wait for the node, "
                 + $"or restore a backup with `orc volume restore {volume.Name} FILE --node {to.Hostname}`");
         await progress.BeginAsync($"copies from {from.Hostname} to {to.Hostname}", stop.Token);
-        using var transfer = work.Transfers.Begin(store.State);
+        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
         var (streams, arrival) = (new VolumeStreams(work.Streams), transfer.NewArrival());
         // With --stop, replicas may write to the volume while most of it is copied, and are stopped only at the end.
         // Without --stop, no replica may use the volume during the whole move, so it is blocked now.
@@ -124,7 +124,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         await using var hold = place.Replaces is { } old
             ? await HoldAsync(changes, place.Volume, old, "is being restored", start.Stop, stop.Token) : null;
         var streams = new VolumeStreams(work.Streams);
-        using var transfer = work.Transfers.Begin(store.State);
+        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
         var arrival = transfer.NewArrival();
         var sum = await DeclinedOnFailureAsync(work, place.Node, place.Volume, arrival, async () =>
         {

@@ -1,6 +1,6 @@
 using Grpc.Core;
+using Orchestrator.Control;
 using Orchestrator.Control.Backups;
-using Orchestrator.Control.Membership;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Tests.Control.Membership;

@@ -1,8 +1,8 @@
 using Grpc.Core;
+using Orchestrator.Control;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
 using Orchestrator.Model;
-using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
 using Xunit;
 

@@ -1,5 +1,5 @@
+using Orchestrator.Control;
 using Orchestrator.Control.Hosting;
-using Orchestrator.Control.Membership;
 using Orchestrator.Transport;
 using Xunit;
 

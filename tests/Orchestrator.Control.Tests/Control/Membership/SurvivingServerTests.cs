@@ -1,3 +1,4 @@
+using Orchestrator.Control;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;

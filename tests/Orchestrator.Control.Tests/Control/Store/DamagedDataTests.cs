@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Control;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;

@@ -1,0 +1,48 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>The methods and the loops for backups of the cluster and of volumes.</summary>
+internal static class BackupMethods
+{
+    public static void Bind(MethodBinder api, ServerParts parts)
+    {
+        var transfers = new VolumeTransfers(parts.Store, parts.Proposals, parts.Leader);
+        BindSchedules(api, parts);
+        BindStored(api, new StoredVolumeBackups(parts.Store, transfers, parts.Key, parts.Time));
+    }
+
+    public static void Lead(LeaderWork work)
+    {
+        var logger = work.Settings.Loggers.CreateLogger("backups");
+        var changes = new VolumeProposals(work.Settings.Proposals, work, Actors.Leader);
+        var snapshots = new VolumeSnapshots(work.Store, changes, work.Streams);
+        var ofVolumes = new VolumeBackupLoop(
+            work.Store, work.Proposals, work.Streams, snapshots, work.Key, work.Clock, logger, work.Lost);
+        work.AddLoop(new BackupLoop(work.Store, work.Proposals, work.Key, work.Clock, logger).RunAsync);
+        work.AddLoop(work.Keep(ofVolumes).RunAsync);
+    }
+
+    private static void BindSchedules(MethodBinder api, ServerParts parts)
+    {
+        var backup = new ClusterBackup(parts.Store, parts.Proposals, parts.HeldKey, parts.Time);
+        var ofCluster = new BackupSchedule(parts.Store, parts.Proposals, parts.Leader, parts.Key, parts.Time);
+        var ofVolumes = new VolumeScheduling(parts.Store, parts.Proposals, parts.Leader, parts.Key);
+        api.Stream<BackupClusterRequest, BackupData>("Api/BackupCluster", backup.WriteAsync);
+        api.Unary<ScheduleBackupsRequest, BackupRecord>("Api/ScheduleBackups", ofCluster.HandleAsync);
+        api.Unary<ScheduleVolumeRequest, VolumeSchedule>("Api/ScheduleVolumeBackups", ofVolumes.ScheduleAsync);
+        api.Unary<VolumeScheduleName, VolumeSchedule>(
+            "Api/BackupVolume", (name, _, stop) => ofVolumes.BackupNowAsync(name, stop));
+    }
+
+    private static void BindStored(MethodBinder api, StoredVolumeBackups stored)
+    {
+        api.Unary<VolumeScheduleName, ListVolumeBackupsResponse>("Api/ListVolumeBackups", stored.ListAsync);
+        api.Stream<RestoreVolumeBackupRequest, VolumeProgress>("Api/RestoreVolumeBackup", stored.RestoreAsync);
+        api.Stream<VerifyVolumeBackupRequest, VolumeProgress>(
+            "Api/VerifyVolumeBackup", (request, answers, _, stop) => stored.VerifyAsync(request, answers, stop));
+    }
+}

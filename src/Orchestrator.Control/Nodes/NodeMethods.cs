@@ -1,0 +1,27 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Secrets;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Nodes;
+
+/// <summary>The methods for nodes and their agents, and the loop that notices silent nodes.</summary>
+internal static class NodeMethods
+{
+    public static void Bind(MethodBinder api, ServerParts parts, RegistryLogins logins)
+    {
+        var nodes = new NodeCalls(parts.Store, parts.Proposals, parts.Leader);
+        api.Read<ListNodesRequest, ListNodesResponse>("Api/ListNodes", (state, _) => nodes.List(state));
+        api.Unary<UpdateNodeRequest, UpdateNodeResponse>("Api/UpdateNode", nodes.UpdateAsync);
+        api.Unary<RemoveNodeRequest, RemoveNodeResponse>("Api/RemoveNode", nodes.RemoveAsync);
+        var others = new UnlockedServers(parts.HeldKey, parts.Identity, parts.Store);
+        new DispatcherEndpoint(parts.Leader, new ReplicaSecrets(parts.Store, parts.Key), logins, others).Bind(api);
+    }
+
+    public static void Lead(LeaderWork work) => work.AddLoop(
+        new LivenessLoop(
+            work.Store, work.Proposals, work.Heartbeats, work.Sessions.ConfirmAsync, work.Clock, work.Logger)
+        {
+            Returned = work.Returns.Over,
+        }.RunAsync);
+}

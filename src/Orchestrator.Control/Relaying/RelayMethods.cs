@@ -1,0 +1,16 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+
+namespace Orchestrator.Control.Relaying;
+
+/// <summary>The methods by which clients work on nodes. The leader answers them.</summary>
+internal static class RelayMethods
+{
+    public static void Bind(MethodBinder api, ServerParts parts, NodeRelay relay)
+    {
+        new BuildersEndpoint(relay, parts.Leader).Bind(api);
+        new RelayedBuilds(relay).Bind(api);
+        new RelayedImages(relay).Bind(api);
+        new RelayedContainers(relay).Bind(api);
+    }
+}
