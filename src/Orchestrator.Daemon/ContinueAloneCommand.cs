@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Control;
 using Orchestrator.Control.Membership;
 
 namespace Orchestrator.Daemon;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 
 namespace Orchestrator.Daemon;
 

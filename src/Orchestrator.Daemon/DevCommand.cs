@@ -3,6 +3,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent;
 using Orchestrator.Agent.Hosting;
+using Orchestrator.Control;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
 using Orchestrator.Oci.Registry;

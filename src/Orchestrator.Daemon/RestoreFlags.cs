@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Orchestrator.Control;
 using Orchestrator.Control.Backups;
-using Orchestrator.Control.Membership;
 
 namespace Orchestrator.Daemon;
 

@@ -1,6 +1,8 @@
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Local;

@@ -1,5 +1,3 @@
-using Orchestrator.Oci.Archives;
-
 namespace Orchestrator.Oci;
 
 /// <summary>Changes single settings in the config of an image. `docker commit --change` and image builds use

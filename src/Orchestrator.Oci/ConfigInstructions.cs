@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Oci;
 

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Orchestrator.Oci.Archives;
-using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Oci;
 

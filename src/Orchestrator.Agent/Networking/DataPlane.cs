@@ -1,6 +1,5 @@
 using System.Net;
 using Orchestrator.Agent.Endpoints;
-using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
@@ -251,7 +250,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
 
     private void Put(Assignment replica, Attachment attachment)
     {
-        var servers = ContainerSetup.NameServers(replica);
+        var servers = ReplicaAddresses.NameServers(replica);
         _dns.Serve(attachment);
         foreach (var address in attachment.Addresses.Values)
         {

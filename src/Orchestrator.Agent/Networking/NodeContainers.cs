@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Orchestrator.Agent.Endpoints;
-using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
 
@@ -23,7 +22,7 @@ internal sealed class NodeContainers
     public PublishedContainer? Find(string id) => _containers.GetValueOrDefault(id);
 
     public void Put(Assignment replica, Attachment attachment) => _containers[replica.ReplicaId] =
-        new PublishedContainer([.. ContainerSetup.HostPorts(replica, attachment.Outward)], attachment.Addresses)
+        new PublishedContainer([.. ReplicaAddresses.HostPorts(replica, attachment.Outward)], attachment.Addresses)
         {
             ServiceId = replica.ServiceId, IsGuarded = replica.Spec.Allow is not null,
         };

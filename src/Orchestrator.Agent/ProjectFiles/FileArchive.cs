@@ -1,5 +1,5 @@
 using Orchestrator.Backups;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci;

@@ -1,4 +1,4 @@
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;

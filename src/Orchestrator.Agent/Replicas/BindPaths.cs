@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Agent.ProjectFiles;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;

@@ -1,4 +1,4 @@
-using System.Net;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
@@ -37,28 +37,11 @@ public static class ContainerSetup
         };
     }
 
-    /// <summary>Returns the name servers that the compose file sets for names outside the cluster. If the list is
-    /// empty, the agent asks the machine's own name servers.</summary>
-    public static IReadOnlyList<IPAddress> NameServers(Assignment replica) =>
-        [.. replica.Spec.Container.Dns.Select(d => IPAddress.TryParse(d, out var address) ? address : null).OfType<IPAddress>()];
-
     public static TimeSpan Grace(ContainerSpec spec) => TimeSpan.FromMilliseconds(spec.StopGracePeriodMs > 0 ? spec.StopGracePeriodMs : 10_000);
 
     /// <summary>Returns the networks of the replica in the order of the spec.</summary>
     public static IReadOnlyList<NetworkJoin> Networks(Assignment replica) =>
         [.. replica.Spec.Networks.Select(n => new NetworkJoin(NetworkNames.IdOf(replica.Stack, n), n.GatewayPriority, n.InterfaceName))];
-
-    /// <summary>
-    /// Returns the ports that the replica publishes only on this node (`mode: host`). They lead to
-    /// <paramref name="address"/>, the container's address in a network through which answers can reach clients outside
-    /// the cluster.
-    /// </summary>
-    public static IEnumerable<Endpoints.HostPort> HostPorts(Assignment replica, IPAddress? address) =>
-        address is null ? [] :
-        from port in replica.Spec.Ports
-        where port.Mode == PortMode.Host && port.Published > 0
-        select new Endpoints.HostPort(
-            port.Protocol, port.Published, port.HostIp.Length > 0 ? IPAddress.Parse(port.HostIp) : null, address, port.Target);
 
     // Returns the limits of the container. If the service reserves memory, the kernel protects it: when the machine
     // runs short of memory, it first takes memory from other containers.

@@ -6,6 +6,7 @@ using Orchestrator.Agent.Docker;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Volumes;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Grpc.Core;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Model;

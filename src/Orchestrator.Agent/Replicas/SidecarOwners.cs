@@ -1,4 +1,6 @@
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 

@@ -5,6 +5,7 @@ using Orchestrator.Agent.Doctor;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Volumes;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Logs;
 using Orchestrator.Model;

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Snapshots;

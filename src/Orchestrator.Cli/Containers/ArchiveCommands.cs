@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
-using Orchestrator.Cli.Images;
+using Orchestrator.Cli.Options;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -19,7 +19,7 @@ internal static class ArchiveCommands
             Arity = ArgumentArity.OneOrMore,
         };
         var file = OutputFile();
-        var platform = LocalImageCommands.PlatformOption("fail if an image is for another platform");
+        var platform = Flag.Platform("fail if an image is for another platform");
         return shell.On(
             new Command("save", "Save images as an archive, for `orc load` or `docker load`") { names, platform, file },
             async (session, parse, cancellation) =>

@@ -1,6 +1,7 @@
 using Orchestrator.Cli;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Contexts;
+using Orchestrator.Cli.Hosting;
 using Orchestrator.Transport;
 
 // Hide values in this program's own command line, such as that of `orc exec -e PASSWORD=...`. Every user of the machine

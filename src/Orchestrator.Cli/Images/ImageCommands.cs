@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Building;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Registries;
 using Orchestrator.Cli.Terminal;
@@ -64,7 +65,7 @@ internal static class ImageCommands
             Description = "target for an archive: REGISTRY/REPOSITORY:TAG",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var platform = LocalImageCommands.PlatformOption("fail if the image of this machine is for another platform");
+        var platform = Flag.Platform("fail if the image of this machine is for another platform");
         return shell.On(
             new Command("push", "Push an image to its registry") { source, target, platform, s_insecure },
             (session, parse, cancellation) => parse.GetValue(target) is { } reference

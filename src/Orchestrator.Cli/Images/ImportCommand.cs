@@ -25,7 +25,7 @@ internal static class ImportCommand
         var changes = Flag.Many(
             "--change", "INSTRUCTION", "change a setting of the image by an instruction of a Dockerfile: 'CMD nginx'",
             "-c");
-        var platform = LocalImageCommands.PlatformOption("platform of the files [this machine's]");
+        var platform = Flag.Platform("platform of the files [this machine's]");
         return shell.On(
             new Command("import", "Create an image of this machine from a root file system")
             { tar, name, message, changes, platform },

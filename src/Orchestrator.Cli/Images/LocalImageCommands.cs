@@ -32,7 +32,7 @@ internal static class LocalImageCommands
     {
         var reference = new Argument<string>("IMAGE") { Description = "[REGISTRY/]REPOSITORY[:TAG]" };
         var quiet = Flag.Switch("--quiet", "no progress", "-q");
-        var platform = PlatformOption("platform of the image [this machine's]");
+        var platform = Flag.Platform("platform of the image [this machine's]");
         return shell.On(
             new Command(verb, "Pull an image to this machine") { reference, platform, quiet },
             async (session, parse, cancellation) =>
@@ -74,7 +74,7 @@ internal static class LocalImageCommands
             Arity = ArgumentArity.ZeroOrOne,
         };
         var input = Flag.Text("--input", "FILE", "the archive", "-i");
-        var platform = PlatformOption("platform to load [this machine's]");
+        var platform = Flag.Platform("platform to load [this machine's]");
         return shell.On(
             new Command("load", "Load the images of an archive") { archive, input, platform },
             async (session, parse, cancellation) =>
@@ -150,8 +150,6 @@ internal static class LocalImageCommands
         if (filters.Count > 0)
             await ImageListCommand.ListAsync(session, filters, cancellation);
     }
-
-    public static Option<string?> PlatformOption(string description) => Flag.Text("--platform", "OS/ARCH", description);
 
     private static Argument<string[]> Names() => new("IMAGE")
     {

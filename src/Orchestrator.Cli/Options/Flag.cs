@@ -79,4 +79,6 @@ internal static class Flag
             return -1;
         return ByteSize.TryParse(text, out var bytes) ? bytes : throw new FormatException($"expected {ByteSize.Accepted}");
     }
+
+    public static Option<string?> Platform(string description) => Text("--platform", "OS/ARCH", description);
 }

@@ -1,5 +1,4 @@
 using System.Collections;
-using Orchestrator.Compose.Stacks;
 using Orchestrator.Compose.Yaml;
 
 namespace Orchestrator.Compose.Fields;
@@ -64,13 +63,14 @@ internal sealed class Keys<T>(string owner, IReadOnlyDictionary<string, string>?
 
     private void Refuse(Field field)
     {
+        var own = field.Report.OwnKeys;
         if (unsupported?.TryGetValue(field.Key, out var wayOut) == true)
             field.RefuseKey($"the key \"{field.Key}\" is not supported{(wayOut.Length == 0 ? "" : $": {wayOut}")}");
-        else if (OwnKeyPlaces.Of(field.Key) is null && Spelling.Nearest(field.Key, _readers.Keys) is { } nearest)
+        else if (own.PlaceOf(field.Key) is null && Spelling.Nearest(field.Key, _readers.Keys) is { } nearest)
             field.RefuseKey($"unknown key \"{field.Key}\"; did you mean \"{nearest}\"?");
-        else if (OwnKeyPlaces.Advice(field.Key) is { } advice)
+        else if (own.Advice(field.Key) is { } advice)
             field.RefuseKey(advice);
-        else if (_readers.Count > KeysListedMost && !OwnKeyPlaces.IsOwn(owner))
+        else if (_readers.Count > KeysListedMost && !OwnKeys.IsOwn(owner))
             field.RefuseKey(
                 $"unknown key \"{field.Key}\": the Compose specification has no such key for {owner}; keys of your own "
                 + "must begin with x-");

@@ -18,7 +18,7 @@ public static class ComposeLoader
 
     public static ComposeResult Load(ComposeRequest request)
     {
-        var report = new Report(Path.Combine(request.Directory, UsualFiles.First));
+        var report = new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
         var variables = new ProjectVariables(request, report);
         variables.Read();
         var files = request.Files.Count > 0 ? request.Files : UsualFiles.Find(request, variables.Find, report);
@@ -45,7 +45,7 @@ public static class ComposeLoader
     public static (IReadOnlyDictionary<string, string> Variables, IReadOnlyList<Diagnostic> Errors) ReadVariables(
         string path, Func<string, Stream?> open)
     {
-        var report = new Report(path);
+        var report = new Report(path) { OwnKeys = OwnKeyPlaces.Known };
         var variables = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in EnvironmentFile.Read(SourceFile.Read(open, path).Text ?? "", _ => null, report))
             variables[name] = value;

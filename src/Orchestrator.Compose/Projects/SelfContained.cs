@@ -1,4 +1,4 @@
-using Orchestrator.Compose.Services;
+using Orchestrator.Compose.Values;
 using Orchestrator.Compose.Yaml;
 
 namespace Orchestrator.Compose.Projects;
@@ -12,7 +12,7 @@ internal static class SelfContained
     public static YamlNode Rewrite(YamlNode node, params IReadOnlyList<string> path) => node switch
     {
         YamlScalar scalar when IsVariable(path) => PassedOn(scalar, path),
-        YamlScalar scalar when IsBuildContext(path) => BuildReader.IsRemote(scalar.Value) || scalar.IsNull ? scalar
+        YamlScalar scalar when IsBuildContext(path) => BuildPlaces.IsRemote(scalar.Value) || scalar.IsNull ? scalar
             : Absolute(scalar),
         YamlScalar scalar => IsPath(scalar, path) ? Absolute(scalar) : IsShortVolume(path) ? ShortVolume(scalar) : IsOption(path) ? Option(scalar) : scalar,
         YamlSequence list => new YamlSequence(list.At, [.. list.Items.Where(i => !IsGone(i, [.. path, "[]"])).Select(i => Rewrite(i, [.. path, "[]"]))]),

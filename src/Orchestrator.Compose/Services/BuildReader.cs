@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Fields;
+using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;
@@ -71,20 +72,15 @@ internal static class BuildReader
             build.Context = Path.GetFullPath(field.PathOf("."));
         if (build is { Dockerfile: not null, DockerfileText: not null })
             field.RefuseKey("has both dockerfile and dockerfile_inline; keep one of them");
-        if (build.Dockerfile is { } dockerfile && !IsRemote(build.Context))
+        if (build.Dockerfile is { } dockerfile && !BuildPlaces.IsRemote(build.Context))
             build.Dockerfile = Path.GetFullPath(Path.Combine(build.Context, dockerfile));
     }
 
     private static string Place(Field field)
     {
         var text = field.Text("a directory or a URL") ?? "";
-        return text.Length == 0 || IsRemote(text) ? text : Path.GetFullPath(field.PathOf(text));
+        return text.Length == 0 || BuildPlaces.IsRemote(text) ? text : Path.GetFullPath(field.PathOf(text));
     }
-
-    /// <summary>Tells whether a context is no directory of this machine.</summary>
-    public static bool IsRemote(string place) => place.Contains("://", StringComparison.Ordinal)
-        || place.StartsWith("service:", StringComparison.Ordinal) || place.StartsWith("git@", StringComparison.Ordinal)
-        || place.StartsWith("github.com/", StringComparison.Ordinal);
 
     private static List<string> Words(Field field, string accepted) =>
         [.. field.OneOrMany().Select(i => i.Text(accepted)).OfType<string>().Where(w => w.Length > 0)];
@@ -138,7 +134,7 @@ internal static class BuildReader
         {
             if (string.IsNullOrEmpty(value))
                 item.Refuse($"{key} has no value; expected a directory, a URL, docker-image://IMAGE or service:NAME");
-            draft.Build.Contexts[key] = value is null || IsRemote(value) ? value ?? ""
+            draft.Build.Contexts[key] = value is null || BuildPlaces.IsRemote(value) ? value ?? ""
                 : Path.GetFullPath(item.PathOf(value));
             if (value?.StartsWith("service:", StringComparison.Ordinal) == true)
                 draft.Stack.Afterwards(() => CheckService(item, value["service:".Length..], draft));

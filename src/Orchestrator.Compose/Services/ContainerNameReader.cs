@@ -1,5 +1,4 @@
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Stacks;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;
@@ -14,7 +13,7 @@ internal static class ContainerNameReader
     {
         if (field.Text("a name") is not { } name)
             return;
-        if (!StackReader.IsName(name.Replace('.', '-')))
+        if (!Names.IsGood(name.Replace('.', '-')))
             field.Expected("a name of letters, digits, -, _ and .");
         else if (!service.Stack.ContainerNames.TryAdd(name, service.Spec.Name))
             field.Refuse(

@@ -1,5 +1,4 @@
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Stacks;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;
@@ -17,7 +16,7 @@ internal static class LinkReader
         foreach (var item in field.Items($"a list of {Accepted}"))
         {
             var parts = (item.Text(Accepted) ?? "a").Split(':');
-            if (parts.Length > 2 || !parts.All(p => StackReader.IsName(p.Replace('.', '-'))))
+            if (parts.Length > 2 || !parts.All(p => Names.IsGood(p.Replace('.', '-'))))
                 item.Expected(Accepted);
             else
                 service.Stack.Links.Add(new Link(item, service.Spec, parts[0], parts[^1]));

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Stacks;
 using Orchestrator.Model;
 using Orchestrator.Model.Networks;
 
@@ -46,7 +45,7 @@ internal static class NetworkAttachmentReader
     private static string ReadAlias(Field field)
     {
         var alias = field.Text("a name") ?? "a";
-        if (!StackReader.IsName(alias.Replace('.', '-')))
+        if (!Names.IsGood(alias.Replace('.', '-')))
             field.Expected("a name of letters, digits, -, _ and .");
         return alias;
     }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Traefik;
@@ -7,7 +6,7 @@ using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Stacks;
 
-internal static partial class StackReader
+internal static class StackReader
 {
     private static readonly Keys<StackDraft> s_keys = new("a compose file", UnsupportedKeys.Stack)
     {
@@ -44,8 +43,6 @@ internal static partial class StackReader
     /// </summary>
     public static bool IsNote(Field field) =>
         field.Key.StartsWith("x-", StringComparison.Ordinal) && !field.IsMapping && !field.IsNull;
-
-    public static bool IsName(string name) => Name().IsMatch(name);
 
     private static void ReadTraefikMode(Field field, StackDraft draft)
     {
@@ -90,7 +87,4 @@ internal static partial class StackReader
             yield return field;
         }
     }
-
-    [GeneratedRegex(@"^[a-zA-Z0-9]([a-zA-Z0-9_-]{0,61}[a-zA-Z0-9])?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Name();
 }

@@ -10,6 +10,8 @@ internal sealed record Report(string File)
     private readonly List<Diagnostic> _warnings = [];
     private readonly List<string> _files = [];
 
+    public OwnKeys OwnKeys { get; init; } = OwnKeys.None;
+
     public int ErrorCount => _errors.Count;
 
     public bool HasErrors => ErrorCount > 0;

@@ -5,7 +5,6 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Engine;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
 using Orchestrator.Oci.Registry;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 using Orchestrator.Oci.Archives;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Engine.Building.Caching;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;

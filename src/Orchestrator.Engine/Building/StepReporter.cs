@@ -1,6 +1,5 @@
 using Orchestrator.Dockerfiles;
 using Orchestrator.Engine.Building.Layers;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;

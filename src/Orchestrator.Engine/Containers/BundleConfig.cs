@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Keeping;
 using Orchestrator.Oci.Runtime;
 using Orchestrator.Oci.Runtime.Seccomp;

@@ -1,6 +1,5 @@
 using System.Net;
 using Orchestrator.Engine.Images;
-using Orchestrator.Engine.Volumes;
 
 namespace Orchestrator.Engine.Containers;
 
@@ -218,9 +217,6 @@ public sealed record ContainerLimits(long NanoCpus = 0, long MemoryBytes = 0, lo
     public int BlkioWeight { get; init; }
 }
 
-/// <summary>A file, directory or volume that is mounted at a path of the container.</summary>
-public abstract record ContainerMount(string Target, bool ReadOnly);
-
 /// <summary>A bind mount. If <paramref name="CreateSource"/> is true, a missing source is created as a directory.
 /// Otherwise a missing source is an error.</summary>
 public sealed record BindMount(string Source, string Target, bool ReadOnly = false, bool CreateSource = false) : ContainerMount(Target, ReadOnly)
@@ -230,41 +226,6 @@ public sealed record BindMount(string Source, string Target, bool ReadOnly = fal
     public string Propagation { get; init; } = "";
 }
 
-/// <summary>A mount of a volume. If <paramref name="Name"/> is null, the container gets a new volume, which is removed
-/// with the container. <paramref name="Subpath"/> can name a directory inside the volume to mount instead of the whole
-/// volume.</summary>
-public sealed record VolumeMount(string? Name, string Target, bool ReadOnly = false, string Subpath = "") : ContainerMount(Target, ReadOnly)
-{
-    /// <summary>The file system to mount in the volume's directory, such as an NFS share. If it is null, the files of a
-    /// cluster's volume are in that directory itself. Any other volume keeps the file system with which it was
-    /// created.</summary>
-    public VolumeSource? Source { get; init; }
-
-    /// <summary>
-    /// True if the volume belongs to the cluster, and not to a container of `orc run`. Then <see cref="Source"/>
-    /// decides where its files are, even if the volume was created with another file system.
-    /// </summary>
-    public bool OfCluster { get; init; }
-
-    /// <summary>The data that the volume must already have on this machine. If this data is missing, the container must
-    /// not start. Null means that a missing volume is created instead.</summary>
-    public FoundVolume? Found { get; init; }
-
-    /// <summary>Tells whether the files belong into the pool, where they can have snapshots. Null leaves them where
-    /// they are.</summary>
-    public bool? InPool { get; init; }
-
-    /// <summary>If true, a new volume stays empty. By default it gets the files that the image has at the same
-    /// path.</summary>
-    public bool IsLeftEmpty { get; init; }
-}
-
-/// <summary>Identifies the data that a volume must already contain. If the data is missing or older, the container does
-/// not start, because it would work with the wrong files.</summary>
-/// <param name="Arrival">The name of the copy, if this machine received the data from another node or a backup. It is
-/// empty if the data was created on this machine.</param>
-public sealed record FoundVolume(string Arrival);
-
 /// <summary>A tmpfs mount. A size of 0 means half of the machine's memory, which is the kernel's default. A mode of 0
 /// means 1777.</summary>
 public sealed record TemporaryMount(string Target, long SizeBytes = 0, int Mode = 0, bool ReadOnly = false)
@@ -273,7 +234,3 @@ public sealed record TemporaryMount(string Target, long SizeBytes = 0, int Mode 
     /// <summary>Further options, such as "noexec,uid=1000". They have priority over the usual ones.</summary>
     public string Options { get; init; } = "";
 }
-
-/// <summary>Thrown when a container cannot be created, started or changed as requested. The message names the
-/// reason.</summary>
-public sealed class ContainerException(string message, Exception? inner = null) : Exception(message, inner);

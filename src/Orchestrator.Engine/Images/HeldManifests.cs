@@ -2,7 +2,6 @@ using System.Text.Json;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Content;
-using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Engine.Images;
 

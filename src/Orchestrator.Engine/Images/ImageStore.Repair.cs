@@ -1,4 +1,3 @@
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Oci;
 

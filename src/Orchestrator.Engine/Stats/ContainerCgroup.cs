@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Linux.Cgroups;
 
 namespace Orchestrator.Engine.Stats;

@@ -1,5 +1,4 @@
 using Orchestrator.Engine.Archives;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

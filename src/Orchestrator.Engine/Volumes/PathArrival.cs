@@ -1,6 +1,5 @@
 using System.Text;
 using Orchestrator.Engine.Archives;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

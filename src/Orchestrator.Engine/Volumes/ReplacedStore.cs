@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 

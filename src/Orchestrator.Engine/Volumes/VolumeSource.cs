@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

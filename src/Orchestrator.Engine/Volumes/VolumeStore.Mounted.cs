@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Engine.Archives;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;

@@ -23,7 +23,7 @@ internal sealed class ContextBody(HttpContext context, bool inChunks)
                 // The loop is empty, because each call in its condition sends the next part of the request's body.
             }
         }
-        catch (Exception e) when (Client.IsEnd(e) || e is BadHttpRequestException)
+        catch (Exception e) when (ConnectionEnds.IsEnd(e) || e is BadHttpRequestException)
         {
             IsCut = true;
             to.Close();

@@ -1,12 +1,10 @@
 using Orchestrator.Http.Messages;
-using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Frames;
 
 /// <summary>Reads a request in the form of HTTP/1.1, for a replica that speaks HTTP/2.</summary>
 internal sealed class BackendRequest
 {
-    private readonly Request _request = new();
     private readonly Framing _framing;
     private ChunkReader _chunks;
     private long _taken;
@@ -18,9 +16,9 @@ internal sealed class BackendRequest
         _framing = Framing.OfRequest(Head) ?? default;
     }
 
-    public MessageHead Head => _request.Head;
+    public MessageHead Head { get; } = new MessageHead();
 
-    public bool IsGrpc => _request.IsGrpc;
+    public bool IsGrpc => Head.IsGrpc;
 
     public bool IsDone => _framing.Kind == BodyKind.Chunked ? _chunks.IsDone : _taken >= _framing.Length;
 

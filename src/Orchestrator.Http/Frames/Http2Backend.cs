@@ -1,6 +1,5 @@
 using System.Net.Security;
 using Orchestrator.Http.Messages;
-using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Http.Frames;
@@ -100,7 +99,7 @@ internal sealed class Http2Backend : AsyncStream
                 _changed.Set();
             }
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             // The replica may have answered before it closed its side, so reading goes on to the end.
         }
@@ -131,7 +130,7 @@ internal sealed class Http2Backend : AsyncStream
                 _ = SendAsync();
             }
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             // The reader notices that the response is incomplete.
         }

@@ -38,7 +38,7 @@ internal sealed class Http1Connection
                 PrepareNextRequest();
             return _isHttp2;
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             // Ignore the error, because clients may disconnect at any time.
             return false;
@@ -123,7 +123,7 @@ internal sealed class Http1Connection
             var sent = own is null ? _exchange.Sent : await SendAsync(own);
             RecordRequest(own?.Status ?? _exchange.Status, sent, _exchange.Destination, isPassed);
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             RecordRequest(
                 _exchange.Status is > 0 and var last ? last : 499, _exchange.Sent, _exchange.Destination,

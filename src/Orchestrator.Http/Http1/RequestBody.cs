@@ -84,7 +84,7 @@ internal sealed class RequestBody(Client client, HttpSettings settings)
         {
             return await client.ReadAsync(buffer);
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             return 0;
         }

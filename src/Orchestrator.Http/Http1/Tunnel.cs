@@ -1,4 +1,5 @@
 using System.Buffers;
+using Orchestrator.Http.Messages;
 using Orchestrator.Http.Proxy;
 
 namespace Orchestrator.Http.Http1;
@@ -50,7 +51,7 @@ internal static class Tunnel
             var buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
             return new ArraySegment<byte>(buffer, 0, await client.ReadAsync(buffer));
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             return null;
         }
@@ -68,7 +69,7 @@ internal static class Tunnel
                 replica.Take(replica.Unread.Length);
             }
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             // The client has disconnected, so there is nothing more to send.
         }

@@ -159,7 +159,7 @@ internal sealed class Http2Output(Client client, HttpSettings settings)
                 await WriteAsync();
             while (HasMore());
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             client.Dispose();
             _hasFailed = true;

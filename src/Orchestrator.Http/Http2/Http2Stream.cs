@@ -93,7 +93,7 @@ internal sealed class Http2Stream : Exchange
             if ((own ?? await RunAsync(default)) is { } answer)
                 await WriteAsync(answer);
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             Status = Status > 0 ? Status : 499;
             Reset(Http2Error.Internal);

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Orchestrator.Http.Messages;
 
 /// <summary>
@@ -86,4 +88,9 @@ internal sealed class MessageHead
             Array.Resize(ref _lines, Count * 2);
         _lines[Count++] = line;
     }
+
+    /// <summary>True for gRPC, which needs HTTP/2 up to the replica. gRPC-Web also works over HTTP/1.</summary>
+    public bool IsGrpc => Value(HeaderKind.ContentType) is { Length: >= 16 } type
+        && Ascii.EqualsIgnoreCase(type[..16], "application/grpc"u8)
+        && (type.Length == 16 || type[16] is (byte)'+' or (byte)';');
 }

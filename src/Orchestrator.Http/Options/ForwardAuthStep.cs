@@ -71,7 +71,7 @@ internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
             using var question = AuthQuestion.Create(_url, backend, request, edits);
             return await s_client.SendAsync(question, limit);
         }
-        catch (Exception e) when (e is HttpRequestException or FormatException || Client.IsEnd(e))
+        catch (Exception e) when (e is HttpRequestException or FormatException || ConnectionEnds.IsEnd(e))
         {
             return null;
         }

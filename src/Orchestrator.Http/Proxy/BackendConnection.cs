@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Orchestrator.Http.Messages;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Http.Proxy;
@@ -147,7 +148,7 @@ internal sealed class BackendConnection
         {
             return await _layer!.ReadAsync(memory);
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             _isLayerBroken = true;
             return 0;
@@ -161,7 +162,7 @@ internal sealed class BackendConnection
             await _layer!.WriteAsync(data);
             return true;
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             return false;
         }

@@ -54,14 +54,6 @@ internal sealed class Client : IDisposable
     /// <summary>Checks the time limits of HTTP/2 streams. <see cref="Check"/> calls it with the time.</summary>
     public Action<long>? Checking { get; set; }
 
-    /// <summary>
-    /// True for errors that only mean the end of a connection. They are no bugs, because clients may disconnect at any
-    /// time.
-    /// </summary>
-    public static bool IsEnd(Exception error) =>
-        error is IOException or SocketException or ObjectDisposedException or OperationCanceledException
-            or System.Security.Authentication.AuthenticationException;
-
     public ValueTask<int> ReadAsync(Memory<byte> buffer) => IsTls ? Stream.ReadAsync(buffer) : Raw.ReadAsync(buffer);
 
     public ValueTask WriteAsync(ReadOnlyMemory<byte> data) => IsTls ? Stream.WriteAsync(data) : Raw.WriteAsync(data);

@@ -45,7 +45,7 @@ internal static class Connecting
             await stream.AuthenticateAsClientAsync(TlsOptions(protocol)).WaitAsync(s_handshake);
             return stream;
         }
-        catch (Exception e) when (e is TimeoutException || Client.IsEnd(e))
+        catch (Exception e) when (e is TimeoutException || ConnectionEnds.IsEnd(e))
         {
             await stream.DisposeAsync();
             throw new AuthenticationException(e.Message, e);

@@ -71,10 +71,7 @@ internal sealed class Request
     /// <summary>The changes that the options of the route make; null if it has none.</summary>
     public RouteEdits? Edits { get; set; }
 
-    /// <summary>True for gRPC, which needs HTTP/2 up to the replica. gRPC-Web also works over HTTP/1.</summary>
-    public bool IsGrpc => Head.Value(HeaderKind.ContentType) is { Length: >= 16 } type
-        && Ascii.EqualsIgnoreCase(type[..16], "application/grpc"u8)
-        && (type.Length == 16 || type[16] is (byte)'+' or (byte)';');
+    public bool IsGrpc => Head.IsGrpc;
 
     /// <summary>Checks the parsed headers, and reads the target and the host from them.</summary>
     /// <returns>0 if the request is valid, or else the status code of the error response, see

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Security.Authentication;
+using Orchestrator.Http.Messages;
 
 namespace Orchestrator.Http.Proxy;
 
@@ -39,7 +40,7 @@ internal sealed class TlsHandshake(
             client.Stream = stream;
             return true;
         }
-        catch (Exception e) when (unknown is not null && Client.IsEnd(e))
+        catch (Exception e) when (unknown is not null && ConnectionEnds.IsEnd(e))
         {
             await client.Raw.WriteAsync(s_unknownName);
             records.Note(new RequestNote

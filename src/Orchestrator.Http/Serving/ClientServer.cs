@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Orchestrator.Http.Http1;
 using Orchestrator.Http.Http2;
+using Orchestrator.Http.Messages;
 using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
 
@@ -39,7 +40,7 @@ internal sealed class ClientServer : IDisposable
         {
             await ServeAsync(client);
         }
-        catch (Exception e) when (Client.IsEnd(e))
+        catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
             // Ignore the error, because clients may disconnect at any time.
         }

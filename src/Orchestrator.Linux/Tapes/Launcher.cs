@@ -57,7 +57,7 @@ public static unsafe class Launcher
             Cgroup = options.CgroupFd >= 0 ? (ulong)options.CgroupFd : 0,
         };
         Prepare(loaded.Header, &arguments, options);
-        var pid = WithSignalsBlocked(() => CloneCode.Run(loaded.Header));
+        var pid = WithSignalsBlocked(() => CloneEntry.Run(loaded.Header));
         if (pid < 0)
             throw new LinuxException((int)-pid, $"clone with {options.Namespaces}");
         return new ChildProcess((int)pid, pidFd >= 0 ? new SafeFileHandle(pidFd, true) : null);

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Orchestrator.Linux.X64;
 
 /// <summary>
@@ -7,39 +5,11 @@ namespace Orchestrator.Linux.X64;
 /// had requested a garbage collection, the child would wait forever for threads that it does not have. The code is for
 /// x64 and position-independent, and depends on the layouts of <see cref="TapeHeader"/> and <see cref="TapeOp"/>.
 /// </summary>
-internal static unsafe class CloneCode
+internal static class CloneCode
 {
-    private const int ReadWrite = 3, ReadExecute = 5, PrivateAnonymous = 0x22;
-    private static delegate* unmanaged<TapeHeader*, nint> s_entry;
-
-    /// <summary>
-    /// Clones this process with the options in <paramref name="header"/>. It returns only in the parent, with the
-    /// child's pid or the negative error number.
-    /// </summary>
-    public static nint Run(TapeHeader* header)
-    {
-        if (s_entry == null)
-            s_entry = Load();
-        return s_entry(header);
-    }
-
-    private static delegate* unmanaged<TapeHeader*, nint> Load()
-    {
-        if (RuntimeInformation.ProcessArchitecture != Architecture.X64)
-            throw new PlatformNotSupportedException(
-                "containers can be started only on machines with an x64 (amd64) processor, and this machine has "
-                + "another one");
-        var page = Libc.mmap(null, (nuint)Code.Length, ReadWrite, PrivateAnonymous, -1, 0);
-        if ((nint)page == -1)
-            throw Libc.Error("mmap the clone code");
-        Code.CopyTo(new Span<byte>(page, Code.Length));
-        Libc.Check(Libc.mprotect(page, (nuint)Code.Length, ReadExecute), "mprotect the clone code");
-        return (delegate* unmanaged<TapeHeader*, nint>)page;
-    }
-
     // The register rbx points to the header of the tape (TapeHeader), and rbp to its current system call. Arguments are
     // pointers to their values, so that a call can use the result of an earlier one.
-    private static ReadOnlySpan<byte> Code =>
+    public static ReadOnlySpan<byte> Code =>
     [
         0xF3, 0x0F, 0x1E, 0xFA,             // endbr64
         0x53, 0x55,                         // push rbx; push rbp

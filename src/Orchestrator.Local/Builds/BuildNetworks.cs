@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;

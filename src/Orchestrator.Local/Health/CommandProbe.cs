@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 
 namespace Orchestrator.Local.Health;

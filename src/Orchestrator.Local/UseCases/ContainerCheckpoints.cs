@@ -1,3 +1,4 @@
+using Orchestrator.Engine;
 using Orchestrator.Engine.Checkpoints;
 using Orchestrator.Engine.Containers;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Oci.Archives;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Oci.Archives;
 

@@ -26,9 +26,6 @@ public sealed record ResolvedImage(Digest Digest, Digest ManifestDigest, Manifes
     };
 }
 
-/// <summary>A document from a registry. Its digest is verified.</summary>
-public sealed record FetchedManifest(Digest Digest, string MediaType, byte[] Content);
-
 /// <summary>A client for the OCI distribution API. It verifies the digest of all received content. The class is
 /// thread-safe.</summary>
 public sealed partial class RegistryClient : IDisposable

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Model;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Registry;
 using Orchestrator.Oci.Sharing;
 using Orchestrator.Registry.Sharing;
 using Orchestrator.Registry.Storing;

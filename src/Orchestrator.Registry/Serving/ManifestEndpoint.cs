@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Registry;
 using Orchestrator.Registry.Storing;
 
 namespace Orchestrator.Registry.Serving;

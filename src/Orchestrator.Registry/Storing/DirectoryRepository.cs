@@ -1,6 +1,5 @@
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
-using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Registry.Storing;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Oci;
-using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Registry.Storing;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Orchestrator.Oci;
-using Orchestrator.Registry.Serving;
 
 namespace Orchestrator.Registry.Storing;
 
@@ -29,7 +28,7 @@ internal static class ManifestReader
     {
         try
         {
-            return JsonSerializer.Deserialize(content, RegistryJson.Default.ManifestDocument)
+            return JsonSerializer.Deserialize(content, ManifestJson.Default.ManifestDocument)
                 ?? throw new FormatException("the manifest is null");
         }
         catch (JsonException e)

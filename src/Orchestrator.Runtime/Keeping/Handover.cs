@@ -37,7 +37,8 @@ internal sealed class Handover
             foreach (var descriptor in (int[])[listener, options.Lock.Number(), image.Number()])
                 handover.KeepOpen(descriptor);
             ProcessImage.Execute(image, [
-                "orc-runtime", "--root", options.Root, Verbs.KeeperVerb.Name, "--cgroup-parent", options.CgroupParent, "--program", program,
+                "orc-runtime", "--root", options.Root, OwnVerbs.Keeper, "--cgroup-parent", options.CgroupParent,
+                "--program", program,
                 "--image", Text(image.Number()), "--lock", Text(options.Lock.Number()), "--listener", Text(listener), "--state", Text(memory.Number())], []);
         }
         finally

@@ -3,7 +3,6 @@ using Orchestrator.Keeping;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Tapes;
 using Orchestrator.Runtime.Containers;
-using Orchestrator.Runtime.Verbs;
 
 namespace Orchestrator.Runtime.Keeping;
 
@@ -84,7 +83,7 @@ internal sealed class Launchers(Keeper keeper, KeeperOptions options) : IDisposa
             return null;
         var (ours, theirs) = MessageSocket.CreatePair();
         using var channel = LaunchPipes.MoveUp(theirs);
-        string[] arguments = ["orc-runtime", "--root", options.Root, LaunchVerb.Name, options.Program];
+        string[] arguments = ["orc-runtime", "--root", options.Root, OwnVerbs.Launch, options.Program];
         Launcher.Launch(KeeperSteps.Launcher(channel.Number(), options.Image.Number(), arguments), channel.Number(), new CloneOptions()).Dispose();
         FileDescriptors.SetNonBlocking(ours.Number());
         var launcher = new LauncherProcess(keeper, this, ours);

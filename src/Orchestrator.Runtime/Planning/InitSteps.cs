@@ -2,7 +2,6 @@ using Orchestrator.Linux;
 using Orchestrator.Linux.Tapes;
 using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
-using Orchestrator.Runtime.Verbs;
 using static Orchestrator.Runtime.Planning.KernelArguments;
 
 namespace Orchestrator.Runtime.Planning;
@@ -24,7 +23,8 @@ internal static class InitSteps
             _ => throw new RuntimeConfigException(Field, $"\"{value}\" is not a boolean; expected true or false"),
         };
 
-    public static IReadOnlyList<string> Arguments(IReadOnlyList<string> command) => ["init", InitVerb.Name, "--", .. command];
+    public static IReadOnlyList<string> Arguments(IReadOnlyList<string> command) =>
+        ["init", OwnVerbs.Init, "--", .. command];
 
     public static void Mount(Tape tape, RootDirectory root, string program)
     {

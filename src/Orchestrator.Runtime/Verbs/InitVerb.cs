@@ -14,7 +14,6 @@ namespace Orchestrator.Runtime.Verbs;
 /// </summary>
 internal static class InitVerb
 {
-    public const string Name = "init";
     private const int NotFound = 127, CannotRun = 126, SetMask = 2, SignalInfoSize = 128;
 
     /// <summary>

@@ -16,8 +16,6 @@ namespace Orchestrator.Runtime.Verbs;
 /// </summary>
 internal static class KeeperVerb
 {
-    public const string Name = "keeper";
-
     /// <summary>
     /// Users do not need these options. This program passes them when it starts itself as the keeper. Image is the
     /// descriptor of the program file. Answer is a pipe to the process that started the keeper. The other three are
@@ -45,7 +43,7 @@ internal static class KeeperVerb
         using var program = LaunchPipes.MoveUp(ProcessImage.OpenSealed());
         string[] arguments =
         [
-            "orc-runtime", "--root", root, Name, "--cgroup-parent", cgroupParent, Program, ProcessImage.Path,
+            "orc-runtime", "--root", root, OwnVerbs.Keeper, "--cgroup-parent", cgroupParent, Program, ProcessImage.Path,
             Image, Text(ImageInChild), Answer, Text(KeeperSteps.Channel),
         ];
         var tape = KeeperSteps.Detach(layout, group.Path, answer.Writer.Number(), program.Number(), arguments);

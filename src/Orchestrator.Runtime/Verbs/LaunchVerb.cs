@@ -11,8 +11,6 @@ namespace Orchestrator.Runtime.Verbs;
 /// </summary>
 internal static class LaunchVerb
 {
-    public const string Name = "launch";
-
     /// <summary>
     /// A launcher without work ends after this time, which frees its memory. During a deployment the next request comes
     /// earlier, so the same launcher can start many containers.

@@ -2,6 +2,7 @@ using System.Text;
 using Grpc.Core.Interceptors;
 using Orchestrator.Cli;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Hosting;
 using Orchestrator.Tests.Control;
 using Orchestrator.Transport;
 using Xunit;

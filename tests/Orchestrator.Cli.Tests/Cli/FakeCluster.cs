@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Cli;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Hosting;
 using Orchestrator.Model;
 
 namespace Orchestrator.Tests.Cli;

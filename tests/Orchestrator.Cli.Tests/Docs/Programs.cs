@@ -1,7 +1,7 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
 using Orchestrator.Cli;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Hosting;
 using Orchestrator.Daemon;
 
 namespace Orchestrator.Tests.Docs;
@@ -11,10 +11,7 @@ internal static class Programs
 {
     public static IReadOnlyDictionary<string, Command> All { get; } = new Dictionary<string, Command>
     {
-        ["orc"] = Build(new Shell(Streams.OfProcess(), _ => throw new InvalidOperationException()), null),
+        ["orc"] = CommandTree.Build(new Shell(Streams.OfProcess(), _ => throw new InvalidOperationException()), null),
         ["orcd"] = DaemonCommands.Create(),
     };
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern RootCommand Build(Shell shell, string? first);
 }

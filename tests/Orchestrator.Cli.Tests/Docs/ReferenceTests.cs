@@ -28,7 +28,7 @@ public sealed partial class ReferenceTests
     {
         var rows = OwnKey().Matches(Manual.Read("docs/reference/compose-keys.md"));
         Assert.Equal(
-            OwnKeyPlaces.All.Order(StringComparer.Ordinal).Select(k => $"{k} {OwnKeyPlaces.Of(k)}"),
+            OwnKeyPlaces.All.Order(StringComparer.Ordinal).Select(k => $"{k} {OwnKeyPlaces.Known.PlaceOf(k)}"),
             from row in rows
             let places = Code().Replace(row.Groups["places"].Value, "$1")
             select $"{row.Groups["key"].Value} belongs under {places}");

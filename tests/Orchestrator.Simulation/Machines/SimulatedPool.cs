@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Model;
 using Orchestrator.Model.Volumes;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Oci;
-using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Building.Layers;
 

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Tests.Oci.Chunks;
 using Xunit;

@@ -1,7 +1,6 @@
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
-using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;
 using Xunit;
 

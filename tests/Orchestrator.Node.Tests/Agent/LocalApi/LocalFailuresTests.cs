@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.LocalApi;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Local;
 using Orchestrator.Model;
 using Xunit;

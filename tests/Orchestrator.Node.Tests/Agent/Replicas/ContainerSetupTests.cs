@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using Google.Protobuf.Reflection;
+using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
@@ -88,7 +90,7 @@ public sealed class ContainerSetupTests
     {
         var replica = new ServiceSpec { Container = new() { Dns = { "192.0.2.1" }, DnsSearch = { "example.org" } } };
         Assert.Equal([s_attachment.DnsServer!], Of(replica).Dns.Servers);
-        Assert.Equal([IPAddress.Parse("192.0.2.1")], ContainerSetup.NameServers(Replica(replica)));
+        Assert.Equal([IPAddress.Parse("192.0.2.1")], ReplicaAddresses.NameServers(Replica(replica)));
         replica.NetworkMode = "host";
         Assert.Equal([IPAddress.Parse("192.0.2.1")], ContainerSetup.Of(Replica(replica), s_image, null).Dns.Servers);
     }

@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Model;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Agent.Volumes;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Volumes;

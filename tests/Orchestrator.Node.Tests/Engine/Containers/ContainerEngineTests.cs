@@ -1,5 +1,6 @@
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
-using Orchestrator.Engine.Logs;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;
 

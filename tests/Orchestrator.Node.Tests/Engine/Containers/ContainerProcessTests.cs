@@ -1,3 +1,4 @@
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;

@@ -1,7 +1,9 @@
 using System.Formats.Tar;
 using System.Globalization;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Files;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Xunit;
 

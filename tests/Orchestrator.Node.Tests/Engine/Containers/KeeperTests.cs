@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Keeping;
 using Orchestrator.Linux;

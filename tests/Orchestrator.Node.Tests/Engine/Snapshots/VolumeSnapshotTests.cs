@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Snapshots;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Tests.Engine.Containers;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Formats.Tar;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Archives;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;

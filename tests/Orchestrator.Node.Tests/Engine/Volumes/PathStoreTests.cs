@@ -1,5 +1,5 @@
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Xunit;

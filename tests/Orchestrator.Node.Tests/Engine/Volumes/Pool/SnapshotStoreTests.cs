@@ -1,5 +1,5 @@
 using System.IO.MemoryMappedFiles;
-using Orchestrator.Engine.Containers;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Engine.Volumes.Pool;
 using Xunit;

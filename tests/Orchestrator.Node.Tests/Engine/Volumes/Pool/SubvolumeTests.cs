@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Snapshots;
 using Orchestrator.Engine.Volumes;

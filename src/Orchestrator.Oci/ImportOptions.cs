@@ -1,15 +1,6 @@
 using System.Text.Json;
 
-namespace Orchestrator.Oci.Archives;
-
-public enum LayerCompression
-{
-    Gzip,
-
-    /// <summary>Faster than gzip, with smaller layers. Docker supports it since version 23.</summary>
-    Zstd,
-    None,
-}
+namespace Orchestrator.Oci;
 
 /// <summary>The settings that an imported image gives to its containers. A setting that is null is missing in the
 /// image.</summary>

@@ -1,4 +1,4 @@
-namespace Orchestrator.Compose.Fields;
+namespace Orchestrator.Compose;
 
 internal static class Spelling
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Orchestrator.Runtime.Containers;
 
-namespace Orchestrator.Runtime;
+namespace Orchestrator.Runtime.Verbs;
 
 /// <summary>
 /// Writes errors to the file of the option <c>--log</c>, in the format of runc. Callers such as containerd and conmon

@@ -1,0 +1,140 @@
+using System.CommandLine;
+using Orchestrator.Cli.Alerts;
+using Orchestrator.Cli.Building;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Completion;
+using Orchestrator.Cli.Containers;
+using Orchestrator.Cli.Forwarding;
+using Orchestrator.Cli.Images;
+using Orchestrator.Cli.Logins;
+using Orchestrator.Cli.Operating;
+using Orchestrator.Cli.Stacks;
+using Orchestrator.Cli.Upgrading;
+using Orchestrator.Cli.Users;
+using Orchestrator.Cli.Volumes;
+
+namespace Orchestrator.Cli.Hosting;
+
+/// <summary>Lists the commands of all subjects, reads the command line, and runs its command.</summary>
+internal static class CommandTree
+{
+    public static async Task<int> RunAsync(this Shell shell, string[] arguments)
+    {
+        try
+        {
+            return await ParseAndRunAsync(shell, arguments);
+        }
+        catch (IOException e) when (Shell.IsBrokenPipe(e))
+        {
+            return ExitCode.OutputClosed;
+        }
+    }
+
+    private static async Task<int> ParseAndRunAsync(Shell shell, string[] arguments)
+    {
+        if (arguments is [CompletionCommand.Question, .. var words])
+            return await CompleteAsync(shell, words);
+        var root = Build(shell, arguments.FirstOrDefault());
+        var parse = CommandWords.Parse(root, arguments is [] ? ["--help"] : arguments);
+        if (parse.Errors.Count > 0)
+        {
+            // Print only one error. For an unknown command, the parser first reports that a command is missing, and
+            // only its last error names the unknown word.
+            var error = parse.UnmatchedTokens.Count > 0 ? parse.Errors[^1] : parse.Errors[0];
+            var message = CommandWords.FindUnknownOption(parse) is { } option
+                ? $"Unrecognized command or argument '{option}'." : error.Message;
+            await shell.Streams.Error.WriteLineAsync($"orc: {Text.OneLine(message)} (try: {Path(parse)} --help)");
+            return ExitCode.Usage;
+        }
+        return await parse.InvokeAsync(new InvocationConfiguration
+        {
+            Output = shell.Streams.Out,
+            Error = shell.Streams.Error,
+            EnableDefaultExceptionHandler = false,
+            // Signals must not end commands that are attached to a container, because such commands forward the signals
+            // to it.
+            ProcessTerminationTimeout = Foreground.Owns(parse) ? null : TimeSpan.FromSeconds(5),
+        });
+    }
+
+    private static async Task<int> CompleteAsync(Shell shell, string[] words)
+    {
+        var root = Build(shell, words.Length > 1 ? words[0] : null);
+        var context = words.SkipLast(1).SkipWhile(word => word != shell.Context.Name).ElementAtOrDefault(1);
+        using var session = shell.OpenSession(context, json: false);
+        foreach (var word in await new Completions(session).FindAsync(root, words))
+            await shell.Streams.Out.WriteLineAsync(word);
+        return ExitCode.Done;
+    }
+
+    // Creating all commands takes a large part of the time of a short one. So only the named one is created, if the
+    // first argument is its name.
+    public static RootCommand Build(Shell shell, string? first)
+    {
+        shell.Output.AcceptOnlyFromAmong("table", "json");
+        var root = new RootCommand(
+            $"Runs and watches stacks on an Orchestrator cluster, and containers on this machine.\n\n{ExitCode.Help}")
+        {
+            shell.Context, shell.Output,
+        };
+        var groups = Groups();
+        IEnumerable<Command> commands = groups.FirstOrDefault(g => g.Name == first).Create is { } named ? [named(shell)]
+            :
+            [
+                .. groups.Select(g => g.Create(shell)), .. ContainerCommands.Verbs(shell, withReplicas: true),
+                .. LocalImageCommands.Verbs(shell), .. LoginCommands.All(shell),
+            ];
+        foreach (var command in commands)
+            root.Add(command);
+        return root;
+    }
+
+    private static (string Name, Func<Shell, Command> Create)[] Groups() =>
+    [
+        ("apply", ApplyCommand.Create),
+        ("plan", PlanCommand.Create),
+        ("compose", ComposeCommands.Create),
+        ("ps", PsCommand.Create),
+        ("why", WhyCommand.Create),
+        ("logs", LogsCommand.Create),
+        ("exec", ExecCommand.Create),
+        ("port-forward", PortForwardCommand.Create),
+        ("service", ServiceCommands.Create),
+        ("rollout", RolloutCommands.Create),
+        ("stack", StackCommands.Create),
+        ("node", NodeCommands.Create),
+        ("network", NetworkCommands.Create),
+        ("endpoint", EndpointCommands.Create),
+        ("secret", shell => SecretCommands.Create(shell, Model.SecretKind.Secret)),
+        ("config", shell => SecretCommands.Create(shell, Model.SecretKind.Config)),
+        ("cluster", ClusterCommands.Create),
+        ("context", SavedContextCommands.Create),
+        ("auth", AuthCommands.Create),
+        ("user", UserCommands.Create),
+        ("token", AccessTokenCommands.Create),
+        ("audit", AuditCommand.Create),
+        ("api", HttpApiCommands.Create),
+        ("dashboard", DashboardCommand.Create),
+        ("alert", AlertCommands.Create),
+        ("registry", RegistryCommands.Create),
+        ("image", ImageCommands.Create),
+        ("build", BuildCommand.Create),
+        ("builder", BuilderCommands.Create),
+        ("container", ContainerCommands.Create),
+        ("checkpoint", CheckpointCommands.Create),
+        ("volume", VolumeCommands.Create),
+        ("system", SystemCommands.Create),
+        ("doctor", DoctorCommand.Create),
+        ("upgrade", UpgradeCommand.Create),
+        ("completion", CompletionCommand.Create),
+        ("version", VersionCommand.Create),
+    ];
+
+    private static string Path(ParseResult parse)
+    {
+        var names = new List<string>();
+        for (var result = parse.CommandResult; result is not null; result = result.Parent as System.CommandLine.Parsing.CommandResult)
+            names.Insert(0, result.Parent is null ? "orc" : result.Command.Name);
+        return string.Join(' ', names);
+    }
+}

@@ -1,0 +1,7 @@
+namespace Orchestrator.Runtime;
+
+/// <summary>The verbs with which the runtime starts itself.</summary>
+internal static class OwnVerbs
+{
+    public const string Init = "init", Keeper = "keeper", Launch = "launch";
+}
