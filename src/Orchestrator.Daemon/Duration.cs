@@ -1,19 +1,18 @@
 using System.CommandLine;
-using System.Globalization;
 
 namespace Orchestrator.Daemon;
 
 /// <summary>Creates command-line options whose value is a duration, such as "500ms", "3s" or "2m".</summary>
 internal static class Duration
 {
-    private static readonly TimeSpan s_least = TimeSpan.FromMilliseconds(1), s_most = TimeSpan.FromDays(1);
+    private const int DayMs = 86_400_000;
 
     public static Option<TimeSpan> Option(string name, TimeSpan otherwise, string description) => new(name)
     {
         Description = $"{description} (default {otherwise.TotalSeconds:0.#}s)",
         HelpName = "DURATION",
         CustomParser = result => FlagValue.Read(
-            result, "a time up to a day, with ms, s or m, such as 500ms or 3s", TryParse) ?? otherwise,
+            result, "a time up to a day, such as 500ms, 3s or 1h", TryParse) ?? otherwise,
         DefaultValueFactory = _ => otherwise,
     };
 
@@ -27,20 +26,7 @@ internal static class Duration
         return option;
     }
 
-    private static TimeSpan? TryParse(string text)
-    {
-        var digits = text.TrimEnd('m', 's');
-        if (!double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
-            return null;
-        var milliseconds = text[digits.Length..] switch
-        {
-            "ms" => number,
-            "s" => number * 1000,
-            "m" => number * 60_000,
-            _ => 0,
-        };
-        return milliseconds >= s_least.TotalMilliseconds && milliseconds <= s_most.TotalMilliseconds
-            ? TimeSpan.FromMilliseconds(milliseconds)
-            : null;
-    }
+    private static TimeSpan? TryParse(string text) =>
+        Units.Duration.ParseExactMs(text) is >= 1 and <= DayMs and var ms
+            ? TimeSpan.FromMilliseconds((double)ms) : null;
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Units;
 
 namespace Orchestrator.Daemon;
 
@@ -12,8 +13,6 @@ namespace Orchestrator.Daemon;
 internal static class FlagValue
 {
     private const int CoresMost = 100_000, NanosPerCore = 1_000_000_000;
-
-    private const string Sizes = "KMGT";
 
     public static Option<int?> Port(string name, string description) => new(name)
     {
@@ -39,7 +38,7 @@ internal static class FlagValue
         HelpName = "BYTES|512M|16G",
         CustomParser = result => Read<long>(
             result, $"{least} or more bytes, or a number with K, M, G or T",
-            text => ParseBytes(text) is { } bytes && bytes >= least ? bytes : null),
+            text => ByteSize.TryParse(text, out var bytes) && bytes >= least ? bytes : null),
     };
 
     public static Option<string[]> Mirrors()
@@ -85,13 +84,4 @@ internal static class FlagValue
     private static long? ParseCores(string text) =>
         decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var cores)
         && cores <= CoresMost ? (long)(cores * NanosPerCore) : null;
-
-    private static long? ParseBytes(string text)
-    {
-        var unit = text.Length == 0 ? -1 : Sizes.IndexOf(char.ToUpperInvariant(text[^1]), StringComparison.Ordinal);
-        var shift = (unit + 1) * 10;
-        var digits = unit < 0 ? text : text[..^1];
-        return long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && number <= long.MaxValue >> shift ? number << shift : null;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Orchestrator.Units;
 
 namespace Orchestrator.Oci;
 
@@ -51,30 +52,14 @@ public static partial class HealthcheckInstruction
 
     private static long Nanoseconds(string text)
     {
-        var parts = DurationPattern().Match(text);
-        if (!parts.Success)
-            throw new FormatException($"\"{text}\" is not a duration; expected a form such as 1m30s");
-        var sum = parts.Groups["number"].Captures.Zip(parts.Groups["unit"].Captures)
-            .Sum(p => decimal.Parse(p.First.Value, CultureInfo.InvariantCulture) * Unit(p.Second.Value));
+        var sum = (text == "0" ? 0 : Duration.ParseExactMs(text)) * 1_000_000
+            ?? throw new FormatException($"\"{text}\" is not a duration; expected a form such as 1m30s");
         if (sum > long.MaxValue)
             throw new FormatException($"the duration \"{text}\" is too long");
         return sum is 0 or >= 1_000_000m ? (long)sum
             : throw new FormatException($"the duration \"{text}\" is too short; the shortest one is 1ms");
     }
 
-    private static decimal Unit(string name) => name switch
-    {
-        "h" => 3_600_000_000_000m,
-        "m" => 60_000_000_000m,
-        "s" => 1_000_000_000m,
-        "ms" => 1_000_000m,
-        "ns" => 1m,
-        _ => 1_000m,
-    };
-
     [GeneratedRegex(@"^--(?<name>[a-z-]+)=(?<value>\S+)\s+")]
     private static partial Regex OptionPattern();
-
-    [GeneratedRegex(@"^(0|((?<number>[0-9]{1,6}(\.[0-9]{1,6})?)(?<unit>ms|ns|us|µs|s|m|h)){1,8})\z")]
-    private static partial Regex DurationPattern();
 }

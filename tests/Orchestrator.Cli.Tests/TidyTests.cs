@@ -11,8 +11,9 @@ public sealed class TidyTests
     private static readonly Dictionary<string, string[]> s_allowedReferences = new()
     {
         ["Protos"] = [],
-        ["Model"] = ["Protos"],
-        ["Oci"] = ["Linux"],
+        ["Units"] = [],
+        ["Model"] = ["Protos", "Units"],
+        ["Oci"] = ["Linux", "Units"],
         ["Dockerfiles"] = ["Oci"],
         ["Passwords"] = [],
         ["Registry"] = ["Model", "Oci", "Passwords"],

@@ -45,7 +45,7 @@ internal static class BuilderCommands
 
     private static PruneBuildCacheRequest ReadFilter(string filter) => filter.Split('=', 2) switch
     {
-        ["until" or "unused-for", var time] when Compose.Values.Duration.TryParse(time, out var ms) =>
+        ["until" or "unused-for", var time] when Units.Duration.TryParse(time, out var ms) =>
             new() { UnusedMs = ms, All = true },
         ["type", "exec.cachemount"] => new() { OnlyMounts = true },
         _ => throw new FormatException("expected until=DURATION, such as until=24h, or type=exec.cachemount"),

@@ -2,9 +2,9 @@ using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Building;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Options;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Containers;
 

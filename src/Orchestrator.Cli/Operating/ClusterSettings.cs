@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Calls;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Operating;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Orchestrator.Compose.Values;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Options;
 

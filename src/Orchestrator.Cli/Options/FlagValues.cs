@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Model.Validation;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Options;
 

@@ -60,7 +60,7 @@ internal sealed class LogOptionSet
     /// <summary>Reads a time, an age or Unix seconds, and returns Unix milliseconds.</summary>
     public static long? ParseTime(string text)
     {
-        if (Compose.Values.Duration.TryParse(text, out var ago))
+        if (Units.Duration.TryParse(text, out var ago))
             return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - ago;
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
             return seconds < long.MaxValue / 1000 ? (long)(seconds * 1000) : null;
@@ -74,7 +74,7 @@ internal sealed class LogOptionSet
         var text = result.Tokens[^1].Value;
         if (ParseTime(text) is { } timeMs)
             return timeMs;
-        result.AddError($"{name}: got \"{text}\"; expected a time such as 2026-01-31T12:00:00Z, or {Compose.Values.Duration.Accepted}");
+        result.AddError($"{name}: got \"{text}\"; expected a time such as 2026-01-31T12:00:00Z, or {Units.Duration.Accepted}");
         return 0;
     }
 }

@@ -12,9 +12,9 @@ internal static class OptionParsing
         DefaultValueFactory = _ => fallback,
         CustomParser = result =>
         {
-            if (Compose.Values.Duration.TryParse(result.Tokens[^1].Value, out var milliseconds))
+            if (Units.Duration.TryParse(result.Tokens[^1].Value, out var milliseconds))
                 return TimeSpan.FromMilliseconds(milliseconds);
-            result.AddError($"{name}: got \"{result.Tokens[^1].Value}\"; expected {Compose.Values.Duration.Accepted}");
+            result.AddError($"{name}: got \"{result.Tokens[^1].Value}\"; expected {Units.Duration.Accepted}");
             return fallback;
         },
     };

@@ -1,6 +1,6 @@
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Services;
 

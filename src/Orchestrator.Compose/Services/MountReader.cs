@@ -1,8 +1,8 @@
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Validation;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Services;
 

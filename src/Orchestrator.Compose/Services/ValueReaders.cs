@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Values;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Services;
 
@@ -14,11 +14,11 @@ internal static class ValueReaders
     /// <summary>Reads a duration in milliseconds.</summary>
     public static long? Duration(Field field)
     {
-        if (field.Written(Values.Duration.Accepted) is not { } text)
+        if (field.Written(Units.Duration.Accepted) is not { } text)
             return null;
-        if (Values.Duration.TryParse(text, out var milliseconds))
+        if (Units.Duration.TryParse(text, out var milliseconds))
             return milliseconds;
-        field.Expected(Values.Duration.Accepted);
+        field.Expected(Units.Duration.Accepted);
         return null;
     }
 

@@ -1,10 +1,10 @@
-using Orchestrator.Compose.Values;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Units;
 
 namespace Orchestrator.DockerApi.Containers;
 

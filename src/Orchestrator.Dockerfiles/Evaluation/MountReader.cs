@@ -1,12 +1,11 @@
-using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using Orchestrator.Dockerfiles.Matching;
+using Orchestrator.Units;
 
 namespace Orchestrator.Dockerfiles.Evaluation;
 
 /// <summary>Reads the value of `RUN --mount`.</summary>
-internal static partial class MountReader
+internal static class MountReader
 {
     private const string Keys = "type, from, source, target, readonly, readwrite, id, sharing, required, size, mode, "
         + "uid, gid or env";
@@ -160,13 +159,11 @@ internal static partial class MountReader
 
     private static long Bytes(string text)
     {
-        var size = Size().Match(text);
-        if (!size.Success)
-            throw new FormatException($"\"{text}\" is not a size; expected a form such as 64m or 1g");
-        var unit = size.Groups["unit"].Value.ToLowerInvariant();
-        var shift = unit.Length == 0 ? 0 : "bkmgt".IndexOf(unit[0], StringComparison.Ordinal) * 10;
-        var bytes = decimal.Parse(size.Groups["number"].Value, CultureInfo.InvariantCulture) * (1L << shift);
-        return bytes <= long.MaxValue ? (long)bytes : throw new FormatException($"the size \"{text}\" is too large");
+        if (ByteSize.TryParse(text, out var bytes))
+            return bytes;
+        throw new FormatException(ByteSize.IsTooLarge(text)
+            ? $"the size \"{text}\" is too large"
+            : $"\"{text}\" is not a size; expected a form such as 64m or 1g");
     }
 
     /// <summary>Splits at commas. A field in double quotes can have commas.</summary>
@@ -190,7 +187,4 @@ internal static partial class MountReader
         fields.Add(field.ToString());
         return fields;
     }
-
-    [GeneratedRegex(@"^(?<number>[0-9]{1,9}(\.[0-9]{1,3})?)\s?(?<unit>b|[kmgt](i?b)?)?\z", RegexOptions.IgnoreCase)]
-    private static partial Regex Size();
 }

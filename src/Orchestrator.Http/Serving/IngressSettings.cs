@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Orchestrator.Units;
 
 namespace Orchestrator.Http.Serving;
 
@@ -55,18 +56,11 @@ public sealed record IngressSettings
     private static int? Number(string text, int least, int most) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most ? number : null;
 
-    private static long? Size(string text, long least, long most)
-    {
-        var shift = text.Length == 0 ? 0 : text[^1] switch { 'K' or 'k' => 10, 'M' or 'm' => 20, 'G' or 'g' => 30, _ => 0 };
-        return long.TryParse(shift > 0 ? text[..^1] : text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && number <= long.MaxValue >> shift && number << shift >= least && number << shift <= most ? number << shift : null;
-    }
+    private static long? Size(string text, long least, long most) =>
+        ByteSize.TryParse(text, out var bytes) && bytes >= least && bytes <= most ? bytes : null;
 
-    private static TimeSpan? Time(string text)
-    {
-        var seconds = text.Length == 0 ? 0 : text[^1] switch { 's' => 1, 'm' => 60, 'h' => 3600, _ => 0 };
-        return seconds > 0 && Number(text[..^1], 1, 3600 / seconds) is { } number ? TimeSpan.FromSeconds(number * seconds) : null;
-    }
+    private static TimeSpan? Time(string text) =>
+        Duration.TryParse(text, out var ms) && ms is >= 1000 and <= 3_600_000 ? TimeSpan.FromMilliseconds(ms) : null;
 
     private static IPNetwork[]? Networks(string text)
     {

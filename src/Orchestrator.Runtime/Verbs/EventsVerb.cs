@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Runtime.Containers;
+using Orchestrator.Units;
 
 namespace Orchestrator.Runtime.Verbs;
 
@@ -54,13 +54,8 @@ internal static class EventsVerb
     private static void Write(RuntimeEvent line) => FileDescriptors.Write(1, JsonSerializer.Serialize(line, ContainerJson.Default.RuntimeEvent) + "\n");
 
     /// <summary>Converts an interval such as 500ms, 5s, 1m or 1h, as Go programs write it, to milliseconds.</summary>
-    private static int Interval(string text)
-    {
-        var unit = text.EndsWith("ms", StringComparison.Ordinal) ? 1 : text.EndsWith('s') ? 1000 : text.EndsWith('m') ? 60_000 : text.EndsWith('h') ? 3_600_000 : 0;
-        var digits = text.TrimEnd('m', 's', 'h');
-        return unit > 0 && double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count) && count > 0
-            ? (int)Math.Clamp(count * unit, 1, int.MaxValue)
+    private static int Interval(string text) =>
+        Duration.ParseExactMs(text) is > 0 and var ms ? (int)Math.Clamp(ms, 1, int.MaxValue)
             : throw new UsageException(
                 $"--interval: \"{text}\" is not a duration; expected one such as 500ms, 5s or 1m");
-    }
 }

@@ -4,6 +4,7 @@ using Orchestrator.Linux.Cgroups;
 using Orchestrator.Oci.Runtime;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Planning;
+using Orchestrator.Units;
 
 namespace Orchestrator.Runtime.Verbs;
 
@@ -88,18 +89,9 @@ internal static class UpdateVerb
     {
         if (arguments.Value(name) is not { Length: > 0 } text)
             return null;
-        var digits = text.TakeWhile(c => char.IsAsciiDigit(c) || c == '-').Count();
-        var shift = text[digits..].ToLowerInvariant() switch
-        {
-            "" or "b" => 0,
-            "k" or "kb" or "kib" => 10,
-            "m" or "mb" or "mib" => 20,
-            "g" or "gb" or "gib" => 30,
-            "t" or "tb" or "tib" => 40,
-            _ => -1,
-        };
-        return shift >= 0 && long.TryParse(text.AsSpan(0, digits), CultureInfo.InvariantCulture, out var number)
-            ? number < 0 ? -1 : checked(number << shift)
+        var isNegative = text.StartsWith('-');
+        return ByteSize.TryParse(isNegative ? text[1..] : text, out var bytes)
+            ? isNegative && bytes > 0 ? -1 : bytes
             : throw new UsageException(
                 $"{name}: \"{text}\" is not a size; expected one such as 64m, or -1 for no limit");
     }

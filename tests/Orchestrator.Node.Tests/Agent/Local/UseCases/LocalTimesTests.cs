@@ -21,7 +21,7 @@ public sealed class LocalTimesTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("5w")]
+    [InlineData("5y")]
     [InlineData("5m3")]
     [InlineData("yesterday")]
     public void Other_texts_are_refused(string text) =>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 
-namespace Orchestrator.Compose.Values;
+namespace Orchestrator.Units;
 
 /// <summary>Parses durations such as "1m30s" and "500ms". The units may have any order.</summary>
 public static class Duration
@@ -11,6 +11,9 @@ public static class Duration
     private static readonly SearchValues<char> s_digits = SearchValues.Create("0123456789.");
 
     private const decimal MaxMilliseconds = 10m * 365 * 24 * 3_600_000;
+
+    // No product of such a number and a unit overflows.
+    private const decimal NumberMost = 1e18m;
 
     private static readonly (string Unit, decimal Milliseconds)[] s_units =
         [
@@ -22,25 +25,33 @@ public static class Duration
     /// has another meaning.</summary>
     public static bool TryParse(string text, out long milliseconds)
     {
+        var exact = ParseExactMs(text);
+        milliseconds = (long)Math.Ceiling(Math.Min(exact ?? 0, MaxMilliseconds));
+        return exact <= MaxMilliseconds;
+    }
+
+    /// <summary>Returns the milliseconds with their fraction, or null if the text is no duration. The caller sets its
+    /// own limits.</summary>
+    public static decimal? ParseExactMs(string text)
+    {
         var total = 0m;
         var rest = text.AsSpan();
-        milliseconds = 0;
         do
         {
-            if (!TryTake(ref rest, out var part))
-                return false;
-            total += part;
+            if (!TryTake(ref rest, out var part) || (total += part) > NumberMost)
+                return null;
         }
-        while (rest.Length > 0 && total <= MaxMilliseconds);
-        milliseconds = (long)Math.Ceiling(Math.Min(total, MaxMilliseconds));
-        return total <= MaxMilliseconds;
+        while (rest.Length > 0);
+        return total;
     }
 
     private static bool TryTake(ref ReadOnlySpan<char> rest, out decimal milliseconds)
     {
         milliseconds = 0;
         var digits = rest.IndexOfAnyExcept(s_digits);
-        if (digits is < 1 or > 15 || !decimal.TryParse(rest[..digits], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
+        if (digits < 1 || !decimal.TryParse(
+                rest[..digits], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+            || number > NumberMost)
             return false;
         foreach (var (unit, factor) in s_units)
         {
