@@ -9,6 +9,10 @@ public sealed class HashingStream(Stream inner, IncrementalHash? hash = null, Ac
     /// <summary>The number of bytes that were read or written.</summary>
     public long Count { get; private set; }
 
+    /// <summary>The number of zero bytes at the end of the data so far. A complete tar ends with two blocks of zeros.
+    /// So a smaller number shows that a transfer was interrupted.</summary>
+    public long TrailingZeros { get; private set; }
+
     public override bool CanRead => inner.CanRead;
 
     public override bool CanSeek => false;
@@ -67,6 +71,8 @@ public sealed class HashingStream(Stream inner, IncrementalHash? hash = null, Ac
     {
         hash?.AppendData(bytes);
         Count += bytes.Length;
+        var last = bytes.LastIndexOfAnyExcept((byte)0);
+        TrailingZeros = last < 0 ? TrailingZeros + bytes.Length : bytes.Length - 1 - last;
         progress?.Invoke(Count);
     }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Linux;
+using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Engine.Archives;
