@@ -57,9 +57,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                 engine.Volumes.Settle(call.Name, call.Arrival);
                 break;
             case VolumeVerb.VolumeDecline:
-                engine.Volumes.Decline(call.Arrival);
-                if (DataPaths.IsPath(call.Name))
-                    new PathArrival(call.Name, call.Arrival).Delete();
+                engine.Volumes.Decline(call.Name, call.Arrival);
                 break;
             case VolumeVerb.VolumeRemove:
                 if (!DataPaths.IsPath(call.Name))

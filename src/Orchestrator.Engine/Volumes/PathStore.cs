@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Linux;
@@ -8,7 +9,8 @@ namespace Orchestrator.Engine.Volumes;
 /// move to this machine deletes files in them.</summary>
 /// <param name="records">The directory for the records.</param>
 /// <param name="replaced">Keeps the files that a restore or a move replaces.</param>
-public sealed class PathStore(string records, ReplacedStore? replaced = null)
+[SuppressMessage("Naming", "CA1725", Justification = "The name of such a volume is its path.")]
+public sealed class PathStore(string records, ReplacedStore? replaced = null) : IVolumePlace
 {
     private readonly Lock _lock = new();
 
@@ -61,13 +63,15 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null)
     }
 
     /// <summary>Receives files beside the present ones. <see cref="Settle"/> later replaces these.</summary>
-    internal Task<T> TakeAsync<T>(string path, string arrival, Func<string, Task<T>> fill)
+    public Task<T> TakeAsync<T>(string path, string arrival, Func<string, Task<T>> fill)
     {
         lock (_lock)
             if (Find(path) is null)
                 Save(new(path, 0, Now));
         return new PathArrival(path, arrival).FillAsync(fill);
     }
+
+    public void Decline(string path, string arrival) => new PathArrival(path, arrival).Delete();
 
     internal void RemoveLeftovers()
     {

@@ -50,53 +50,19 @@ public sealed partial class VolumeStore
         return new TreePasses(PathOf(name)) { NeedsText = needsText };
     }
 
-    private async Task<TreeSum> TakeAsync(string name, string arrival, Func<string, Task<TreeSum>> fill)
-    {
-        CheckName(arrival);
-        if (PathStore.IsPath(name))
-            return await Paths.TakeAsync(name, arrival, fill);
-        CheckName(name);
-        var arriving = Aside(arrival, Arriving);
-        try
-        {
-            Directory.CreateDirectory(Path.Combine(arriving, "_data"));
-            var sum = await fill(Path.Combine(arriving, "_data"));
-            var info = Find(name) ?? new VolumeInfo(Now, new Dictionary<string, string>());
-            (info with { Arrival = arrival, Unfilled = false, Source = null, OfCluster = true, Stamp = null })
-                .Save(arriving);
-            DurableFile.FlushFileSystem(arriving);
-            DurableFile.Rename(arriving, Aside(arrival, Arrived));
-            return sum;
-        }
-        finally
-        {
-            FileTree.Delete(arriving);
-        }
-    }
-
     /// <summary>
     /// Replaces the data of the volume by the received copy with the name <paramref name="arrival"/>, unless that was
     /// already done. If the name is empty, there is no copy, and the volume must already have data that was created on
     /// this machine.
     /// </summary>
     /// <exception cref="ContainerException">The data is not on this machine.</exception>
-    public void Settle(string name, string arrival)
-    {
-        if (PathStore.IsPath(name))
-        {
-            Paths.Settle(name, arrival);
-            return;
-        }
-        CheckName(name);
-        lock (LockOf(name))
-            Receive(name, arrival);
-    }
+    public void Settle(string name, string arrival) => PlaceOf(name).Settle(name, arrival);
 
     /// <summary>Deletes a copy of a volume that this node has received, but that the cluster will not use.</summary>
-    public void Decline(string arrival)
+    public void Decline(string name, string arrival)
     {
         CheckName(arrival);
-        Discard(Aside(arrival, Arrived));
+        PlaceOf(name).Decline(name, arrival);
     }
 
     /// <summary>Returns the names of the complete copies that have not become a volume.</summary>
@@ -114,6 +80,14 @@ public sealed partial class VolumeStore
             DurableFile.Rename(directory, removed);
             Discard(removed);
         }
+    }
+
+    private IVolumePlace PlaceOf(string name) => PathStore.IsPath(name) ? Paths : new OwnPlace(this);
+
+    private async Task<TreeSum> TakeAsync(string name, string arrival, Func<string, Task<TreeSum>> fill)
+    {
+        CheckName(arrival);
+        return await PlaceOf(name).TakeAsync(name, arrival, fill);
     }
 
     private string[] ArrivedDirectories() => Directory.GetDirectories(root, ".*." + Arrived);
@@ -180,5 +154,38 @@ public sealed partial class VolumeStore
         SetAside(name, "other files have arrived");
         DurableFile.Rename(arrived, DirectoryOf(name));
         Copies.EndPromotion(name);
+    }
+
+    private sealed class OwnPlace(VolumeStore store) : IVolumePlace
+    {
+        public async Task<T> TakeAsync<T>(string name, string arrival, Func<string, Task<T>> fill)
+        {
+            CheckName(name);
+            var arriving = store.Aside(arrival, Arriving);
+            try
+            {
+                Directory.CreateDirectory(Path.Combine(arriving, "_data"));
+                var sum = await fill(Path.Combine(arriving, "_data"));
+                var info = store.Find(name) ?? new VolumeInfo(Now, new Dictionary<string, string>());
+                (info with { Arrival = arrival, Unfilled = false, Source = null, OfCluster = true, Stamp = null })
+                    .Save(arriving);
+                DurableFile.FlushFileSystem(arriving);
+                DurableFile.Rename(arriving, store.Aside(arrival, Arrived));
+                return sum;
+            }
+            finally
+            {
+                FileTree.Delete(arriving);
+            }
+        }
+
+        public void Settle(string name, string arrival)
+        {
+            CheckName(name);
+            lock (store.LockOf(name))
+                store.Receive(name, arrival);
+        }
+
+        public void Decline(string name, string arrival) => Discard(store.Aside(arrival, Arrived));
     }
 }
