@@ -126,7 +126,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             ImageRepair.RunAsync(images, options.Time, logger, cancellationToken), logs.RunAsync(cancellationToken),
             ServeAsync(
                 membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
-                reports, lease, around.Paths, kept, logger, cancellationToken));
+                reports, lease, around.Paths, kept, machine, logger, cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
 
@@ -216,7 +216,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private async Task ServeAsync(
         NodeMembership membership, ServerChannel servers, UsageMeter meter, ContainerEngine engine, ReplicaTable replicas, ImagePulls pulls, DataPlane dataPlane,
         ImageReports images, ObservedReports reports, NodeLease lease, BindPaths paths, RegistryNode registry,
-        ILogger logger, CancellationToken cancellationToken)
+        MachineUseCases machine, ILogger logger, CancellationToken cancellationToken)
     {
         _surroundings.Bridges = dataPlane.Bridges;
         var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas, logger);
@@ -228,6 +228,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         {
             Upgrade = upgrade,
             Relay = relay,
+            Machine = machine,
         };
         var data = new NodeData(
             engine.Volumes, () => paths.Kinds.Where(path => path.Value == PathKind.PathChangedFile).Select(p => p.Key),

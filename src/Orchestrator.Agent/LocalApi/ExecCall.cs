@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Orchestrator.Agent.Replicas;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -17,27 +16,16 @@ internal sealed class ExecCall(
             throw LocalRefusal.Invalid("the first message of an exec call must name the command");
         if (start.Detach)
         {
-            commands.StartDetached(start.Replica, Options(start));
+            commands.StartDetached(start.Replica, ExecRelay.OptionsOf(start));
             await responses.WriteAsync(new ExecOutput { ExitCode = 0 }, stop);
             return;
         }
-        await using var session = commands.Start(start.Replica, Options(start));
-        if (start.Size is { } size)
-            session.Resize(size.Columns, size.Rows);
-        if (!start.Interactive)
-            session.Input.Close();
+        await using var session = commands.Start(start.Replica, ExecRelay.OptionsOf(start));
         using var relay = new ExecRelay(session, o => responses.WriteAsync(o, stop), stop);
+        relay.Begin(start);
         _ = PassInputAsync(relay, stop);
         await relay.RunAsync();
     }
-
-    private static ExecOptions Options(ExecStart start) => new([.. start.Command])
-    {
-        Tty = start.Tty,
-        User = start.User,
-        WorkingDirectory = start.WorkingDir,
-        Environment = new Dictionary<string, string>(start.Environment),
-    };
 
     private async Task PassInputAsync(ExecRelay relay, CancellationToken stop)
     {

@@ -12,6 +12,22 @@ internal sealed class ExecRelay(ExecSession session, Func<ExecOutput, Task> writ
     private readonly TaskCompletionSource _abandoned = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _ended;
 
+    public static ExecOptions OptionsOf(ExecStart start) => new ExecOptions([.. start.Command])
+    {
+        Tty = start.Tty,
+        User = start.User,
+        WorkingDirectory = start.WorkingDir,
+        Environment = new Dictionary<string, string>(start.Environment),
+    };
+
+    public void Begin(ExecStart start)
+    {
+        if (start.Size is { } size)
+            session.Resize(size.Columns, size.Rows);
+        if (!start.Interactive)
+            session.Input.Close();
+    }
+
     /// <returns>Completes when the command has ended and its whole output has been sent.</returns>
     public async Task RunAsync()
     {

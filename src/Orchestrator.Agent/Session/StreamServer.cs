@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Doctor;
@@ -8,13 +7,15 @@ using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Logs;
+using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Upgrading;
 
 namespace Orchestrator.Agent.Session;
 
 /// <summary>Serves the streams that a server requests, for logs, exec, volumes and examinations. Each stream is a
-/// separate gRPC call, so a slow reader does not delay the others.</summary>
+/// separate gRPC call, so a slow reader does not delay the others. These kinds stay for the servers of earlier
+/// releases. A new kind of call goes through <see cref="EngineRelay"/>.</summary>
 internal sealed class StreamServer(
     Dispatcher.DispatcherClient client, ReplicaTable replicas, ContainerEngine engine, NodeExaminer examiner, DataPlane dataPlane, ILogger logger, CancellationToken stopping)
 {
@@ -22,6 +23,9 @@ internal sealed class StreamServer(
     public required MachineUpgrade Upgrade { get; init; }
 
     public required EngineRelay Relay { get; init; }
+
+    /// <summary>Serves logs and exec, as it does for the other fronts.</summary>
+    public required MachineUseCases Machine { get; init; }
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
@@ -61,9 +65,10 @@ internal sealed class StreamServer(
         using var closed = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var reading = ReadAsync(call.ResponseStream, _ => Task.CompletedTask, closed.Cancel);
         var name = replicas.NameOf(replicaId);
-        if (await FindContainerAsync(replicaId, request.Follow, closed.Token) is { } container)
-            await foreach (var entry in container.ReadLogs(new LogQuery(request.Tail, request.SinceMs * 1_000_000, request.Follow), closed.Token))
-                await call.RequestStream.WriteAsync(new StreamChunk { Log = ToLine(replicaId, name, entry) }, closed.Token);
+        var query = new LogQuery(request.Tail, request.SinceMs * 1_000_000, request.Follow);
+        if (await FindContainerAsync(replicaId, request.Follow, closed.Token) is not null)
+            await foreach (var line in Machine.Logs.ReadReplicaAsync(replicaId, name, query, closed.Token))
+                await call.RequestStream.WriteAsync(new StreamChunk { Log = line }, closed.Token);
         await EndAsync(call, reading);
     }
 
@@ -103,11 +108,6 @@ internal sealed class StreamServer(
         ended();
     }
 
-    private static LogLine ToLine(string replicaId, string name, LogEntry entry) => new()
-    {
-        ReplicaId = replicaId, ReplicaName = name, TimeNs = entry.TimeNs, Stderr = entry.Stderr, Text = UnsafeByteOperations.UnsafeWrap(entry.Text),
-    };
-
     private async Task ServeVolumeAsync(AsyncDuplexStreamingCall<StreamChunk, StreamChunk> call, VolumeCall request)
     {
         await new VolumeRelay(engine, call.ResponseStream, data => call.RequestStream.WriteAsync(new StreamChunk { Volume = data }, stopping), stopping).RunAsync(request);
@@ -140,18 +140,11 @@ internal sealed class StreamServer(
     {
         try
         {
-            var container = FindContainer(replicaId)
-                ?? throw new ContainerException($"replica {replicaId} has no container");
-            var options = new ExecOptions([.. start.Command])
-            {
-                Tty = start.Tty, User = start.User, WorkingDirectory = start.WorkingDir, Environment = new Dictionary<string, string>(start.Environment),
-            };
-            await using var session = engine.Exec(container, options);
-            if (start.Size is { } size)
-                session.Resize(size.Columns, size.Rows);
-            if (!start.Interactive)
-                session.Input.Close();
+            await using var session = FindContainer(replicaId) is not null
+                ? Machine.Commands.StartById(replicaId, ExecRelay.OptionsOf(start))
+                : throw new ContainerException($"replica {replicaId} has no container");
             using var relay = new ExecRelay(session, o => call.RequestStream.WriteAsync(new StreamChunk { Output = o }, stopping), stopping);
+            relay.Begin(start);
             var reading = ReadAsync(call.ResponseStream, c => relay.TakeAsync(c.Input), relay.Abandon);
             await relay.RunAsync();
             await EndAsync(call, reading);

@@ -25,13 +25,18 @@ internal sealed class ContainerLogs(LocalTable table)
             yield break;
         var ended = runner.UntilAsync(r => r is { IsRunning: false, WaitsToRestart: false }, cancellation);
         await foreach (var entry in LogReader.ReadAsync(container.LogPath, query, ended, cancellation))
-            yield return new LogLine
-            {
-                ReplicaId = runner.Id,
-                ReplicaName = runner.Name,
-                TimeNs = entry.TimeNs,
-                Stderr = entry.Stderr,
-                Text = UnsafeByteOperations.UnsafeWrap(entry.Text),
-            };
+            yield return ToLine(runner.Id, runner.Name, entry);
     }
+
+    /// <summary>Reads lines of a replica's log. A reader that follows it also waits for the start.</summary>
+    public IAsyncEnumerable<LogLine> ReadReplicaAsync(
+        string id, string name, LogQuery query, CancellationToken cancellation) =>
+        table.Around.Engine.Find(id)?.ReadLogs(query, cancellation).Select(entry => ToLine(id, name, entry))
+        ?? AsyncEnumerable.Empty<LogLine>();
+
+    private static LogLine ToLine(string id, string name, LogEntry entry) => new LogLine
+    {
+        ReplicaId = id, ReplicaName = name, TimeNs = entry.TimeNs, Stderr = entry.Stderr,
+        Text = UnsafeByteOperations.UnsafeWrap(entry.Text),
+    };
 }
