@@ -1,9 +1,9 @@
-using System.ComponentModel;
-using System.Diagnostics;
+using System.Collections;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Confining;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 
@@ -21,7 +21,7 @@ internal sealed class DnsOrder(AcmeSettings settings, DataKey sealing)
     private const string Install = "`apt-get install lego` on each server adds it";
     // Other programs share the user "nobody", and could read the keys.
     private const uint User = 61_102;
-    private const int SecretLeast = 6, ReasonMax = 500, NotFound = 127;
+    private const int SecretLeast = 6, ReasonMax = 500;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(15);
     private static readonly string[] s_inherited = ["PATH", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"];
@@ -41,7 +41,7 @@ internal sealed class DnsOrder(AcmeSettings settings, DataKey sealing)
             var made = Path.Combine(_directory, "certificates", host.Replace('*', '_'));
             return $"{File.ReadAllText(made + ".crt")}\n{File.ReadAllText(made + ".key")}";
         }
-        catch (Exception e) when (e is Win32Exception or IOException or UnauthorizedAccessException or LinuxException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException)
         {
             throw new AcmeException($"lego cannot run ({e.Message}); {Install}");
         }
@@ -82,56 +82,53 @@ internal sealed class DnsOrder(AcmeSettings settings, DataKey sealing)
         FileSystem.ChangeOwner(_directory, User, User);
     }
 
-    private ProcessStartInfo Command(string host)
+    private ConfinedCommand Command(string host)
     {
         var resolvers = _variables.GetValueOrDefault(Resolvers)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-        string[] user = Environment.IsPrivilegedProcess ? [$"--reuid={User}", $"--regid={User}", "--clear-groups"] : [];
-        var start = new ProcessStartInfo("setpriv",
+        var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .Where(variable => s_inherited.Contains(((string)variable.Key).ToUpperInvariant()))
+            .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value);
+        foreach (var (name, value) in _variables)
+            variables[name] = value;
+        if (settings.RootPem.Length > 0)
+            variables["LEGO_CA_CERTIFICATES"] = $"{_directory}/root.pem";
+        string[] arguments =
         [
-            .. user, "--no-new-privs", "lego",
-            $"--path={_directory}", $"--server={new Uri(settings.Directory).AbsoluteUri}", $"--email={Account}",
+            "lego", $"--path={_directory}", $"--server={new Uri(settings.Directory).AbsoluteUri}", $"--email={Account}",
             $"--dns={settings.Dns!.Labels[AcmeSettings.DnsProvider]}", .. resolvers.Select(r => $"--dns.resolvers={r}"),
             $"--domains={host}", "--accept-tos", "run",
-        ])
+        ];
+        return new ConfinedCommand(FindLego(), arguments, User)
         {
-            WorkingDirectory = _directory,
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            Variables = [.. variables.Select(variable => $"{variable.Key}={variable.Value}")], Directory = _directory,
         };
-        foreach (var name in start.Environment.Keys.Where(k => !s_inherited.Contains(k.ToUpperInvariant())).ToList())
-            start.Environment.Remove(name);
-        foreach (var (name, value) in _variables)
-            start.Environment[name] = value;
-        if (settings.RootPem.Length > 0)
-            start.Environment["LEGO_CA_CERTIFICATES"] = $"{_directory}/root.pem";
-        return start;
     }
 
-    private async Task RunAsync(ProcessStartInfo start, CancellationToken cancellation)
+    private static string FindLego() =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin").Split(':').Where(Path.IsPathRooted)
+            .Select(directory => Path.Combine(directory, "lego")).FirstOrDefault(File.Exists)
+        ?? throw new AcmeException($"lego is missing; {Install}");
+
+    private async Task RunAsync(ConfinedCommand command, CancellationToken cancellation)
     {
-        using var lego = Process.Start(start)!;
-        lego.StandardInput.Close();
-        var words = Task.WhenAll(LastLineAsync(lego.StandardError), LastLineAsync(lego.StandardOutput));
+        await using var lego = new PipedProcess(command, readsErrors: true);
+        lego.Input.Close();
+        var words = Task.WhenAll(LastLineAsync(lego.Errors), LastLineAsync(lego.Output));
         try
         {
-            await Task.WhenAll(words, lego.WaitForExitAsync(cancellation)).WaitAsync(s_limit, cancellation);
+            await Task.WhenAll(words, lego.Ended).WaitAsync(s_limit, cancellation);
         }
         catch (TimeoutException)
         {
             throw new AcmeException($"lego has not ended within {s_limit.TotalMinutes} minutes");
         }
-        finally
-        {
-            lego.Kill(entireProcessTree: true);
-            await lego.WaitForExitAsync(CancellationToken.None);
-        }
-        if (lego.ExitCode == NotFound)
-            throw new AcmeException($"lego is missing; {Install}");
-        if (lego.ExitCode != 0)
+        if ((await lego.Ended).Code != 0)
             throw new AcmeException($"lego says: {WithoutSecrets(string.Join(' ', await words).Trim())}");
     }
 
-    private static async Task<string> LastLineAsync(StreamReader reader)
+    private static async Task<string> LastLineAsync(Stream output)
     {
+        using var reader = new StreamReader(output, leaveOpen: true);
         var last = "";
         while (await reader.ReadLineAsync() is { } line)
             last = string.IsNullOrWhiteSpace(line) ? last : line;

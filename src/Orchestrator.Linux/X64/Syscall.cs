@@ -35,6 +35,7 @@ public enum Syscall
     setresgid = 119,
     capset = 126,
     personality = 135,
+    setpriority = 141,
     pivot_root = 155,
     prctl = 157,
     chroot = 161,
