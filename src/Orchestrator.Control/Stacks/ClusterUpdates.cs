@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Control.Stacks;
 
@@ -11,11 +12,16 @@ internal sealed class ClusterUpdates(bool showsClusterSecrets)
     private Dictionary<string, ServiceStatus> _statuses = [];
     private Dictionary<string, Secret> _secrets = [];
 
+    /// <summary>True if a service can become healthy by the mere passing of time.</summary>
+    public bool AwaitsTime => _statuses.Values.Any(status => status.Condition == ServiceCondition.ConditionFailing);
+
     /// <summary>Returns null if nothing has changed that the client sees.</summary>
-    public ClusterUpdate? Next(ClusterState state)
+    public ClusterUpdate? Next(ClusterState state, long nowMs)
     {
         var before = _sent ?? ClusterState.Empty;
         var statuses = state.Services.ToDictionary(s => s.Key, s => Services.StatusOf(state, s.Value));
+        foreach (var status in statuses.Values)
+            status.Condition = ServiceConditions.Of(state, status, nowMs);
         var update = new ClusterUpdate
         {
             Services = { Changed(_statuses, statuses).Select(WithoutOldSpecs) },

@@ -39,9 +39,15 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
     {
         using var stop = await BeginAsync(cancellation);
         var updates = new ClusterUpdates(caller.Rights.Has(Right.Secrets, Rights.Cluster));
-        for (var state = store.State; ; state = await NextAsync(state, s_clusterPause, stop.Token))
-            if (updates.Next(caller.See(state)) is { } update)
+        while (true)
+        {
+            var state = store.State;
+            if (updates.Next(caller.See(state), time.GetUtcNow().ToUnixTimeMilliseconds()) is { } update)
                 await responses.WriteAsync(update, stop.Token);
+            await Task.Delay(s_clusterPause, time, stop.Token);
+            if (!updates.AwaitsTime)
+                await store.WaitForRevisionAfterAsync(state.Revision, stop.Token);
+        }
     }
 
     public async Task AwaitAsync(

@@ -1,13 +1,28 @@
-import { nowMs } from "../api/client";
-import { clusterStore, replicasOf, type Service } from "../api/cluster";
+import { clusterStore, type Service } from "../api/cluster";
 import type { Message } from "../api/types";
 import { formatEnum } from "../ui/format";
 import { Badge, type Tone } from "../ui/marks";
 
 type State = [tone: Tone, label: string];
 
-// A replica that crashes soon after each start must not look healthy in between.
-const steadyMs = 10_000;
+const conditions: Record<Message<"ServiceStatus">["condition"], State> = {
+  CONDITION_UNKNOWN: ["idle", "Unknown"],
+  CONDITION_RUNNING: ["good", "Running"],
+  CONDITION_STARTING: ["info", "Starting"],
+  CONDITION_UPDATING: ["info", "Updating"],
+  CONDITION_CANARY: ["info", "Awaits promotion"],
+  CONDITION_PAUSED: ["warn", "Paused"],
+  CONDITION_DEGRADED: ["warn", "Degraded"],
+  CONDITION_DOWN: ["bad", "Down"],
+  CONDITION_FAILING: ["bad", "Failing"],
+  CONDITION_STOPPED: ["idle", "Stopped"],
+  CONDITION_EXITED: ["idle", "Exited"],
+  CONDITION_REMOVING: ["idle", "Removing"],
+  CONDITION_WORKING: ["info", "Working"],
+  CONDITION_SCHEDULED: ["idle", "Scheduled"],
+  CONDITION_COMPLETED: ["good", "Completed"],
+  CONDITION_FAILED: ["bad", "Failed"],
+};
 
 export function StateBadge({ state: [tone, label] }: { state: State }) {
   return <Badge tone={tone}>{label}</Badge>;
@@ -21,23 +36,8 @@ export function hasFailed({ observed }: Message<"Replica">): boolean {
   return observed?.state === "FAILED" || observed?.state === "REJECTED";
 }
 
-export function stateOfService(service: Service): State {
-  const { running, completed, asked } = service.status;
-  if (service.removing) return ["idle", "Removing"];
-  if (service.spec?.job) return stateOfJob(service);
-  const slots = Map.groupBy(replicasOf(service), (replica) => replica.slot);
-  const newest = [...slots.values()]
-    .flatMap((all) => all.slice(0, 1))
-    .filter((replica) => replica.specRevision === service.specRevision);
-  if (newest.some((replica) => isRestarting(replica) || (running < asked && hasFailed(replica))))
-    return ["bad", "Failing"];
-  if (service.rollout?.state === "ROLLOUT_PAUSED" || service.rollout?.held) return ["warn", "Paused"];
-  if (service.rollout?.state === "ROLLOUT_CANARY") return ["info", "Awaits promotion"];
-  if (asked === 0) return ["idle", "Stopped"];
-  if (newest.filter((replica) => replica.observed?.state === "COMPLETE").length >= asked) return ["idle", "Exited"];
-  if (service.rollout?.state === "ROLLOUT_RUNNING") return ["info", service.lastVersion > 1 ? "Updating" : "Starting"];
-  if (running + completed < asked) return running ? ["warn", "Degraded"] : ["bad", "Down"];
-  return ["good", "Running"];
+export function stateOfService({ status }: Service): State {
+  return conditions[status.condition] ?? conditions.CONDITION_UNKNOWN;
 }
 
 export function stateOfReplica(replica: Message<"Replica">): State {
@@ -54,16 +54,4 @@ export function stateOfReplica(replica: Message<"Replica">): State {
 export function stateOfNode(node: Message<"Node">): State {
   if (node.status !== "NODE_READY") return [node.status === "NODE_DOWN" ? "bad" : "warn", formatEnum(node.status)];
   return node.availability === "DRAIN" ? ["idle", "Drained"] : ["good", "Ready"];
-}
-
-function stateOfJob({ status, runs, spec }: Service): State {
-  const run = clusterStore.value.services.get(runs.at(-1) ?? "")?.run;
-  if (run ? run.state === "RUN_FAILED" : status.failed > 0) return ["bad", "Failed"];
-  if (run ? run.state === "RUN_ACTIVE" : status.completed < status.asked) return ["info", "Working"];
-  return spec?.job?.cron ? ["idle", "Scheduled"] : ["good", "Completed"];
-}
-
-function isRestarting(replica: Message<"Replica">): boolean {
-  const runningMs = Number(replica.runningMs);
-  return replica.failuresInRow > 0 && !hasEnded(replica) && (!runningMs || nowMs() - runningMs < steadyMs);
 }
