@@ -1,3 +1,4 @@
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Orchestrator.Lint;
@@ -5,15 +6,25 @@ namespace Orchestrator.Lint;
 /// <summary>All rules on all files below a directory.</summary>
 internal static class Linter
 {
-    public static IReadOnlyList<Violation> Check(string root) =>
-        [.. SourceFiles.In(root).AsParallel().AsOrdered().SelectMany(f => Check(f, File.ReadAllText(Path.Combine(root, f))))];
-
-    public static IEnumerable<Violation> Check(string file, string text)
+    public static IReadOnlyList<Violation> Check(string root)
     {
+        var files = SourceFiles.In(root).AsParallel().AsOrdered().Select(file => Check(root, file)).ToList();
+        var layers = File.ReadLines(Path.Combine(root, "tests/Orchestrator.Lint/layers.txt"));
+        return
+        [
+            .. files.SelectMany(file => file.Violations),
+            .. LayerList.Check(layers, files.Select(file => file.Code).OfType<SyntaxTree>()),
+        ];
+    }
+
+    private static (SyntaxTree? Code, Violation[] Violations) Check(string root, string file)
+    {
+        var text = File.ReadAllText(Path.Combine(root, file));
         var violations = LineWidth.Check(file, text);
         if (!file.EndsWith(".cs", StringComparison.Ordinal))
-            return violations;
-        var tree = CSharpSyntaxTree.ParseText(text).GetRoot();
-        return [.. violations, .. FunctionLength.Check(file, tree), .. TypeNames.Check(file, tree)];
+            return (null, [.. violations]);
+        var code = CSharpSyntaxTree.ParseText(text, path: file);
+        var tree = code.GetRoot();
+        return (code, [.. violations, .. FunctionLength.Check(file, tree), .. TypeNames.Check(file, tree)]);
     }
 }

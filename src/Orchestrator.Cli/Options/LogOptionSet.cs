@@ -74,7 +74,8 @@ internal sealed class LogOptionSet
         var text = result.Tokens[^1].Value;
         if (ParseTime(text) is { } timeMs)
             return timeMs;
-        result.AddError($"{name}: got \"{text}\"; expected a time such as 2026-01-31T12:00:00Z, or {Units.Duration.Accepted}");
+        result.AddError(
+            $"{name}: got \"{text}\"; expected a time such as 2026-01-31T12:00:00Z, or {Units.Duration.Accepted}");
         return 0;
     }
 }

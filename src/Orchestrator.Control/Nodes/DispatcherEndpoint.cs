@@ -11,7 +11,8 @@ namespace Orchestrator.Control.Nodes;
 /// The gRPC service that agents connect to. Only the leader serves it, so all streams end when the server stops
 /// leading.
 /// </summary>
-internal sealed class DispatcherEndpoint(Leader leader, ReplicaSecrets secrets, RegistryLogins logins, UnlockedServers others)
+internal sealed class DispatcherEndpoint(
+    Leader leader, ReplicaSecrets secrets, RegistryLogins logins, UnlockedServers others)
 {
     private const int NameMost = 1000, VersionsMost = 10_000;
 

@@ -10,7 +10,8 @@ using Orchestrator.Oci.Registry;
 namespace Orchestrator.Control.Secrets;
 
 /// <summary>Manages the cluster's own secrets and configs, and lists those of stacks.</summary>
-internal sealed class SecretCalls(ReplicatedStore store, Proposals proposals, Func<DataKey> key, RegistryOptions registries)
+internal sealed class SecretCalls(
+    ReplicatedStore store, Proposals proposals, Func<DataKey> key, RegistryOptions registries)
 {
     public ListSecretsResponse List(ClusterState state, ListSecretsRequest request)
     {

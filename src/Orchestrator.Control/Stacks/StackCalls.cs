@@ -9,7 +9,8 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Control.Stacks;
 
 /// <summary>Plans, applies, rolls back and removes stacks.</summary>
-internal sealed class StackCalls(ReplicatedStore store, Proposals proposals, ImageResolver images, StackResolver resolver)
+internal sealed class StackCalls(
+    ReplicatedStore store, Proposals proposals, ImageResolver images, StackResolver resolver)
 {
     public async Task<PlanStackResponse> PlanAsync(
         PlanStackRequest request, Caller caller, CancellationToken cancellation)

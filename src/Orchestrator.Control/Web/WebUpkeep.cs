@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
@@ -14,7 +13,7 @@ namespace Orchestrator.Control.Web;
 /// <summary>Runs the HTTP API of this server as the state demands. It starts anew after a failure, after a change of
 /// its settings, and before its certificate expires.</summary>
 /// <param name="common">The settings that do not depend on the state.</param>
-/// <param name="run">See <see cref="ServerOptions.RunWeb"/>.</param>
+/// <param name="run">See <c>ServerOptions.RunWeb</c>.</param>
 internal sealed class WebUpkeep(
     ReplicatedStore store, ServerMember self, WebSettings common, Func<DataKey> key,
     Func<WebSettings, Action, CancellationToken, Task> run, ILogger logger)

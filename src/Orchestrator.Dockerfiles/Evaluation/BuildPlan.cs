@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Dockerfiles.Parsing;
+using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Dockerfiles.Variables;
 using Orchestrator.Oci;
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Dockerfiles.Parsing;
+using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Dockerfiles.Evaluation;

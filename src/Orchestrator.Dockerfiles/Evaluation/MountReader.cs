@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Dockerfiles.Matching;
+using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Units;
 
 namespace Orchestrator.Dockerfiles.Evaluation;

@@ -1,3 +1,4 @@
+using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Dockerfiles.Evaluation;

@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Dockerfiles.Evaluation;

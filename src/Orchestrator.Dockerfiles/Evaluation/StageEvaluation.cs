@@ -1,5 +1,6 @@
 using Orchestrator.Dockerfiles.Matching;
 using Orchestrator.Dockerfiles.Parsing;
+using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Dockerfiles.Evaluation;

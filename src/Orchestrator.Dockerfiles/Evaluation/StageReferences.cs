@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Dockerfiles.Parsing;
+using Orchestrator.Dockerfiles.Steps;
 
 namespace Orchestrator.Dockerfiles.Evaluation;
 

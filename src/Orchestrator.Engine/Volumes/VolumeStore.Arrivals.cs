@@ -1,5 +1,4 @@
 using Orchestrator.Engine.Archives;
-using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes.Pool;
 using Orchestrator.Linux;
 
@@ -116,7 +115,7 @@ public sealed partial class VolumeStore
     /// deletes the directory after its restart.</summary>
     internal string NewTemporary() => Aside(Guid.NewGuid().ToString("N"), Unfinished);
 
-    /// <summary>Returns a path for a new file in which <see cref="FrozenContainers"/> records the containers that it
+    /// <summary>Returns a path for a new file in which <c>FrozenContainers</c> records the containers that it
     /// freezes.</summary>
     internal string NewFreezeRecord() => Aside(Guid.NewGuid().ToString("N"), Frozen);
 

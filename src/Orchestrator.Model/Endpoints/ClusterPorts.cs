@@ -1,6 +1,5 @@
 using System.Globalization;
 using Orchestrator.Model.Specs;
-using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Model.Endpoints;
 
@@ -43,7 +42,7 @@ public sealed class ClusterPorts
     /// the port.</summary>
     public string? UserOf(Protocol protocol, int port) => _users.GetValueOrDefault((protocol, port));
 
-    /// <summary>Returns an error for each port of the cluster that a new spec publishes. <see cref="SpecRules"/> must
+    /// <summary>Returns an error for each port of the cluster that a new spec publishes. <c>SpecRules</c> must
     /// not check this, because the Raft log of an earlier release may contain such ports and must still be
     /// readable.</summary>
     public IEnumerable<string> Errors(ServiceSpec service) =>

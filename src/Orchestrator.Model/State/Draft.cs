@@ -387,6 +387,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     // Returns whether a service of any stack uses the network. Services with a virtual IP there are checked first,
     // because a search through all replicas takes longer.
     private bool IsUsed(string network) =>
-        _services.Values.Any(s => s.VirtualIps.ContainsKey(network)) || NetworkUsers.HasUnclaimed(_nodes.Values, network)
+        _services.Values.Any(s => s.VirtualIps.ContainsKey(network))
+        || NetworkUsers.HasUnclaimed(_nodes.Values, network)
         || _services.Values.Any(s => NetworkUsers.IsOn(s, ReplicasOf(s.Id), network));
 }

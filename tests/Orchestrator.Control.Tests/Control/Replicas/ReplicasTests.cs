@@ -52,7 +52,8 @@ public sealed class ReplicasTests
         cluster.Settle();
         var full = cluster.State.Replicas.Values.First(r => r.Slot == 1);
 
-        var listed = ReplicaCalls.List(cluster.State, new(), cluster.NowMs, new Dictionary<string, string> { [full.Id] = "volume shop_data is 100% full" }).Replicas;
+        var warnings = new Dictionary<string, string> { [full.Id] = "volume shop_data is 100% full" };
+        var listed = ReplicaCalls.List(cluster.State, new(), cluster.NowMs, warnings).Replicas;
 
         Assert.Equal([(1, "volume shop_data is 100% full"), (2, "")], listed.Select(r => (r.Slot, r.Observed.Message)).Order());
         Assert.Equal("", cluster.State.Replicas[full.Id].Observed.Message);
@@ -67,7 +68,8 @@ public sealed class ReplicasTests
         cluster.Do(Specs.Put(Specs.Stack("hits", Specs.Service("web", 2))));
         cluster.Settle();
 
-        var listed = ReplicaCalls.List(cluster.State, new() { Stack = "hits", Service = "web" }, cluster.NowMs).Replicas;
+        var listed =
+            ReplicaCalls.List(cluster.State, new() { Stack = "hits", Service = "web" }, cluster.NowMs).Replicas;
 
         Assert.Equal([1, 2], listed.Where(r => r.Stack == "hits").Select(r => r.Slot).Order());
         Assert.Equal(2, listed.Count);

@@ -129,7 +129,8 @@ public sealed class AutoscalerTests
         cluster.Do(Specs.Scale("shop/web", 7));
         Assert.Equal("service shop/web: replicas is 11; x-orc-autoscale keeps it within 2 to 10: change that in the file",
             cluster.Propose(Specs.Scale("shop/web", 11)).Refusal.Message);
-        Assert.Equal("Unchanged", Orchestrator.Model.Stacks.StackPlan.Compute(cluster.State, spec).Single(a => a.Kind == "service").Verb.ToString());
+        var plan = Orchestrator.Model.Stacks.StackPlan.Compute(cluster.State, spec);
+        Assert.Equal("Unchanged", plan.Single(a => a.Kind == "service").Verb.ToString());
         cluster.Do(Specs.Put(spec));
         Assert.Equal(7, Replicas());
         cluster.Do(Specs.Put(Specs.Stack("shop", Scaling("web", 3).With(s => s.Container.Image = "next"))));
