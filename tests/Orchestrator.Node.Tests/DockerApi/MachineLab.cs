@@ -1,0 +1,79 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Agent.Endpoints;
+using Orchestrator.Agent.Networking;
+using Orchestrator.Agent.Routes;
+using Orchestrator.Engine.Building;
+using Orchestrator.Http.Serving;
+using Orchestrator.Local;
+using Orchestrator.Local.UseCases;
+using Orchestrator.Oci.Registry;
+using Orchestrator.Tests.Agent.Routes;
+using Orchestrator.Tests.Engine.Building;
+using Orchestrator.Tests.Engine.Networks;
+
+namespace Orchestrator.Tests.DockerApi;
+
+/// <summary>The use cases of one machine, with the real runtime, a network namespace and the image busybox:1.</summary>
+internal sealed class MachineLab : IAsyncDisposable
+{
+    private readonly BuilderLab _builder;
+    private readonly Lab _network = new Lab();
+    private readonly CancellationTokenSource _stopping = new CancellationTokenSource();
+    private readonly DnsServer _dns;
+    private readonly Ingress _http;
+    private readonly Ipv6Ports _ipv6;
+    private readonly EndpointTable _endpoints;
+    private readonly DataPlane _dataPlane;
+    private readonly LocalTable _table;
+
+    private MachineLab(BuilderLab builder)
+    {
+        var (host, logger) = (_network.AddHost(1), NullLogger<DnsServer>.Instance);
+        _builder = builder;
+        _dns = new DnsServer(host.Networks, host.Thread, logger, resolvConf: "/dev/null");
+        var launcher = new IngressLauncher(Below("http-logs"), Path.GetFileName(Directory), [], IngressNode.Program);
+        _http = new Ingress(
+            Below("http"), launcher, (_, _) => Task.FromResult<byte[]?>(null),
+            (_, _) => Task.FromResult<string?>(null), new OpenPorts(), logger);
+        _ipv6 = new Ipv6Ports(host.Thread, _ => false, logger);
+        _endpoints = new EndpointTable(host.Networks, host.Thread);
+        _dataPlane = new DataPlane(Below("dataplane"), host.Address, host.Networks, _endpoints, _dns, _http, _ipv6);
+        _table = new LocalTable(new LocalSurroundings(
+            Below("local"), builder.Engine.Engine, builder.Images, _dataPlane, host.Thread, logger, _stopping.Token));
+        UseCases = new MachineUseCases(
+            _table, () => [], new RegistryOptions(), TimeProvider.System, new KeptImages(() => [], () => []),
+            Builder.Cache);
+    }
+
+    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("orc-machine-").FullName;
+
+    public MachineUseCases UseCases { get; }
+
+    public ImageBuilder Builder => _builder.Builder;
+
+    /// <summary>Skips the test if root privileges or the needed programs are missing.</summary>
+    public static async Task<MachineLab> OpenAsync()
+    {
+        var lab = new MachineLab(await BuilderLab.OpenAsync());
+        lab._table.Load();
+        await lab._dataPlane.RecoverAsync([]);
+        return lab;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        _table.Dispose();
+        await _builder.DisposeAsync();
+        _dataPlane.Dispose();
+        _endpoints.Dispose();
+        await _ipv6.DisposeAsync();
+        await _http.DisposeAsync();
+        await _dns.DisposeAsync();
+        await _network.DisposeAsync();
+        _stopping.Dispose();
+        System.IO.Directory.Delete(Directory, recursive: true);
+    }
+
+    private string Below(string name) => Path.Combine(Directory, name);
+}
