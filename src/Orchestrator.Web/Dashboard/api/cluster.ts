@@ -71,7 +71,7 @@ function follow(signal: AbortSignal): Promise<void> {
   return streamApi("Api/WatchCluster", {}, signal, take, show);
 }
 
-function merge(old: Cluster, update: Message<"ClusterUpdate">): Cluster {
+export function merge(old: Cluster, update: Message<"ClusterUpdate">): Cluster {
   const services = update.services.flatMap((status) => (status.service ? [{ ...status.service, status }] : []));
   const replicas = replace(old.replicas, update.replicas, update.removedReplicas);
   return {
