@@ -5,7 +5,11 @@ namespace Orchestrator.Integration;
 public sealed class DockerApiTests
 {
     [Fact]
-    public Task The_Docker_CLI_runs_containers_and_a_stack_whose_socket_survives_the_agent() => RunAsync("short");
+    public async Task The_Docker_CLI_runs_containers_and_a_stack_whose_socket_survives_the_agent()
+    {
+        await RunAsync("short");
+        Assert.SkipWhen(Path.Exists("/var/run/docker.sock"), "this machine has Docker, so no service got our socket");
+    }
 
     [Fact, Slow(Part.Peers)]
     public Task Bad_requests_get_Dockers_answers_and_leave_nothing_behind() => RunAsync("faults");

@@ -7,7 +7,8 @@ orc() { lab orc "$@"; }
 step() { echo "[$SECONDS s] $*"; }
 now_ms() { date +%s%3N; }
 expect() { [ "$2" = "$3" ] || fail "$1: expected <$2>, found <$3>"; } # WHAT EXPECTED FOUND
-says() { [[ $("${@:2}" 2>&1 || true) =~ $1 ]]; } # PATTERN CMD...
+# The exit code does not count, because the doctor fails when it has a finding.
+mentions() { [[ $("${@:2}" 2>&1 || true) =~ $1 ]]; } # PATTERN CMD...
 
 apply() { # FLAG... <COMPOSE
   mkdir -p "$dir/laptop"
@@ -29,4 +30,4 @@ has_copy_after() { local asked; asked=$(now_ms); has_copy "$1" && [ $((asked - l
 await_copy() { await "fresh copy of $1" has_copy_after "$1" "$(now_ms)"; } # VOLUME
 
 power_on() { lab heal "$1" && lab start "$@"; } # HOST FLAG...
-all_ready() { ! says ' down ' orc node ls; }
+all_ready() { ! mentions ' down ' orc node ls; }

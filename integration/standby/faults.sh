@@ -50,7 +50,8 @@ refused "add --stop" orc volume restore pair_a --at 0s
 refused "name of another volume" orc volume restore pair_a --at 0s --to ../x
 
 step "a backup needs no pause, and an idle volume sends nothing"
-! says "stood still" orc volume snapshot pair_a -o "$dir/laptop/a.tar" || fail "the backup has paused the service"
+summary=$(orc volume snapshot pair_a -o "$dir/laptop/a.tar" 2>&1)
+[[ $summary =~ ^pair_a:\ [0-9]+\ files?,\ [0-9.]+\ ?[A-Za-z]+$ ]] || fail "the backup reports a pause: $summary"
 expect "the backup" first "$(tar -xOf "$dir/laptop/a.tar" --wildcards '*text')"
 db 'touch /a/idle; sleep 0.1'
 await_copy pair_a
@@ -71,7 +72,7 @@ for host in $standby $owner; do
   fill_pool "$host"
   await "report of the full pool" eval "fill_pool $host; has_problem pair_a 'too full'"
   [ -n "$lag_ms" ] || fail "the last good copy is gone"
-  await "finding" eval "fill_pool $host; says 'volume pair_a' orc doctor"
+  await "finding" eval "fill_pool $host; mentions 'volume pair_a' orc doctor"
   db 'touch /a/idle' || true
   free_pool "$host"
   await_copy pair_a
@@ -86,7 +87,7 @@ lab run "$lost" tc qdisc add dev eth0 root tbf rate 4mbit burst 32k latency 50ms
 db 'head -c 30000000 /dev/urandom >/a/new; mv /a/new /a/large; echo unsent >/a/text'
 await "stream" eval "lab run $standby ls $(pool "$standby")/history/pair_a | grep partial"
 lab power-off "$lost"
-await "end of the lease" says "orc volume failover pair_" orc ps pair
+await "end of the lease" mentions "orc volume failover pair_" orc ps pair
 has_problem pair_a "no max_loss" || fail "the missing max_loss is not named"
 refused "A failover loses up to" orc volume failover pair_a </dev/null
 echo y | orc volume failover pair_a
@@ -98,7 +99,7 @@ lab run "$lost" tc qdisc del dev eth0 root
 power_on "$lost" "${flags[@]}"
 await "unsent snapshot" snapshot_of unsent
 unsent=$(snapshot_of unsent)
-await "finding" says "$unsent" orc doctor
+await "finding" mentions "$unsent" orc doctor
 orc volume restore pair_a --at "$unsent" --to look_a
 apply <<END
 name: look
@@ -138,7 +139,7 @@ lab run "$standby" nft "add table inet test; add chain inet test out { type filt
 await "old copy" eval 'read_volume pair_a; [ "$lag_ms" -gt 12000 ] && [ -n "$problem" ]'
 db 'echo kept >/a/text'
 lab power-off "$third"
-await "end of the lease" says "orc volume failover pair_" orc ps pair
+await "end of the lease" mentions "orc volume failover pair_" orc ps pair
 has_problem pair_a "max_loss is 20 s" || fail "the age of the copy is not named"
 power_on "$third" "${flags[@]}"
 lab run "$standby" nft delete table inet test
@@ -153,7 +154,7 @@ stack false
 await "data without the key" is_text kept
 expect "the gaps between the two volumes" "" "$(db 'cat /a/gaps' | grep -vx '[01]' || true)"
 orc stack rm pair look >/dev/null
-await "removal" eval 'orc volume prune --cluster --force; ! says "pair_|look_" orc volume ls'
+await "removal" eval 'orc volume prune --cluster --force; ! mentions "pair_|look_" orc volume ls'
 for host in agent{1,2,3}; do
   await "empty pool on $host" eval "! lab run $host find $(pool $host) -mindepth 2 | grep ."
 done

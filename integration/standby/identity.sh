@@ -66,14 +66,14 @@ await_copy shop_data
 lab blackout
 mv "$dir/earlier.img" "$volumes/.pool.img"
 for host in "$dir"/{server,agent}[0-9]; do lab restart "${host##*/}"; done
-await "advice" says "orc volume keep shop_data --node $owner" orc ps shop
-says "orc volume failover shop_data" orc doctor || fail "the doctor does not name the older disk"
+await "advice" mentions "orc volume keep shop_data --node $owner" orc ps shop
+mentions "orc volume failover shop_data" orc doctor || fail "the doctor does not name the older disk"
 show ps shop
 refused "older than the copy" orc volume move shop_data "$standby" --stop
 refused "nothing was changed" orc volume keep shop_data --node "$owner" </dev/null
 show volume keep shop_data --node "$owner" --yes
 await "chosen files" has_text db first
-await "standby's copy" says "writes that the owner lacks" orc volume replaced shop_data
+await "standby's copy" mentions "writes that the owner lacks" orc volume replaced shop_data
 show volume recover shop_data "$(last_replaced shop_data)" --stop
 await "newer data" has_text db second
 refused "needs no choice" orc volume keep shop_data --yes

@@ -200,6 +200,19 @@ public sealed class RouteProtectionTests
             parts => Assert.DoesNotMatch(@"//|/\.\.?(/|$)|\\|;", LoosePath.Read("/" + string.Concat(parts)) ?? ""),
             iter: 5000);
 
+    [Theory]
+    [InlineData("/a/b", "/a/b")]
+    [InlineData("//a///b/", "/a/b/")]
+    [InlineData(@"/a\b", "/a/b")]
+    [InlineData("/a;x=1/b", "/a/b")]
+    [InlineData("/%2561%2Fb", "/a/b")]
+    [InlineData("/.well-known/a", "/.well-known/a")]
+    [InlineData("/a/%2e%2e/b", null)]
+    [InlineData("/a/..;/b", null)]
+    [InlineData("/a%00", null)]
+    public void A_lenient_reading_refuses_only_a_path_that_could_lead_elsewhere(string raw, string? read) =>
+        Assert.Equal(read, LoosePath.Read(raw));
+
     [Fact]
     public async Task A_route_with_an_unknown_option_is_closed()
     {

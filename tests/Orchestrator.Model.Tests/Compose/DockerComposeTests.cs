@@ -31,6 +31,7 @@ public sealed class DockerComposeTests : IDisposable
             .Where(line => !line.StartsWith('#'))];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("orc-compose-").FullName;
+    private int _compared;
 
     public DockerComposeTests()
     {
@@ -64,6 +65,7 @@ public sealed class DockerComposeTests : IDisposable
             differences.Add(await CompareAsync(Choose(), Choose(), mayConflict: true));
         }
         AssertNone(differences);
+        Assert.InRange(_compared, Combinations / 2, Combinations);
     }
 
     private static string KeyOf(string form) => form[..form.IndexOf(':', StringComparison.Ordinal)];
@@ -82,6 +84,7 @@ public sealed class DockerComposeTests : IDisposable
             return mayConflict ? null : $"{first}: Compose refuses it: {theirs.Error}";
         Write("theirs.yaml", theirs.Output);
         var (ours, merged) = (Load("one.yaml", "two.yaml"), Load("theirs.yaml"));
+        _compared += ours.Spec is not null && merged.Spec is not null ? 1 : 0;
         var difference = ours.Spec is null || merged.Spec is null
             ? mayConflict && ours.Spec == merged.Spec ? "" : string.Join("; ", ours.Errors.Concat(merged.Errors))
             : Describe(Web(ours.Spec), Web(merged.Spec));

@@ -83,7 +83,7 @@ public sealed class ReturningReplicaTests
             });
         });
 
-        Assert.NotEqual(before, Ids());
+        Assert.NotEqual(before.Single(), Assert.Single(Ids()));
     }
 
     [Fact]
@@ -95,7 +95,8 @@ public sealed class ReturningReplicaTests
 
         CutAndReturn(_cluster.Settle);
 
-        Assert.NotEqual(before, Ids());
+        Assert.NotEqual(before.Single(), Assert.Single(Ids()));
+        Assert.Equal(1, _cluster.Running("shop/web"));
     }
 
     private List<string> Ids() => _cluster.Live("web").ConvertAll(r => r.Id);
