@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
 # Makes the three programs as they ship, in out/bin. A program that is newer than all of its sources is skipped.
 #   publish.sh [--quick] [PROGRAM...]
-# With --quick, out/quick gets orcd and orc as ReadyToRun programs, because compiling them ahead of time takes minutes.
-# They need the SDK's runtime, and start slower. The container runtime is always the one that ships.
+# With --quick, out/quick gets programs that take less time to compile. That orcd is a ReadyToRun program, which needs
+# the SDK's runtime. That orc is not optimized. The container runtime is always the one that ships.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_TieredPGO=0
 mkdir -p out/bin
-declare -A projects=([orcd]=src/Orchestrator.Daemon [orc-runtime]=src/Orchestrator.Runtime [orc]=src/Orchestrator.Cli
-  [store-host]=tests/Orchestrator.StoreHost)
+declare -A projects=([orcd]=src/Orchestrator.Daemon [orc-runtime]=src/Orchestrator.Runtime [orc]=src/Orchestrator.Cli)
 
 # Prints the directory of a project, and those of all projects that it needs.
 sources_of() { # PROJECT
@@ -41,12 +40,20 @@ publish_ready_to_run() { # PROGRAM FILE
   touch "$2"
 }
 
+# Tests start orc very often, and a ReadyToRun program spends most of such a short life in the JIT compiler.
+publish_unoptimized() { # PROGRAM FILE
+  is_new "$2" "$1" && return
+  echo "compiling $1"
+  dotnet publish "${projects[$1]}" -c Release -o "out/publish/quick-$1" -p:IsQuick=true -v quiet -nologo
+  install -D -m 755 "out/publish/quick-$1/$1" "$2"
+}
+
 publish_quickly() { # PROGRAM
   [ ! -L out/quick ] || rm out/quick
   case $1 in
     orc-runtime) publish "$1"; install -CD -m 755 "out/bin/$1" "out/quick/$1" ;;
-    store-host) publish_ready_to_run "$1" out/store-host/Orchestrator.StoreHost ;;
-    *) publish_ready_to_run "$1" "out/quick/$1" ;;
+    orc) publish_unoptimized "$1" out/quick/orc ;;
+    orcd) publish_ready_to_run "$1" "out/quick/$1" ;;
   esac
 }
 
