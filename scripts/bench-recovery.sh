@@ -5,6 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 . scripts/sdk.sh
 . scripts/suites.sh
+shown=without_routine
 scripts/setup.sh build test && scripts/images.sh busybox || exit 1
 [ -n "${ORC_BIN:-}" ] || scripts/publish.sh || exit 1
 for project in tests/Orchestrator.Control.Tests integration/Orchestrator.Integration; do

@@ -15,13 +15,14 @@ parts_of() { # FILE
     src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;
     src/Protos/* | src/Daemon/*) echo shipped cluster release ;;
     src/Cli/Upgrading/* | src/Control/Upgrading/* | src/Upgrading/* | deploy/* | tests/cgroup-v2/*) echo release ;;
-    src/Cli/Setup/* | src/Cli/Commands/SetupCommands.cs | src/Setup/*) echo release ;;
-    src/Web/* | src/Control/Alerts/* | src/Control/History/* | src/Control/Users/*) echo shipped cluster ;;
+    src/Cli/Setup/* | src/Setup/*) echo release ;;
+    src/Control/Alerts/* | src/Control/History/* | src/Control/Users/*) echo shipped cluster ;;
+    src/Web/* | src/Control/Web/*) echo shipped cluster ;;
     integration/web/* | package*.json) echo shipped cluster ;;
-    src/Cli/* | src/Compose/* | src/Display/*) echo shipped cluster ;;
+    src/Cli/* | src/Compose/* | src/Display/* | src/Units/*) echo shipped cluster ;;
     src/Control/Store/* | src/Backups/*) echo store cluster release ;;
     src/Control/Backups/* | src/Http/* | src/Passwords/*) echo cluster peers ;;
-    src/Model/Applying/*) echo search cluster release ;;
+    src/Model/Changes/* | src/Model/State/* | src/Model/*Changes.cs) echo search cluster release ;;
     src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
     src/Agent/*) echo shipped search cluster ;;
     src/DockerApi/* | integration/docker/*) echo shipped peers ;;

@@ -52,7 +52,7 @@ fetch_for_parts() {
     esac || return
   done
 }
-publish_as_shipped() { compile && scripts/publish.sh && scripts/publish.sh --quick store-host; }
+publish_as_shipped() { compile && quietly scripts/publish.sh; }
 
 run_parts() { # [PART...]
   local part names=$* suite_seconds=3000
@@ -64,6 +64,6 @@ run_parts() { # [PART...]
   done
   echo "== slow parts: $names"
   export ORC_BIN=$PWD/out/bin
-  step "programs as they ship" 720 beside fetch_for_parts publish_as_shipped || return
+  step "programs as they ship" 720 together fetch_for_parts publish_as_shipped || return
   for part in "${chosen[@]}"; do step "part $part" "${budgets[$part]}" "part_$part"; done
 }

@@ -2,7 +2,7 @@
 # The counts are in files, because suites run in pipes and in the background.
 results=out/test-results
 work=$(mktemp -d)
-trap 'remove_labs; rm -rf "$work"' EXIT
+trap 'remove_labs "$work"/labs*; rm -rf "$work"' EXIT
 touch "$work"/{times,failures,counts,labs}
 export ORC_TEST_LABS=$work/labs
 mkdir -p $results
@@ -10,25 +10,38 @@ mkdir -p $results
 export DOTNET_TieredPGO=0
 
 # A suite that is interrupted or killed cannot remove its hosts, so lab.sh and machine.sh list them here.
-remove_labs() {
+remove_labs() { # LIST...
   local script directory
-  while IFS=$'\t' read -r script directory; do
+  cat "$@" | while IFS=$'\t' read -r script directory; do
     [ ! -d "$directory" ] || "$script" down "$directory" </dev/null
-  done <"$work/labs"
+  done
 }
 
 count() { echo "$1 $2 ${3:-0}" >>"$work/counts"; } # PASSED FAILED [SKIPPED]
 fail() { echo "    $*" | tee -a "$work/failures"; count 0 1; return 1; }
 failures_so_far() { awk '{ failed += $2 } END { print failed + 0 }' "$work/counts"; }
 
+# The whole machine counts, because compiler servers, daemons and containers are no children of a step.
+cpu_seconds() { awk -v hz="$(getconf CLK_TCK)" '/^cpu / { print int(($2 + $3 + $4 + $7 + $8) / hz) }' /proc/stat; }
+cpu_at_start=$(cpu_seconds)
+
+# Shows the output of a command only if it fails.
+quietly() { # CMD...
+  local log
+  log=$(mktemp "$results/$(basename "$1")-XXX.log")
+  "$@" >"$log" 2>&1 || { cat "$log"; return 1; }
+}
+
 # A budget is for people to see where time goes. No step fails by it.
 step() { # NAME BUDGET-SECONDS CMD...
-  local began=$SECONDS before status=0
+  local began=$SECONDS cpu before status=0
+  cpu=$(cpu_seconds)
   before=$(failures_so_far)
   echo "== $1"
   "${@:3}" || status=$?
   [ $status -eq 0 ] || [ "$(failures_so_far)" -gt "$before" ] || fail "the step \"$1\" has failed"
-  printf '== %-36s %5d s, budget %5d s\n' "$1" $((SECONDS - began)) "$2" | tee -a "$work/times"
+  printf '== %-36s %5d s, CPU %5d s, budget %5d s\n' "$1" $((SECONDS - began)) $(($(cpu_seconds) - cpu)) "$2" \
+    >>"$work/times"
   [ "$(failures_so_far)" -eq "$before" ]
 }
 
@@ -36,16 +49,32 @@ program_of() { echo "$1/bin/Release/net10.0/$(basename "$1")"; } # DIRECTORY
 
 # The seed fixes the order of the tests. A suite that hangs fails at the limit, and its log names the test.
 suite() { # DIRECTORY [OPTION...]
-  local log
+  local log labs
   log=$(mktemp "$results/$(basename "$1")-XXX.log")
-  timeout --foreground --kill-after=30 "${suite_seconds:-900}" "$(program_of "$1")" :1 -noColor -noLogo \
-    -diagnostics -longRunning 30 -result-xml "${log%.log}.xml" "${@:2}" 2>&1 | tee "$log" | without_routine
-  remove_labs
+  # Each suite has its own list, so that it removes no lab of a suite beside it.
+  labs=$(mktemp "$work/labs-XXX")
+  ORC_TEST_LABS=${ORC_TEST_LABS:+$labs} timeout --foreground --kill-after=30 "${suite_seconds:-1800}" \
+    "$(program_of "$1")" :1 -noColor -noLogo -diagnostics -longRunning 30 -result-xml "${log%.log}.xml" "${@:2}" 2>&1 |
+    tee "$log" | ${shown:-failures_and_summary}
+  remove_labs "$labs"
   tally "$log" && check_skips "$log"
+}
+
+# The output of a failed test can be long, and stays in the log.
+failures_and_summary() {
+  sed -unE '/^    [^ ].*\[FAIL\]$/,+20 { /^      |\[FAIL\]$/p }; /^ +Orchestrator[.A-Za-z]* +Total: /p'
 }
 
 without_routine() {
   sed -uE '/\[SKIP\]$/,+1d; /^ +(Discover(ing|ed)|Starting|Finished): |^=== TEST|\[Long Running Test\]/d'
+}
+
+dashboard_suite() {
+  local log=$results/dashboard.log passed
+  scripts/test-dashboard.sh >$log 2>&1 || { cat $log; fail "the dashboard's unit tests have failed: see $log"; return; }
+  passed=$(sed -n 's/^# pass //p' $log)
+  echo "   Dashboard  Total: $passed, Failed: 0"
+  count "$passed" 0
 }
 
 # Prints the failed tests in a suite's log, with their reasons.
@@ -72,7 +101,11 @@ check_skips() { # LOG
 
 # Times and failures are repeated at the end, because readers look for them there.
 summarize() {
-  [ ! -s "$work/times" ] || { echo; cat "$work/times"; printf '== %-36s %5d s\n' "in all" $SECONDS; }
+  if [ -s "$work/times" ]; then
+    echo
+    cat "$work/times"
+    printf '== %-36s %5d s, CPU %5d s\n' "in all" $SECONDS $(($(cpu_seconds) - cpu_at_start))
+  fi
   [ ! -s "$work/failures" ] || { echo "== Failed"; cat "$work/failures"; }
   awk '{ passed += $1; failed += $2; skipped += $3 } END {
     if (skipped) print skipped " skipped"

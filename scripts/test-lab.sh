@@ -8,6 +8,7 @@ cd "$(dirname "$0")/.."
 . scripts/sdk.sh
 . scripts/suites.sh
 unset ORC_TEST_LABS
+shown=without_routine
 export ORC_LAB=${ORC_LAB:-/tmp/orc-test-lab} ORC_BIN=$PWD/out/quick
 tests=integration/Orchestrator.Integration
 

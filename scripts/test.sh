@@ -11,45 +11,47 @@ rm -rf out/test-results
 . scripts/suites.sh
 . scripts/slow-parts.sh
 # A run must not depend on the settings of an earlier experiment.
-unset ORC_GOLDEN ORC_SEARCH ORC_LAB
-export STORE_HOST_PROGRAM=$PWD/out/store-host/Orchestrator.StoreHost
+unset ORC_GOLDEN ORC_SEARCH ORC_LAB STORE_HOST_PROGRAM
 
-# Runs a command that mostly waits beside one that needs the processors.
-beside() { # BACKGROUND CMD...
-  local pid status=0
-  "$1" &
-  pid=$!
-  "${@:2}" || status=$?
-  wait $pid && return $status
+# Runs functions at the same time. They form a pipeline, because background jobs would ignore Ctrl-C.
+together() { # FUNCTION...
+  [ $# -gt 1 ] || { "$1"; return; }
+  { "$1" </dev/null >&3 3>&- | together "${@:2}" </dev/null 3>&-; } 3>&1
 }
 
-compile() { dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
-fetch_tools() { scripts/setup.sh test && scripts/images.sh busybox; }
-check_types() { scripts/check-types.sh && count 1 0; }
-lint() { scripts/lint.sh && count 1 0; }
+compile() { quietly dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
+fetch_tools() { quietly scripts/setup.sh test && quietly scripts/images.sh busybox; }
+lint() { quietly scripts/lint.sh && count 1 0; }
+check_dashboard() { quietly scripts/check-types.sh && count 1 0 && dashboard_suite; }
 
 # Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
 publish_quickly() {
-  scripts/publish.sh --quick orc-runtime orcd orc store-host || return
-  export ORC_BIN=$work/bin
-  cp -r out/quick "$ORC_BIN" && chmod -R a+rX "$work"
+  quietly scripts/publish.sh --quick && cp -r out/quick "$ORC_BIN" && chmod -R a+rX "$work"
 }
 
 short() { suite "$1" -trait- 'Part=*' "${@:2}"; } # DIRECTORY [OPTION...]
 units() { local subject; for subject; do short "tests/Orchestrator.$subject.Tests" || return; done; }
 
+test_commands() { check_dashboard && units Http Cli; }
+test_failures() { short integration/Orchestrator.Integration -trait Timers=shipped; }
+
+test_machines() {
+  short tests/Orchestrator.Control.Tests -maxThreads 8 && units Node && short tests/Orchestrator.Conformance
+}
+
+test_cluster() {
+  short integration/Orchestrator.Integration -trait- Timers=shipped && ORC_ROUNDS=1 short tests/Orchestrator.Durability
+}
+
+# These tests wait for nothing, so they take only the time in which the others leave the processors idle.
+test_decisions() { renice 19 $BASHPID >/dev/null && units Model Images && short tests/Orchestrator.Simulation; }
+
 gate() {
-  step "lint" 60 lint &&
-    step "build with analyzers" 240 beside fetch_tools compile &&
-    step "types of TypeScript" 30 check_types &&
-    step "programs" 180 publish_quickly &&
-    step "model, images, HTTP and commands" 120 units Model Images Http Cli &&
-    step "simulator with fixed seeds" 60 short tests/Orchestrator.Simulation &&
-    step "servers" 90 short tests/Orchestrator.Control.Tests -maxThreads 8 &&
-    step "nodes" 120 units Node &&
-    step "container runtime" 40 short tests/Orchestrator.Conformance &&
-    ORC_ROUNDS=1 step "killed and paused servers" 40 short tests/Orchestrator.Durability &&
-    step "stored data and a real cluster" 240 short integration/Orchestrator.Integration
+  export ORC_BIN=$work/bin
+  step "build and lint" 150 together fetch_tools lint compile &&
+    step "programs, dashboard and commands" 150 together publish_quickly test_commands &&
+    step "decisions, machines and cluster" 420 together test_decisions test_machines test_cluster &&
+    step "a cluster with short timers, alone" 60 test_failures
 }
 
 scripts/setup.sh build || exit 1

@@ -7,6 +7,7 @@ cd "$(dirname "$0")/.."
 . scripts/sdk.sh
 . scripts/suites.sh
 check_skips() { :; }
+shown=without_routine
 
 find_projects() { # ARGS...
   local subject name names=()
