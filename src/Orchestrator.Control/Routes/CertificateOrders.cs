@@ -1,17 +1,16 @@
 using System.Collections.Concurrent;
-using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
-using Orchestrator.Oci.Registry;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Routes;
 
@@ -200,21 +199,8 @@ internal sealed class CertificateOrders(
     /// machine.</param>
     internal static HttpClient Client(string rootPem)
     {
-        var handler = new SocketsHttpHandler { UseCookies = false, Proxy = EnvironmentProxy.Current };
-        if (rootPem.Length > 0)
-        {
-            handler.SslOptions = new SslClientAuthenticationOptions
-            {
-                CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
-            };
-            handler.SslOptions.CertificateChainPolicy.CustomTrustStore.ImportFromPem(rootPem);
-        }
-        var client = new HttpClient(handler)
-        {
-            Timeout = TimeSpan.FromSeconds(30),
-            MaxResponseContentBufferSize = AnswerBytesMax,
-        };
-        client.DefaultRequestHeaders.UserAgent.ParseAdd("orchestrator/0.1");
+        var client = OutsideClient.Create(new OutsideOptions { Trust = PrivateRoots.PolicyOf(rootPem) });
+        (client.Timeout, client.MaxResponseContentBufferSize) = (TimeSpan.FromSeconds(30), AnswerBytesMax);
         return client;
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Oci.Registry;
 
@@ -35,20 +36,21 @@ public sealed record RegistryOptions
     /// when the registry asks for authorization. Null: there are none.</summary>
     public Func<string, CancellationToken, ValueTask<RegistryCredentials?>> FindCredentials { get; init; } = (_, _) => default;
 
-    /// <summary>The number of attempts for a request if the network or the registry (5xx, 429) fails.</summary>
+    /// <summary>The number of attempts for a request if the network or the registry (5xx) fails.</summary>
     public int AttemptsMax { get; init; } = 4;
 
     /// <summary>The delay before the second attempt. It doubles with each further one.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The longest time that an attempt waits if the registry names a time (Retry-After). If it names a longer
-    /// one, the request fails at once.</summary>
+    /// <summary>The longest time that a request waits for a rate limit, or for a time that the registry names
+    /// (Retry-After). If it names a longer one, the request fails at once.</summary>
     public TimeSpan RetryAfterMax { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The longest time until a connection exists.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The longest time without an answer from the registry before an attempt fails.</summary>
+    /// <summary>The longest time without an answer from the registry before an attempt fails. The answer for a
+    /// whole blob may take several times as long.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The time for the answer to a complete upload. Registries verify and move large layers first.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Outside;
 using Xunit;
 
 namespace Orchestrator.Tests.Oci;

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Orchestrator.Oci.Registry;
+namespace Orchestrator.Outside;
 
 /// <summary>The HTTP proxy that HTTP_PROXY, HTTPS_PROXY and NO_PROXY name. NO_PROXY follows Docker's rules: a host name
 /// includes its subdomains, and networks such as 10.0.0.0/8 are possible. .NET supports neither.</summary>

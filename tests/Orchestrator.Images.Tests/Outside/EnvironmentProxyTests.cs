@@ -1,7 +1,7 @@
-using Orchestrator.Oci.Registry;
+using Orchestrator.Outside;
 using Xunit;
 
-namespace Orchestrator.Tests.Oci;
+namespace Orchestrator.Tests.Outside;
 
 public sealed class EnvironmentProxyTests
 {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace Orchestrator.Oci.Registry;
+namespace Orchestrator.Outside;
 
 /// <summary>The destinations that are reached without a proxy: this machine, and those in NO_PROXY.</summary>
 /// <param name="list">Entries with commas between them: "example.org" with its subdomains, ".example.org" for the
