@@ -1,10 +1,14 @@
 using System.IO.Compression;
 using ZstdSharp;
+using ZstdSharp.Unsafe;
 
 namespace Orchestrator.Oci.Archives;
 
 public static class Compression
 {
+    // The window is kept in memory. Docker has the same limit.
+    private const int WindowLogMost = 29;
+
     /// <summary>Decompresses gzip and zstd, and returns other data unchanged. The first bytes of the stream show its
     /// format. The result owns the stream.</summary>
     /// <exception cref="InvalidDataException">Reading throws this if the compressed data is corrupt.</exception>
@@ -16,7 +20,7 @@ public static class Compression
         return Detect(head) switch
         {
             LayerCompression.Gzip => new GZipStream(whole, CompressionMode.Decompress),
-            LayerCompression.Zstd => new ZstdStream(new DecompressionStream(whole, leaveOpen: false)),
+            LayerCompression.Zstd => new ZstdStream(OpenZstd(whole)),
             _ => whole,
         };
     }
@@ -36,6 +40,13 @@ public static class Compression
         _ => new HashingStream(to),
     };
 
+    private static DecompressionStream OpenZstd(Stream compressed)
+    {
+        var stream = new DecompressionStream(compressed, leaveOpen: false);
+        stream.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, WindowLogMost);
+        return stream;
+    }
+
     private static Stream Rewind(Stream stream, int length)
     {
         stream.Seek(-length, SeekOrigin.Current);
@@ -50,6 +61,12 @@ public static class Compression
             try
             {
                 return inner.Read(buffer);
+            }
+            catch (ZstdException e) when (e.Code == ZSTD_ErrorCode.ZSTD_error_frameParameter_windowTooLarge)
+            {
+                throw new InvalidDataException(
+                    $"the zstd data needs a window of more than {1 << (WindowLogMost - 20)} MiB; "
+                    + $"compress it with at most --long={WindowLogMost}", e);
             }
             catch (Exception e) when (e is ZstdException or EndOfStreamException)
             {
