@@ -17,6 +17,7 @@ internal static class UserLogins
             // of their own.
             FindCredentials = (registry, cancellation) => registry == image.Registry
                 ? new(Read(login)) : registries.FindCredentials(registry, cancellation),
+            LendsLogins = false,
         };
 
     private static RegistryCredentials Read(RegistryLogin login) => new(login.Username, login.Password)

@@ -85,7 +85,7 @@ internal sealed class BlobDownload(RegistryConnection connection, RegistryPurpos
             return await ContinueAsync(cancellation);
         }
         if (!response.IsSuccessStatusCode)
-            throw await RegistryConnection.RefusalAsync(purpose, response, cancellation);
+            throw await RegistryRefusal.OfAsync(purpose, response, cancellation);
         if (_received > 0 && (response.StatusCode != HttpStatusCode.PartialContent || response.Content.Headers.ContentRange?.From != _received))
             StartOver();
         var content = response.Content.Headers;

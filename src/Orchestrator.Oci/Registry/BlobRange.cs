@@ -33,7 +33,7 @@ internal sealed class BlobRange
         if (response.StatusCode is HttpStatusCode.OK or HttpStatusCode.RequestedRangeNotSatisfiable)
             return false;
         if (!response.IsSuccessStatusCode)
-            throw await RegistryConnection.RefusalAsync(_purpose, response, cancellation);
+            throw await RegistryRefusal.OfAsync(_purpose, response, cancellation);
         return response.Content.Headers.ContentRange?.From == _position
             && await _connection.ReadAsync(_purpose, response, ReceiveAsync, cancellation);
     }

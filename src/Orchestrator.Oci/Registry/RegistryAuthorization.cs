@@ -13,10 +13,16 @@ internal sealed partial class RegistryAuthorization(HttpClient http)
     // The token specification sets this lifetime for tokens without expires_in.
     private static readonly TimeSpan s_defaultLifetime = TimeSpan.FromSeconds(60);
 
-    private readonly ConcurrentDictionary<(string Registry, string Scope), (AuthenticationHeaderValue Value, long ExpiresAt)> _known = new();
+    // A password is looked up again after this time, so that a changed or removed login takes effect.
+    private static readonly TimeSpan s_loginLifetime = TimeSpan.FromSeconds(60);
+
+    private readonly ConcurrentDictionary<string, (AuthenticationHeaderValue Value, long ExpiresAt)> _known = [];
 
     public AuthenticationHeaderValue? Known(RegistryPurpose purpose) =>
-        _known.TryGetValue((purpose.Image.Registry, purpose.Scope), out var known) && known.ExpiresAt > Environment.TickCount64 ? known.Value : null;
+        _known.TryGetValue(KeyOf(purpose), out var known) && known.ExpiresAt > Environment.TickCount64
+            ? known.Value : null;
+
+    public void Forget(RegistryPurpose purpose) => _known.TryRemove(KeyOf(purpose), out _);
 
     /// <summary>Returns the header Authorization for a second attempt. Null: there is none for this registry, or the
     /// registry has already refused it.</summary>
@@ -24,26 +30,34 @@ internal sealed partial class RegistryAuthorization(HttpClient http)
         RegistryPurpose purpose, HttpResponseMessage challenged, RegistryCredentials? credentials,
         AuthenticationHeaderValue? refused, CancellationToken cancellation)
     {
+        Forget(purpose);
         foreach (var challenge in challenged.Headers.WwwAuthenticate)
         {
             var (answer, lifetime) = challenge.Scheme.ToLowerInvariant() switch
             {
-                "bearer" when credentials?.RegistryToken is { } token => (new("Bearer", token), TimeSpan.FromHours(1)),
-                "bearer" => await TokenAsync(purpose, challenge.Parameter ?? "", challenged.RequestMessage!.RequestUri!, credentials, cancellation),
-                "basic" when credentials is { Username.Length: > 0 } => (Basic(credentials), TimeSpan.FromHours(1)),
+                "bearer" when credentials?.RegistryToken is { } token => (new("Bearer", token), s_loginLifetime),
+                "bearer" => await TokenAsync(purpose, challenge.Parameter ?? "", challenged, credentials, cancellation),
+                "basic" when credentials is { Username.Length: > 0 } => (Basic(credentials), s_loginLifetime),
                 _ => (null, TimeSpan.Zero),
             };
             if (answer is null || answer.Equals(refused))
                 continue;
-            _known[(purpose.Image.Registry, purpose.Scope)] = (answer, Environment.TickCount64 + (long)(lifetime.TotalMilliseconds * 0.9));
+            _known[KeyOf(purpose)] = (answer, Environment.TickCount64 + (long)(lifetime.TotalMilliseconds * 0.9));
             return answer;
         }
         return null;
     }
 
+    private static string KeyOf(RegistryPurpose purpose) =>
+        $"{purpose.Image.Registry} {purpose.Target?.Registry} {purpose.Scope}";
+
     private async Task<(AuthenticationHeaderValue?, TimeSpan)> TokenAsync(
-        RegistryPurpose purpose, string parameters, Uri registry, RegistryCredentials? credentials, CancellationToken cancellation)
+        RegistryPurpose purpose, string parameters, HttpResponseMessage challenged, RegistryCredentials? credentials,
+        CancellationToken cancellation)
     {
+        var registry = challenged.RequestMessage!.RequestUri!;
+        var mayUseBasic = challenged.Headers.WwwAuthenticate.Any(
+            challenge => challenge.Scheme.Equals("basic", StringComparison.OrdinalIgnoreCase));
         var named = ParameterPattern().Matches(parameters).ToDictionary(m => m.Groups[1].Value, m => m.Groups[2].Value, StringComparer.OrdinalIgnoreCase);
         if (!named.TryGetValue("realm", out var realmText) || !Uri.TryCreate(realmText, UriKind.Absolute, out var realm) || realm.Scheme is not ("http" or "https"))
             throw purpose.Fail(RegistryFailure.BadAnswer, "the registry asks for a token, "
@@ -54,6 +68,8 @@ internal sealed partial class RegistryAuthorization(HttpClient http)
             ? Exchange(realm, purpose.Scope, named.GetValueOrDefault("service"), identity)
             : Ask(realm, purpose.Scope, named.GetValueOrDefault("service"), shown);
         using var response = await http.SendAsync(request, cancellation);
+        if ((int)response.StatusCode == 401 && shown is not null && !mayUseBasic)
+            throw await RegistryRefusal.OfLoginAsync(purpose, shown, response, cancellation);
         if ((int)response.StatusCode is 401 or 403)
             return (null, TimeSpan.Zero);
         if (!response.IsSuccessStatusCode)

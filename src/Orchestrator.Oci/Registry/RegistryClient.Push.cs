@@ -68,7 +68,7 @@ public sealed partial class RegistryClient
             {
                 Content = new ReadOnlyMemoryContent(content) { Headers = { ContentType = new MediaTypeHeaderValue(mediaType) } },
             }, c);
-            return response.IsSuccessStatusCode ? digest : throw await RegistryConnection.RefusalAsync(purpose, response, c);
+            return response.IsSuccessStatusCode ? digest : throw await RegistryRefusal.OfAsync(purpose, response, c);
         }, cancellation);
     }
 
@@ -98,7 +98,7 @@ public sealed partial class RegistryClient
         if (response.IsSuccessStatusCode)
             return response;
         using (response)
-            throw await RegistryConnection.RefusalAsync(purpose, response, cancellation);
+            throw await RegistryRefusal.OfAsync(purpose, response, cancellation);
     }
 
     private static Uri NextLocation(RegistryPurpose purpose, HttpResponseMessage response) =>

@@ -34,7 +34,7 @@ public sealed partial class RegistryClient
     {
         using var response = await _connection.SendAsync(purpose, () => new(HttpMethod.Get, address), cancellation);
         if (!response.IsSuccessStatusCode)
-            throw await RegistryConnection.RefusalAsync(purpose, response, cancellation);
+            throw await RegistryRefusal.OfAsync(purpose, response, cancellation);
         var content = await _connection.GuardAsync(
             purpose, c => ReadWholeAsync(purpose, response, c), cancellation);
         try

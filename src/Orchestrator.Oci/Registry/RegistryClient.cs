@@ -111,6 +111,11 @@ public sealed partial class RegistryClient : IDisposable
         });
     }
 
+    /// <summary>Returns the refusal by which a registry has limited the rate within the given time, or null.</summary>
+    public RegistryException? FindRateLimit(string registry, TimeSpan within) =>
+        _connection.Retries.LastLimit is { } limit && limit.Image.Registry == registry
+            && TimeProvider.System.GetElapsedTime(limit.Timestamp) <= within ? limit : null;
+
     /// <summary>Returns the manifest or index that a reference names.</summary>
     /// <exception cref="RegistryException"/>
     public Task<FetchedManifest> GetManifestAsync(ImageReference image, CancellationToken cancellation) =>
@@ -167,7 +172,7 @@ public sealed partial class RegistryClient : IDisposable
             {
                 using var response = await _connection.SendAsync(purpose, () => new(HttpMethod.Get, _connection.Address(registry)), c);
                 return response.IsSuccessStatusCode || (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
-                    ? false : throw await RegistryConnection.RefusalAsync(purpose, response, c));
+                    ? false : throw await RegistryRefusal.OfAsync(purpose, response, c));
             }
             catch (RegistryException e) when (e.Failure == RegistryFailure.Unauthorized)
             {
@@ -219,8 +224,8 @@ public sealed partial class RegistryClient : IDisposable
                 purpose, () => ManifestRequest(source, HttpMethod.Head, purpose.Image), cancellation);
             if (response.IsSuccessStatusCode)
                 return NamedDigest(response);
-            var refusal = await RegistryConnection.RefusalAsync(purpose, response, cancellation);
-            return refusal.IsTransient ? throw refusal : null;
+            var refusal = await RegistryRefusal.OfAsync(purpose, response, cancellation);
+            return refusal is { IsTransient: true, Status: not HttpStatusCode.TooManyRequests } ? throw refusal : null;
         }
         catch (RegistryException e) when (e.Failure == RegistryFailure.Unauthorized)
         {
@@ -239,7 +244,7 @@ public sealed partial class RegistryClient : IDisposable
         using var response =
             await source.SendAsync(purpose, () => ManifestRequest(source, HttpMethod.Get, image), cancellation);
         if (!response.IsSuccessStatusCode)
-            throw await RegistryConnection.RefusalAsync(purpose, response, cancellation);
+            throw await RegistryRefusal.OfAsync(purpose, response, cancellation);
         if (response.Content.Headers.ContentLength > ManifestSizeMax)
             throw purpose.Fail(
                 RegistryFailure.Unsupported,
@@ -322,6 +327,6 @@ public sealed partial class RegistryClient : IDisposable
             return response;
         using (response)
             return response.StatusCode == HttpStatusCode.NotFound ? null
-                : throw await RegistryConnection.RefusalAsync(purpose, response, cancellation);
+                : throw await RegistryRefusal.OfAsync(purpose, response, cancellation);
     }
 }

@@ -50,11 +50,17 @@ public sealed class RegistryException : Exception
     /// <summary>The time that the registry asks to wait before the next request; null: it names none.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>True if the registry limits the pulls for hours, so that waiting is of no use.</summary>
+    public bool IsQuotaUsedUp { get; init; }
+
+    /// <summary>The time of the failure, as a timestamp of the system's clock.</summary>
+    internal long Timestamp { get; } = TimeProvider.System.GetTimestamp();
+
     /// <summary>Returns the same failure with a longer message, which first names an earlier cause, such as the failure
     /// of a mirror.</summary>
     public RegistryException After(string cause) => new(Failure, Image, Blob, $"{cause}; {_cause}", Status, this)
     {
-        Code = Code, RetryAfter = RetryAfter,
+        Code = Code, RetryAfter = RetryAfter, IsQuotaUsedUp = IsQuotaUsedUp,
     };
 
     /// <summary>True if the registry confirms that it does not have the image, or that the image does not support the

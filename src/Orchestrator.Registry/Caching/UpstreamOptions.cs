@@ -17,6 +17,7 @@ internal static class UpstreamOptions
                 upstream.Server.Scheme == Uri.UriSchemeHttp ? new HashSet<string> { upstream.Registry } : [],
             FindCredentials = (_, _) => new(options.Login is { } file ? FindLogin(file) : null),
             AttemptsMax = 2,
+            RetryAfterMax = s_connecting,
             ConnectTimeout = s_connecting,
             IdleTimeout = s_answering,
         };
