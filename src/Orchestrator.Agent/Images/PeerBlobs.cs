@@ -51,6 +51,8 @@ internal sealed class PeerBlobs(
         CancellationToken cancellation)
     {
         var request = new FindBlobRequest { Digest = blob.Digest.ToString(), Image = image.ToString() };
+        if (blob.Size < 0 && await TryDocumentAsync(request, blob.Digest, destination, cancellation))
+            return;
         var has = false;
         try
         {
@@ -73,6 +75,19 @@ internal sealed class PeerBlobs(
         {
             _ = ReportAsync(request.Digest, has);
         }
+    }
+
+    /// <summary>Gets a manifest from the leader, because its registry may count a download as a pull.</summary>
+    private async Task<bool> TryDocumentAsync(
+        FindBlobRequest request, Digest digest, Stream destination, CancellationToken cancellation)
+    {
+        var asked = request.Clone();
+        asked.ForDocument = true;
+        var document = (await AskAsync(asked, cancellation)).Document.ToByteArray();
+        if (document.Length == 0 || digest.Again(document) != digest)
+            return false;
+        await destination.WriteAsync(document, cancellation);
+        return true;
     }
 
     private async Task<bool> TryCopyAsync(
@@ -177,24 +192,27 @@ internal sealed class PeerBlobs(
         return failures is null;
     }
 
-    /// <summary>Returns an empty list if no leader answers, so that the image comes from its registry.</summary>
-    private async Task<IReadOnlyList<BlobPeer>> FindAsync(FindBlobRequest request, CancellationToken cancellation)
+    private async Task<IReadOnlyList<BlobPeer>> FindAsync(FindBlobRequest request, CancellationToken cancellation) =>
+        (await AskAsync(request, cancellation)).Peers;
+
+    /// <summary>Returns an empty answer if no leader answers, so that the image comes from its registry.</summary>
+    private async Task<FindBlobResponse> AskAsync(FindBlobRequest request, CancellationToken cancellation)
     {
         // After a failure, do not ask the servers again for a while. Otherwise each layer of an image would wait until
         // its request times out.
         if (time.NowMs() < Volatile.Read(ref _asksAgainMs))
-            return [];
+            return new FindBlobResponse();
         try
         {
             using var call = leader.FindBlobAsync(request, deadline: Deadline(), cancellationToken: cancellation);
-            return (await call).Peers;
+            return await call;
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {
             Volatile.Write(ref _asksAgainMs, time.NowMs() + (long)s_pause.TotalMilliseconds);
             logger.LogInformation(
                 "no server says which nodes have blob {Digest}: {Reason}", request.Digest, e.Status.Detail);
-            return [];
+            return new FindBlobResponse();
         }
     }
 

@@ -264,7 +264,7 @@ public sealed class ControlServer : IAsyncDisposable
         var (api, parts, relay) = (new MethodBinder(_store), Parts, new NodeRelay(_store, _leader));
         AccessMethods.Bind(api, parts, _servers);
         BackupMethods.Bind(api, parts);
-        ImageMethods.Bind(api, parts);
+        ImageMethods.Bind(api, parts, images.Fetched);
         NetworkMethods.Bind(api, parts);
         NodeMethods.Bind(api, parts, logins);
         RelayMethods.Bind(api, parts, relay);

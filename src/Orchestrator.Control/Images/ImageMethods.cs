@@ -7,7 +7,7 @@ namespace Orchestrator.Control.Images;
 /// <summary>The methods and the loop for the cluster's registry, and for images that nodes share.</summary>
 internal static class ImageMethods
 {
-    public static void Bind(MethodBinder api, ServerParts parts)
+    public static void Bind(MethodBinder api, ServerParts parts, FetchedDocuments fetched)
     {
         var images = new RegistryImages(parts.Store, parts.Proposals);
         api.Read<ListRegistryRequest, ListRegistryResponse>(
@@ -15,7 +15,7 @@ internal static class ImageMethods
         api.Unary<RemoveFromRegistryRequest, RemoveFromRegistryResponse>("Api/RemoveFromRegistry", images.RemoveAsync);
         BindUsers(api, new RegistryAccounts(parts.Store, parts.Proposals));
         new RegistryEndpoint(parts.Store, parts.Proposals, parts.Time).Bind(api);
-        new SharingEndpoint(parts.Leader).Bind(api);
+        new SharingEndpoint(parts.Leader, parts.Store, fetched).Bind(api);
     }
 
     public static void Lead(LeaderWork work) =>

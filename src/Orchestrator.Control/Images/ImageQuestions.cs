@@ -5,7 +5,7 @@ using Orchestrator.Oci.Registry;
 namespace Orchestrator.Control.Images;
 
 /// <summary>Asks registries for the images of a stack. Services with the same image share one request.</summary>
-internal sealed class ImageQuestions(RegistryClient registry, CancellationToken cancellation)
+internal sealed class ImageQuestions(RegistryClient registry, FetchedDocuments fetched, CancellationToken cancellation)
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<Digest>>> _digests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Image, string Platform), Lazy<Task<ImageConfig>>> _configs = new();
@@ -22,8 +22,12 @@ internal sealed class ImageQuestions(RegistryClient registry, CancellationToken 
     public Task<ImageConfig> ConfigOf(ImageReference image, string platform) =>
         _configs.GetOrAdd((image.ToString(), platform), _ => new(() => ReadConfigAsync(image, platform))).Value;
 
-    private async Task<ImageConfig> ReadConfigAsync(ImageReference image, string platform) =>
-        (await registry.ResolveAsync(image, PlatformOf(platform), cancellation)).Config;
+    private async Task<ImageConfig> ReadConfigAsync(ImageReference image, string platform)
+    {
+        var resolved = await registry.ResolveAsync(image, PlatformOf(platform), cancellation);
+        fetched.Add(resolved);
+        return resolved.Config;
+    }
 
     private static Platform? PlatformOf(string platform) =>
         platform.Split('/') is [var os, var architecture, ..] parts

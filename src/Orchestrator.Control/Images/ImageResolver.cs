@@ -28,6 +28,8 @@ internal sealed class ImageResolver(RegistryClient registry)
     /// </summary>
     public Func<IReadOnlyDictionary<string, SharingNode>?> Nodes { get; init; } = () => null;
 
+    public FetchedDocuments Fetched { get; } = new FetchedDocuments();
+
     /// <summary>
     /// Adds the digests of the images to <paramref name="spec"/>, and the volumes that these images declare. Returns
     /// warnings.
@@ -46,7 +48,7 @@ internal sealed class ImageResolver(RegistryClient registry)
         // Registries are not asked for images with the pull policy "never", because each node uses the image that it
         // has under this name.
         var pulled = spec.Services.Where(s => s.Container.PullPolicy != "never").ToList();
-        var questions = new ImageQuestions(registry, cancellation);
+        var questions = new ImageQuestions(registry, Fetched, cancellation);
         var nodes = new ImagesOfNodes(Nodes() ?? new Dictionary<string, SharingNode>(), state);
         var answers = await Task.WhenAll(
             pulled.Select(s =>
@@ -115,7 +117,8 @@ internal sealed class ImageResolver(RegistryClient registry)
         }
         catch (TimeoutException)
         {
-            var reason = $"registry {reference.Registry} did not answer within {Patience.TotalSeconds:0.#} s";
+            var reason = registry.FindRateLimit(reference.Registry, Patience)?.Message
+                ?? $"registry {reference.Registry} did not answer within {Patience.TotalSeconds:0.#} s";
             return known is not null ? KeepKnownDigest(service, known, reason)
                 : ImageAnswer.Of(copy!, service, nodes.ReasonFor(copy!, reason));
         }

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
 
@@ -11,6 +12,8 @@ internal sealed class TestLeader(params BlobPeer[] peers) : ImageSharing.ImageSh
 {
     private int _answers;
 
+    public ByteString Document { get; init; } = ByteString.Empty;
+
     public override AsyncUnaryCall<FindBlobResponse> FindBlobAsync(
         FindBlobRequest request, Metadata? headers = null, DateTime? deadline = null,
         CancellationToken cancellationToken = default)
@@ -18,8 +21,10 @@ internal sealed class TestLeader(params BlobPeer[] peers) : ImageSharing.ImageSh
         var number = Interlocked.Increment(ref _answers);
         var named = peers.Where(p => !request.FailedNodeIds.Contains(p.NodeId)).Select(p => p.Clone()).ToList();
         named.ForEach(p => p.Ticket = $"ticket{number}");
+        var answer = request.ForDocument ? new FindBlobResponse { Document = Document }
+            : new FindBlobResponse { Peers = { named } };
         return new AsyncUnaryCall<FindBlobResponse>(
-            Task.FromResult(new FindBlobResponse { Peers = { named } }), Task.FromResult(new Metadata()),
+            Task.FromResult(answer), Task.FromResult(new Metadata()),
             () => Status.DefaultSuccess, () => [], () => { });
     }
 }
