@@ -12,8 +12,9 @@ public sealed class TidyTests
     {
         ["Protos"] = [],
         ["Units"] = [],
+        ["Outside"] = [],
         ["Model"] = ["Protos", "Units"],
-        ["Oci"] = ["Linux", "Units"],
+        ["Oci"] = ["Linux", "Outside", "Units"],
         ["Dockerfiles"] = ["Oci"],
         ["Passwords"] = [],
         ["Registry"] = ["Model", "Oci", "Passwords"],
@@ -74,6 +75,21 @@ public sealed class TidyTests
     {
         string[] banned = ["Manager", "Helper", "Helpers", "Utils", "Util", "Misc", "Common"];
         Assert.Empty(Sources().Where(f => banned.Any(Path.GetFileNameWithoutExtension(f).EndsWith)).Select(Path.GetFileName));
+    }
+
+    [Fact]
+    public void Calls_to_the_outside_share_one_kind_of_client()
+    {
+        string[] withinCluster =
+        [
+            "AgentChannel", "EngineChannel", "EngineRelay", "ForwardAuthStep", "Joiner", "NetworkProbe",
+            "PeerConnection", "ServerChannel", "ServerClients",
+        ];
+        const string making = @"new (SocketsHttpHandler|HttpClient)\b|HttpClient \w+ = new";
+        var makers = Sources().Where(file => file.StartsWith(Path.Combine(Root, "src"), StringComparison.Ordinal))
+            .Where(file => Regex.IsMatch(File.ReadAllText(file), making))
+            .Select(Path.GetFileNameWithoutExtension);
+        Assert.Equal(["OutsideClient"], makers.Except(withinCluster));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Orchestrator.Dockerfiles;
 using Orchestrator.Model;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Cli.Building;
 
@@ -19,12 +20,16 @@ internal static class Download
             FileOptions.DeleteOnClose);
         try
         {
-            using var client = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
+            using var client = OutsideClient.Create(new OutsideOptions
+            {
+                RateLimitPatience = TimeSpan.FromMinutes(1),
+                Trust = OperatingSystem.IsLinux() ? SystemCertificates.ReadPolicy() : null,
+            });
             using var answer = await client.GetAsync(
                 new Uri(url), HttpCompletionOption.ResponseHeadersRead, limit.Token);
             if (!answer.IsSuccessStatusCode)
                 throw new RefusedException(
-                    $"{shown}: the server answers with {(int)answer.StatusCode} {answer.ReasonPhrase}");
+                    $"{shown}: the server answers with {await OutsideReason.OfAsync(answer, limit.Token)}");
             await CopyAsync(await answer.Content.ReadAsStreamAsync(limit.Token), file, shown, limit.Token);
             file.Position = 0;
             return file;
@@ -33,7 +38,7 @@ internal static class Download
         {
             await file.DisposeAsync();
             throw failed is HttpRequestException or UriFormatException
-                ? new RefusedException($"{shown}: {failed.Message}")
+                ? new RefusedException($"{shown}: {OutsideReason.Of(failed)}")
                 : failed is OperationCanceledException && !cancellation.IsCancellationRequested
                     ? new RefusedException($"the download of {shown} took over {s_patience.TotalMinutes:0} min")
                     : failed;

@@ -9,6 +9,7 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.State;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Alerts;
 
@@ -65,17 +66,18 @@ internal sealed class AlertSender(AlertChannel channel, string secret)
 
     private async Task CallAsync(AlertMessage message, CancellationToken cancellation)
     {
-        using var http = new HttpClient(new SocketsHttpHandler
+        using var http = OutsideClient.Create(new OutsideOptions
         {
-            AllowAutoRedirect = false, SslOptions = { CertificateChainPolicy = PrivateRoots.PolicyOf(channel.RootPem) },
+            Redirects = Redirects.Refuse, Trust = PrivateRoots.PolicyOf(channel.RootPem),
+            RateLimitPatience = s_patience / 4,
         });
         using var request =
             new HttpRequestMessage(channel.Kind == ChannelKind.Ping ? HttpMethod.Get : HttpMethod.Post, secret);
-        request.Headers.UserAgent.Add(new("orchestrator", null));
         if (channel.Kind == ChannelKind.Webhook)
             request.Content = new StringContent(ToJson(message).ToJsonString(), Encoding.UTF8, "application/json");
         using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-        answer.EnsureSuccessStatusCode();
+        if (!answer.IsSuccessStatusCode)
+            throw new HttpRequestException($"it answers with {await OutsideReason.OfAsync(answer, cancellation)}");
     }
 
     private static JsonObject ToJson(AlertMessage message) => new()

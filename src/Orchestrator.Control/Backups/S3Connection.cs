@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Xml;
 using System.Xml.Linq;
 using Orchestrator.Model;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Backups;
 
@@ -20,11 +21,8 @@ internal sealed class S3Connection(S3Server server, TimeSpan silence) : IDisposa
         ["RequestTimeout", "InternalError", "SlowDown", "ServiceUnavailable"];
 
     // The client has no timeout, because a large part takes long on a slow line.
-    private readonly HttpClient _client = new(
-        new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10) })
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
+    private readonly HttpClient _client = OutsideClient.Create(
+        new OutsideOptions { Redirects = Redirects.Refuse, ConnectTimeout = TimeSpan.FromSeconds(10) });
 
     /// <summary>Returns a successful answer, whose body is not read yet.</summary>
     public async Task<HttpResponseMessage> SendAsync(
@@ -71,7 +69,7 @@ internal sealed class S3Connection(S3Server server, TimeSpan silence) : IDisposa
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            throw new S3TransientException(e.Message, hasAnswered: false);
+            throw new S3TransientException(OutsideReason.Of(e), hasAnswered: false);
         }
     }
 

@@ -8,6 +8,7 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Users;
 
@@ -22,10 +23,7 @@ internal sealed class OidcClient(OidcProvider provider) : IDisposable
         RequireTimeStampInNonce = false, RequireStateValidation = false,
     };
 
-    private readonly HttpClient _http = new(CreateHandler(provider.RootPem))
-    {
-        Timeout = TimeSpan.FromSeconds(8), MaxResponseContentBufferSize = AnswerBytesMost,
-    };
+    private readonly HttpClient _http = CreateClient(provider.RootPem);
 
     public static bool IsFailure(Exception e) => e is IOException or HttpRequestException or ArgumentException
         or JsonException or OpenIdConnectProtocolException or SecurityTokenException or InvalidOperationException
@@ -129,6 +127,12 @@ internal sealed class OidcClient(OidcProvider provider) : IDisposable
 
     private static string Hash(string text) => Base64UrlEncoder.Encode(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private static SocketsHttpHandler CreateHandler(string rootPem) =>
-        new() { SslOptions = { CertificateChainPolicy = PrivateRoots.PolicyOf(rootPem) } };
+    private static HttpClient CreateClient(string rootPem)
+    {
+        var limit = TimeSpan.FromSeconds(8);
+        var client = OutsideClient.Create(
+            new OutsideOptions { Trust = PrivateRoots.PolicyOf(rootPem), RateLimitPatience = limit / 2 });
+        (client.Timeout, client.MaxResponseContentBufferSize) = (limit, AnswerBytesMost);
+        return client;
+    }
 }

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using Orchestrator.Oci;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Engine.Building.Sources;
 
@@ -12,16 +13,8 @@ internal sealed class WebFile : IDisposable
 
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(60);
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler
-    {
-        ConnectTimeout = TimeSpan.FromSeconds(30),
-        MaxAutomaticRedirections = 10,
-    })
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
-        // GitHub's API refuses requests without this header.
-        DefaultRequestHeaders = { UserAgent = { new ProductInfoHeaderValue("orchestrator", null) } },
-    };
+    private readonly HttpClient _client =
+        OutsideClient.Create(new OutsideOptions { RateLimitPatience = s_silence / 2 });
 
     /// <summary>Writes the file into a directory, under the last part of the URL's path.</summary>
     /// <param name="url">The URL.</param>
@@ -48,7 +41,7 @@ internal sealed class WebFile : IDisposable
                 request, HttpCompletionOption.ResponseHeadersRead, silence.Token);
             if (!response.IsSuccessStatusCode)
                 throw new BuildException(
-                    $"{url} answers with status {(int)response.StatusCode} {response.ReasonPhrase}");
+                    $"{url} answers with status {await OutsideReason.OfAsync(response, cancellation)}");
             await SaveAsync(response, path, url, checksum, silence);
             File.SetLastWriteTimeUtc(path, response.Content.Headers.LastModified?.UtcDateTime ?? DateTime.UnixEpoch);
             return name;
@@ -59,7 +52,7 @@ internal sealed class WebFile : IDisposable
         }
         catch (Exception e) when (e is HttpRequestException or UriFormatException)
         {
-            throw new BuildException($"{url} cannot be downloaded: {e.Message}", e);
+            throw new BuildException($"{url} cannot be downloaded: {OutsideReason.Of(e)}", e);
         }
     }
 
@@ -85,8 +78,8 @@ internal sealed class WebFile : IDisposable
             throw new BuildException($"{url} has the digest {actual}, not {checksum}");
     }
 
-    // Sends the login in a URL as a header, because HttpClient ignores it there. A redirection drops the header, so no
-    // other host gets it.
+    // Sends the login in a URL as a header, because HttpClient ignores it there. A redirection to another server
+    // drops the header.
     private static HttpRequestMessage RequestFor(Uri url)
     {
         if (url.UserInfo.Length == 0)
