@@ -37,7 +37,11 @@ internal sealed class DnsOrder(AcmeSettings settings, DataKey sealing)
         {
             RemoveAbandoned();
             WriteFiles(key, accountUrl);
-            await RunAsync(Command(host), cancellation);
+            var command = Command(host);
+            var version = await RunAsync(command with { Arguments = ["lego", "--version"] }, cancellation);
+            if (LegoVersion.FindObstacle(command.Program, version) is { } obstacle)
+                throw new AcmeException(obstacle);
+            await RunAsync(command, cancellation);
             var made = Path.Combine(_directory, "certificates", host.Replace('*', '_'));
             return $"{File.ReadAllText(made + ".crt")}\n{File.ReadAllText(made + ".key")}";
         }
@@ -109,7 +113,8 @@ internal sealed class DnsOrder(AcmeSettings settings, DataKey sealing)
             .Select(directory => Path.Combine(directory, "lego")).FirstOrDefault(File.Exists)
         ?? throw new AcmeException($"lego is missing; {Install}");
 
-    private async Task RunAsync(ConfinedCommand command, CancellationToken cancellation)
+    /// <returns>The last words of lego.</returns>
+    private async Task<string> RunAsync(ConfinedCommand command, CancellationToken cancellation)
     {
         await using var lego = new PipedProcess(command, readsErrors: true);
         lego.Input.Close();
@@ -122,8 +127,8 @@ internal sealed class DnsOrder(AcmeSettings settings, DataKey sealing)
         {
             throw new AcmeException($"lego has not ended within {s_limit.TotalMinutes} minutes");
         }
-        if ((await lego.Ended).Code != 0)
-            throw new AcmeException($"lego says: {WithoutSecrets(string.Join(' ', await words).Trim())}");
+        var said = string.Join(' ', await words).Trim();
+        return (await lego.Ended).Code == 0 ? said : throw new AcmeException($"lego says: {WithoutSecrets(said)}");
     }
 
     private static async Task<string> LastLineAsync(Stream output)
