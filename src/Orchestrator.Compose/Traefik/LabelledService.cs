@@ -27,6 +27,9 @@ internal sealed class LabelledService
 
     public IReadOnlyList<LabelGroup> Middlewares { get; }
 
+    /// <summary>The port of a router that no label names, if the image may well expose a lower one.</summary>
+    public string? GuessedPort { get; private set; }
+
     public bool IsDisabled =>
         _rest.All.Any(l => $"{l.Key}={l.Value}".Equals("enable=false", StringComparison.OrdinalIgnoreCase));
 
@@ -38,6 +41,8 @@ internal sealed class LabelledService
     {
         var labels = FindBalancer(router);
         var port = labels.Take("loadbalancer.server.port");
+        if (port is null && _port != "80")
+            GuessedPort = _port;
         route.Set("port", port ?? router.First, port?.Value ?? _port ?? throw router.First.Refuse(
             "its port is unknown; add `expose`, or the label traefik.http.services.NAME.loadbalancer.server.port"));
         labels.IgnoreIf("loadbalancer.server.scheme", "http");

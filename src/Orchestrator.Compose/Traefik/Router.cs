@@ -15,7 +15,9 @@ internal sealed class Router
     private readonly bool _namesEntries;
 
     /// <exception cref="LabelException">A route would not do the same as the router.</exception>
-    public Router(LabelGroup labels, LabelledService service, IReadOnlyList<LabelGroup> middlewares)
+    public Router(
+        LabelGroup labels, LabelledService service, IReadOnlyList<LabelGroup> middlewares,
+        IReadOnlyList<string> entriesWithTls)
     {
         (Name, Service, Rule) = (labels.Name, service, labels.Require("rule"));
         Terms = new RuleParser(Rule).Parse();
@@ -24,6 +26,8 @@ internal sealed class Router
             : throw priority.Refuse($"its priority is \"{priority.Value}\"; expected a number");
         var entries = labels.Take("entryPoints");
         (IsTls, _namesEntries) = (HasSecureEntry(entries) | HasTlsLabels(labels), entries is not null);
+        // A router that names no entry point uses all of them.
+        IsTls |= entriesWithTls.Any(name => entries?.Items.Contains(name, StringComparer.OrdinalIgnoreCase) ?? true);
         _options.Set("tls", IsTls ? Rule : null, "auto");
         Chain = new MiddlewareChain(middlewares, _options, IsTls);
         Chain.Add(labels.Take("middlewares"));

@@ -16,6 +16,7 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
 
     private readonly HashSet<LabelledService> _failed = [];
     private readonly List<Router> _routers = [];
+    private readonly IReadOnlyList<string> _entriesWithTls = EntryPoints.WithTls(stack.Spec.Services);
 
     public static void Read(StackDraft stack)
     {
@@ -43,7 +44,7 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
             Try(service, $"Traefik's router \"{labels.Name}\"", () => _routers.Add(
                 obstacle is not null ? throw labels.First.Refuse(obstacle)
                 : _routers.Sum(r => r.Terms.Count) > RoutesMax ? throw labels.First.Refuse("there are too many routes")
-                : new Router(labels, service, middlewares)));
+                : new Router(labels, service, middlewares, _entriesWithTls)));
     }
 
     private void Compare()
@@ -73,6 +74,10 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
         var routers = _routers.FindAll(r => r.Service == service && r.Terms.Count > 0);
         if (_failed.Contains(service))
             return;
+        if (routers.Count > 0 && service.GuessedPort is { } port)
+            service.Place.Warn(
+                $"the route leads to port {port}, but Traefik would prefer a lower port of the image's EXPOSE; add the "
+                + "label traefik.http.services.NAME.loadbalancer.server.port");
         if (service.Routers.Count + service.Middlewares.Count == 0)
             service.Place.Warn("Traefik's labels name no router, so the service has no route; write x-orc-http");
         else if (makesRoutes)

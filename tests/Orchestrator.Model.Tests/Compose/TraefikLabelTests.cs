@@ -59,6 +59,36 @@ public sealed class TraefikLabelTests
         }
     }
 
+    [Theory]
+    [InlineData("command: [--entrypoints.websecure.http.tls]", "", true)]
+    [InlineData("command: [--entryPoints.main.http.tls.certResolver=le]", "", true)]
+    [InlineData("environment: [TRAEFIK_ENTRYPOINTS_WEB_HTTP_TLS=true]", "web", true)]
+    [InlineData("command: [--entrypoints.websecure.http.tls]", "web", false)]
+    [InlineData("command: [--entrypoints.websecure.http.tls=false]", "", false)]
+    public void TLS_of_an_entry_point_holds_for_its_routers(string setting, string entry, bool isTls)
+    {
+        string[] labels = entry.Length > 0 ? [$"routers.r.entrypoints={entry}"] : [];
+
+        var result = Load("routes", labels, $"  proxy: {{image: traefik, {setting}}}");
+
+        var plain = Load("routes", isTls ? ["routers.r.tls=true"] : []).Spec!.Services[0].Http;
+        Assert.Equal(plain, result.Spec!.Services.Single(service => service.Name == "web").Http);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(", traefik.http.services.s.loadbalancer.server.port=443", false)]
+    public void A_port_that_the_image_might_undercut_gets_a_warning(string label, bool warns)
+    {
+        var text = "x-orc-traefik: routes\nservices:\n  web:\n    image: a\n    ports: ['8443:443']\n"
+            + $"    labels: ['traefik.http.routers.r.rule=Host(`a`)'{label}]";
+
+        var result = ComposeFiles.Of(("compose.yaml", text)).Load();
+
+        Assert.Single(result.Spec!.Services[0].Http);
+        Assert.Equal(warns, result.Warnings.Any(w => w.Message.Contains("EXPOSE", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void The_stack_has_precedence_over_the_cluster()
     {
