@@ -79,6 +79,12 @@ internal sealed class ComposeOptions
     private static string Words(IReadOnlyList<Diagnostic> errors) =>
         string.Join('\n', errors.Take(MaxErrorsShown)) + (errors.Count > MaxErrorsShown ? $"\nand {errors.Count - MaxErrorsShown} more errors" : "");
 
-    private static Dictionary<string, string> ProcessEnvironment() =>
-        Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(e => (string)e.Key, e => (string?)e.Value ?? "");
+    private static Dictionary<string, string> ProcessEnvironment()
+    {
+        var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .ToDictionary(e => (string)e.Key, e => (string?)e.Value ?? "");
+        // Only shells set PWD, so it is missing under sudo. Docker Compose adds it, too.
+        variables.TryAdd("PWD", Environment.CurrentDirectory);
+        return variables;
+    }
 }

@@ -38,6 +38,23 @@ internal static class GpuReader
             Read(item, service, "");
     }
 
+    /// <summary>Reads <c>runtime: nvidia</c>. That runtime takes the GPUs from a variable of the container.</summary>
+    public static void ReadRuntime(Field field, ServiceDraft service)
+    {
+        // The files of env_file are read after all keys, so the variable is known one round later.
+        service.Afterwards(() => service.Afterwards(() =>
+        {
+            var named = service.Container.Environment.GetValueOrDefault("NVIDIA_VISIBLE_DEVICES", All);
+            if (service.Container.Gpus.Length > 0 || named is "" or "none" or "void")
+                return;
+            if (named == All || named.Split(',').All(IsId))
+                service.Container.Gpus = named;
+            else
+                field.RefuseKey(
+                    $"NVIDIA_VISIBLE_DEVICES is \"{named}\"; expected all, none, or numbers of GPUs such as 0,1");
+        }));
+    }
+
     private static void Read(Field item, ServiceDraft service, string kind)
     {
         var asked = new Asked { Kind = kind };
@@ -74,10 +91,12 @@ internal static class GpuReader
     private static string ReadId(Field item)
     {
         var id = item.Written("the number of a GPU") ?? "0";
-        if (id.Length is 0 or > 3 || !id.All(char.IsAsciiDigit))
+        if (!IsId(id))
             item.Expected("the number of a GPU such as \"0\"");
         return id;
     }
+
+    private static bool IsId(string text) => text.Length is > 0 and <= 3 && text.All(char.IsAsciiDigit);
 
     private sealed class Asked
     {

@@ -24,8 +24,15 @@ internal static class KeyValues
             labels[key] = value ?? "";
     }
 
-    private static (string Key, string? Value, Field Field) FromEntry(Field entry) =>
-        (entry.Key, entry.Node is YamlScalar { IsNull: true } ? null : entry.Written("text, a number or a boolean") ?? "", entry);
+    private static (string Key, string? Value, Field Field) FromEntry(Field entry)
+    {
+        if (entry.Node is YamlScalar { IsNull: true })
+            return (entry.Key, null, entry);
+        // The warning leaves the value out, because it may be a password.
+        if (entry.Node is YamlScalar scalar && RewrittenValues.Describe(scalar) is { } difference)
+            entry.Warn($"the value is passed as it is written, but Docker Compose {difference}; put it in quotes");
+        return (entry.Key, entry.Written("text, a number or a boolean") ?? "", entry);
+    }
 
     private static (string Key, string? Value, Field Field) FromItem(Field item)
     {

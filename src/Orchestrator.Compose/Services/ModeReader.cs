@@ -115,7 +115,10 @@ internal static class ModeReader
 
     public static void ReadRuntime(Field field, ServiceDraft service)
     {
-        if (field.Text("runc") == "runc")
+        var runtime = field.Text("runc or nvidia");
+        if (runtime == "nvidia")
+            GpuReader.ReadRuntime(field, service);
+        else if (runtime == "runc")
             field.Warn("has no effect: the node decides which runtime it uses (`orcd agent --runtime`)");
         else
             field.RefuseKey(

@@ -126,7 +126,9 @@ internal static class MountReader
         else if (option is "z" or "Z" or "cached" or "delegated" or "consistent")
             item.Report.Warn(item.Node.At, item.Path, $"the option {option} has no effect here");
         else
-            item.Refuse($"got the option \"{option}\"; expected ro, rw{(mount.Type == MountType.Bind ? ", rslave or rshared" : " or nocopy")}");
+            item.Report.Warn(item.Node.At, item.Path,
+                $"the option \"{option}\" is ignored, as in Docker Compose, and does not make the mount read-only; "
+                + $"expected ro, rw{(mount.Type == MountType.Bind ? ", rslave or rshared" : " or nocopy")}");
     }
 
     private static void ReadRecursive(Field field, MountSpec mount) => field.RefuseIf(

@@ -52,6 +52,9 @@ internal sealed class YamlReader
             if ((TabNear(text, at.Line) ?? TabNear(text, (int)reader._scanner.CurrentPosition.Line)) is { } line)
                 report.Error(new Position(line, 1, origin), "",
                     "not valid YAML: the line is indented with a tab; use spaces");
+            else if (NoBreakSpaceNear(text, at.Line) is { } odd)
+                report.Error(new Position(odd, 1, origin), "",
+                    "not valid YAML: the line has a no-break space (U+00A0); replace it by an ordinary space");
             else
                 report.Error(at, "", $"not valid YAML: {e.Message}");
         }
@@ -211,6 +214,11 @@ internal sealed class YamlReader
     private static int? TabNear(string text, int line) =>
         text.Split('\n').Skip(line - 1).Take(2).Select((l, i) => (Indent: l.TakeWhile(char.IsWhiteSpace), Line: line + i))
             .Where(l => l.Indent.Contains('\t')).Select(l => (int?)l.Line).FirstOrDefault();
+
+    // The parser takes the character for a letter, so it often fails only in the next line.
+    private static int? NoBreakSpaceNear(string text, int line) =>
+        text.Split('\n').Index().Skip(line - 2).Take(3).Where(each => each.Item.Contains('\u00a0'))
+            .Select(each => (int?)each.Index + 1).FirstOrDefault();
 
     private sealed class RefusedYamlException(Position at, string message)
         : YamlException(new Mark(0, at.Line, at.Column), new Mark(0, at.Line, at.Column), message);

@@ -21,7 +21,7 @@ services:
     network_mode: service:b
     pid: container:b
     ipc: service:b
-    runtime: nvidia
+    runtime: kata
     blkio_config: { weight: 300, device_read_bps: [ { path: /dev/sdb, rate: 12mb } ] }
   b:
     image: x
