@@ -6,8 +6,9 @@ public static class FirewallReading
 {
     private static readonly string[] s_ours = ["ip orchestrator", "ip orchestrator_networks"], s_families = ["ip", "inet"];
 
-    // Two sample packets: one from the network of a container to the outside, and one in the other direction.
-    private static readonly FirewallPacket[] s_packets = [new("orcv0", "eth0"), new("eth0", "orcv0")];
+    // Two sample packets: one from the network of a container to the outside, and one to a published port.
+    private static readonly FirewallPacket[] s_packets =
+        [new FirewallPacket("orcv0", "eth0"), new FirewallPacket("eth0", "orcv0", IsTranslated: true)];
 
     public static IReadOnlyList<FirewallDrop> Drops(string ruleset) =>
         [.. Tables(ruleset).Where(t => s_families.Contains(t.Name.Split(' ')[0]) && !s_ours.Contains(t.Name)).SelectMany(Drops)];
@@ -17,7 +18,11 @@ public static class FirewallReading
         where chain.Value.FirstOrDefault()?.Contains("hook forward", StringComparison.Ordinal) == true
         let rule = s_packets.Select(p => DropIn(table, chain.Key, p)).FirstOrDefault(r => r is not null)
         where rule is not null
-        select new FirewallDrop { Table = table.Name, Chain = chain.Key, Rule = rule, DockerUser = table.Chains.ContainsKey("DOCKER-USER") };
+        select new FirewallDrop
+        {
+            Table = table.Name, Chain = chain.Key, Rule = rule, DockerUser = table.Chains.ContainsKey("DOCKER-USER"),
+            Ufw = table.Chains.ContainsKey("ufw-before-forward"),
+        };
 
     /// <returns>The rule that drops the packet, or null if the packet passes.</returns>
     private static string? DropIn(FirewallTable table, string chain, FirewallPacket packet)
@@ -52,7 +57,7 @@ public static class FirewallReading
 }
 
 /// <summary>The first packet of a connection, described by the interfaces on which it arrives and leaves.</summary>
-internal sealed record FirewallPacket(string From, string To);
+internal sealed record FirewallPacket(string From, string To, bool IsTranslated = false);
 
 internal enum FirewallVerdict
 {

@@ -67,6 +67,7 @@ internal sealed class FirewallTable(string name)
         ["iifname" or "iif", var names, ..] => Names(names, packet.From) ? 2 : -1,
         ["oifname" or "oif", var names, ..] => Names(names, packet.To) ? 2 : -1,
         ["ct", "state", var states, ..] => states.Contains("new", StringComparison.Ordinal) ? 3 : -1,
+        ["ct", "status", "dnat", ..] => packet.IsTranslated ? 3 : -1,
         ["accept" or "drop" or "reject" or "return" or "jump" or "goto", ..] => 0,
         _ => -1,
     };

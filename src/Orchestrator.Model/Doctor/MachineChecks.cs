@@ -113,6 +113,7 @@ public static class MachineChecks
         {
             (_, true, _) => AcceptOurs.Replace("iptables", "iptables-legacy", StringComparison.Ordinal).Replace("FORWARD", drop.DockerUser ? "DOCKER-USER" : "FORWARD", StringComparison.Ordinal),
             ("inet firewalld", _, _) => "firewall-cmd --permanent --zone=trusted --add-interface='orc+'; firewall-cmd --reload",
+            ("ip filter", _, _) when drop.Ufw => "ufw route allow in on orc+; ufw route allow out on orc+",
             ("ip filter", _, _) => AcceptOurs,
             _ => $"nft insert rule {drop.Table} {drop.Chain} iifname 'orc*' accept; nft insert rule {drop.Table} {drop.Chain} oifname 'orc*' accept; and in /etc/nftables.conf",
         }));

@@ -1,3 +1,4 @@
+using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Xunit;
 
@@ -78,6 +79,20 @@ public sealed class FirewallReadingTests
         Assert.Empty(FirewallReading.Drops(open));
         var half = Docker.Replace("counter packets 0 bytes 0 return", "iifname \"orc*\" accept", StringComparison.Ordinal);
         Assert.True(Assert.Single(FirewallReading.Drops(half)).DockerUser);
+    }
+
+    [Fact]
+    public void Firewalld_is_open_once_our_devices_are_in_its_trusted_zone() => Assert.Empty(
+        FirewallReading.Drops(Firewalld.Replace("\"eth1\" goto", "\"orc*\" goto", StringComparison.Ordinal)));
+
+    [Fact]
+    public void A_machine_with_ufw_gets_the_commands_of_ufw()
+    {
+        var ruleset = Docker.Replace("DOCKER-USER", "ufw-before-forward", StringComparison.Ordinal);
+
+        var findings = MachineChecks.Of("a", new MachineFacts { Drops = { FirewallReading.Drops(ruleset) } });
+
+        Assert.StartsWith("ufw route", findings.Single(f => f.Subject == "firewall").Remedy, StringComparison.Ordinal);
     }
 
     [Theory]
