@@ -1,3 +1,4 @@
+using System.Net.Security;
 using Grpc.Core;
 using Grpc.Net.Client;
 
@@ -48,6 +49,10 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     /// The time for which a failed unary call is repeated. With zero, the caller gets the first failure.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Opens the connection to an address in another way than by TCP. It returns null for all other addresses.
+    /// </summary>
+    public Func<string, SslClientAuthenticationOptions, CancellationToken, Task<Stream>?>? Detour { get; set; }
 
     /// <summary>
     /// The addresses of the servers, beginning with the one in use. Setting them does not close the open connection.
@@ -171,7 +176,8 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             try
             {
                 var options = _identity is null ? Tls.ToServer(_trusted!) : Tls.ToServer(_identity.Current);
-                var stream = await Tls.ConnectAsync(address, options, s_connectTimeout, cancellation, busy);
+                var stream = await (Detour?.Invoke(address, options, cancellation)
+                    ?? Tls.ConnectAsync(address, options, s_connectTimeout, cancellation, busy));
                 Prefer(address);
                 return stream;
             }

@@ -45,6 +45,9 @@ internal sealed class Session(
 
     public CallInvoker Servers => _invoker ??= Connect();
 
+    /// <summary>The addresses at which this command reaches the servers, beginning with the one in use.</summary>
+    public IReadOnlyList<string> ServerAddresses => (Servers as ServerChannel)?.Addresses ?? [];
+
     public Api.ApiClient Api => new(Servers);
 
     public Alerting.AlertingClient Alerting => new(Servers);

@@ -22,6 +22,13 @@ internal static class ClusterConnection
         return new(addresses, trusted, token.Text);
     }
 
+    /// <summary>Lets the channel reach those servers through ssh whose addresses say so.</summary>
+    public static ServerChannel WithSsh(ServerChannel channel)
+    {
+        channel.Detour = new SshDetour().ConnectAsync;
+        return channel;
+    }
+
     public static string[] ParseServers(string text, string source) =>
         text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) is [_, ..] all
         && all.Select(s => s.EndsWith(']') || !s.Contains(':') ? $"{s}:4600" : s).ToArray() is var addresses
@@ -56,7 +63,8 @@ internal static class ClusterConnection
         // The context in a server's data directory must also work after the machine has got another address.
         var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "server/settings.json"));
         var servers = isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers;
-        return credentials is null ? new(servers, trusted, token?.Text ?? context.Token) : new(servers, credentials);
+        return WithSsh(credentials is null ? new ServerChannel(servers, trusted, token?.Text ?? context.Token)
+            : new ServerChannel(servers, credentials));
     }
 
     // An empty variable is an error, because a job with a missing secret must not go on with the rights of a context.

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Google.Protobuf;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
@@ -96,8 +97,10 @@ internal static class ContextCommands
         var info = await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation);
         await FollowAuthorityAsync(session, info.AuthorityStep, cancellation);
         var path = session.ContextPath;
-        (AdminContext.Load(path) with { Servers = [.. info.Servers.Select(s => s.ApiAddress)] }).Save(path);
-        session.Out.WriteLine($"{path}: {string.Join(", ", info.Servers.Select(s => s.ApiAddress))}");
+        var (context, advertised) = (AdminContext.Load(path), info.Servers.Select(s => s.ApiAddress).ToList());
+        var servers = await ContextAddresses.RefreshAsync(context, advertised, cancellation);
+        (context with { Servers = servers }).Save(path);
+        session.Out.WriteLine($"{path}: {string.Join(", ", servers)}");
         return ExitCode.Done;
     });
 

@@ -29,7 +29,7 @@ internal sealed class LoginFlow(Session session, ServerChannel channel, string? 
             : TrustedAuthorities.Parse(context?.Ca ?? throw new RefusedException(
                 "--servers needs --fingerprint, which `orc auth status` shows to each user of the cluster",
                 ExitCode.Usage));
-        return new(session, new(addresses, trusted), context?.User);
+        return new(session, ClusterConnection.WithSsh(new ServerChannel(addresses, trusted)), context?.User);
     }
 
     public async Task<IssuedLogin> LogInAsync(string? user, bool changesPassword, CancellationToken cancellation)

@@ -1,8 +1,11 @@
 using System.CommandLine;
+using System.Net;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Model.Routes;
 
 namespace Orchestrator.Cli.Operating;
 
@@ -28,7 +31,7 @@ internal static class HttpApiCommands
     private static Command Enable(Shell shell)
     {
         var port = Flag.Number("--port", $"TCP port [{UsualPort}]");
-        var hosts = Flag.Many("--host", "NAME", "a further name or address for the certificate");
+        var hosts = Flag.Many("--host", "NAME", "a further name or address for the certificate [from the context]");
         var tls = Flag.Text("--tls", "SECRET", "a secret with your own certificate and its key");
         var proxies = Flag.Many("--proxy", "CIDR", "believe X-Forwarded-For from this address or subnet");
         var command = new Command("enable", "Serve HTTPS on all servers; replaces earlier options")
@@ -44,8 +47,17 @@ internal static class HttpApiCommands
                 Port = (int)(parse.GetValue(port) ?? UsualPort), Certificate = parse.GetValue(tls) ?? "",
                 Hosts = { parse.GetValue(hosts) ?? [] }, Proxies = { parse.GetValue(proxies) ?? [] },
             };
+            if (listener is { Hosts.Count: 0, Certificate: "" })
+                listener.Hosts.Add(await FindOutsideHostsAsync(session, stop));
             return Show(session, await session.Api.SetWebAsync(listener, cancellationToken: stop));
         });
+    }
+
+    private static async Task<IEnumerable<string>> FindOutsideHostsAsync(Session session, CancellationToken stop)
+    {
+        var servers = (await session.Api.GetClusterInfoAsync(new(), cancellationToken: stop)).Servers;
+        return ContextAddresses.OutsideHosts(session.ServerAddresses, servers.Select(server => server.ApiAddress))
+            .Where(host => HttpRoutes.IsHost(host) || IPAddress.TryParse(host, out _));
     }
 
     private static int Show(Session session, WebStatus status)
