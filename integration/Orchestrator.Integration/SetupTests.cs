@@ -11,6 +11,10 @@ public sealed class SetupTests
         RunAsync("machines.sh", "all machines are set up");
 
     [Fact]
+    public Task A_laptop_that_reaches_only_ssh_makes_and_uses_a_cluster() =>
+        RunAsync("ssh-only.sh", "the laptop needs only ssh");
+
+    [Fact]
     public Task Each_recipe_for_a_failure_keeps_the_files_of_a_volume() =>
         RunAsync("recover.sh", "all recipes keep the files");
 

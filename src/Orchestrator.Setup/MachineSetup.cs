@@ -49,11 +49,15 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
     public async Task<SetupResult> RunAsync(CancellationToken cancellation)
     {
         var token = ReadToken();
+        ChooseHostname();
         if (token?.Role == Role.Agent)
-            return new() { NodeId = await StartWorkerAsync(request.Servers, token, cancellation) };
+            return new SetupResult
+            {
+                NodeId = await StartWorkerAsync(request.Servers, token, cancellation), Hostname = _agent.Hostname,
+            };
         await StartServerAsync(token, cancellation);
         using var cluster = Connect();
-        var result = new SetupResult();
+        var result = new SetupResult { Hostname = _server.Hostname };
         if (!request.NoWorker)
             result.NodeId = await StartOwnWorkerAsync(new(cluster), cancellation);
         if (request.Context is { } context)
@@ -67,6 +71,20 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
     {
         var context = AdminContext.Load(ContextPath);
         return new(LocalServers.WithLoopback(context.Servers), context.ToCredentials());
+    }
+
+    // A member keeps its name, and so does a machine whose owner has given it one by a flag.
+    private void ChooseHostname()
+    {
+        if (WasWorker || _server.LoadCredentials() is not null
+            || (_agent.Flag("--hostname") ?? _server.Flag("--hostname")) is not null)
+            return;
+        var (own, free) = (_agent.Hostname, FreeHostname.For(_agent.Hostname, request.TakenHostnames));
+        if (free == own)
+            return;
+        _agent.SetFlag("--hostname", free);
+        _server.SetFlag("--hostname", free);
+        say($"another machine has the host name {own}, so this one is called {free} in the cluster");
     }
 
     private static bool IsIpv4(string text) => IPAddress.TryParse(text, out var address) && address.ToString() == text

@@ -15,24 +15,28 @@ internal sealed class SetupCommands
 {
     private const int NameMost = 64;
     private static readonly TimeSpan s_token = TimeSpan.FromMinutes(10), s_ready = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100), s_direct = TimeSpan.FromSeconds(5);
 
     private readonly Argument<string> _machine = new("USER@HOST")
     {
-        Description = "the machine, as for ssh; the user must be root, or have sudo without a password",
+        Description = "the machine, as for ssh; the user must be root, or have sudo",
     };
     private readonly Option<string?> _packages =
         Flag.Text("--packages", "DIR", "directory with the files of `make package` [those that were used last]");
     private readonly Option<string?> _advertise =
         Flag.Text("--advertise", "IP", "address at which other machines reach this one [found by itself]");
     private readonly Option<bool> _noWorker = Flag.Switch("--no-worker", "this server runs no containers");
+    private readonly Option<bool> _ssh =
+        Flag.Switch("--ssh", "reach the cluster through ssh from now on [only if its port is closed]");
 
     public static Command Init(Shell shell)
     {
         var setup = new SetupCommands();
         var name = Flag.Text("--name", "NAME", "your name for the cluster in `orc context ls` [the host]");
+        var command = setup.Create("init", "Make a cluster of one machine through ssh, and use it from now on", name);
+        command.Add(setup._ssh);
         return shell.On(
-            setup.Create("init", "Make a cluster of one machine through ssh, and use it from now on", name),
+            command,
             (session, parse, cancellation) => setup.InitAsync(session, parse, parse.GetValue(name), cancellation));
     }
 
@@ -69,18 +73,24 @@ internal sealed class SetupCommands
         wanted ??= session.Contexts.FindSameCluster(context) ?? (SavedContexts.IsName(host) ? host : "cluster");
         var saved = session.Contexts.Save(wanted, context);
         session.Contexts.Use(saved);
-        session.Contexts.Save(saved, await ReachAsync(session, context, host, result.NodeId, cancellation));
+        var direct = parse.GetValue(_ssh) ? null
+            : await TryDirectAsync(session, context, host, result.NodeId, cancellation);
+        session.Contexts.Save(saved, direct
+            ?? await ThroughSshAsync(session, context, parse.GetRequiredValue(_machine), result.NodeId, cancellation));
         session.Out.WriteLine($"the cluster is ready, and orc uses it as the context {saved}");
         SavedContextCommands.WarnOfVariable(session);
         return ExitCode.Done;
     }
 
     // A server in a cloud often knows only its private address. The user then reaches it at the host of ssh.
-    private static async Task<AdminContext> ReachAsync(
+    private static async Task<AdminContext?> TryDirectAsync(
         Session session, AdminContext context, string host, string nodeId, CancellationToken cancellation)
     {
-        var outside = $"{(host.Contains(':') ? $"[{host}]" : host)}:{context.Servers[0].Split(':')[^1]}";
-        using var channel = new ServerChannel([.. context.Servers.Append(outside).Distinct()], context.ToCredentials());
+        var outside = $"{(host.Contains(':') ? $"[{host}]" : host)}:{PortOf(context.Servers[0])}";
+        using var channel = new ServerChannel([.. context.Servers.Append(outside).Distinct()], context.ToCredentials())
+        {
+            Patience = s_direct,
+        };
         try
         {
             await AwaitNodeAsync(new(channel), nodeId, session.Time, cancellation);
@@ -88,19 +98,40 @@ internal sealed class SetupCommands
         }
         catch (RpcException e) when (ServerChannel.IsServersFault(e))
         {
+            session.Error.WriteLine(
+                $"this machine cannot reach {string.Join(" or ", channel.Addresses)}, so orc goes through ssh");
+            return null;
+        }
+    }
+
+    private static async Task<AdminContext> ThroughSshAsync(
+        Session session, AdminContext context, string machine, string nodeId, CancellationToken cancellation)
+    {
+        string[] servers = [SshAddress.Of(machine, PortOf(context.Servers[0])).ToString()];
+        using var channel = ClusterConnection.WithSsh(new ServerChannel(servers, context.ToCredentials()));
+        try
+        {
+            await AwaitNodeAsync(new Api.ApiClient(channel), nodeId, session.Time, cancellation);
+            return context with { Servers = servers };
+        }
+        catch (RpcException e) when (ServerChannel.IsServersFault(e))
+        {
             throw new RefusedException(
-                $"the cluster runs, but this machine cannot reach it at {string.Join(" or ", channel.Addresses)}; open "
-                + "this TCP port in the firewall, and run the command again",
+                "the cluster runs, but ssh does not lead to it: "
+                + $"{e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}; set AllowTcpForwarding "
+                + $"in its sshd, or open TCP port {PortOf(context.Servers[0])}, and run the command again",
                 ExitCode.Unreachable);
         }
     }
+
+    private static int PortOf(string address) => new Uri($"https://{address}").Port;
 
     private async Task<int> AddAsync(Session session, ParseResult parse, bool isServer, CancellationToken cancellation)
     {
         var request = Request(parse);
         if (request.NoWorker && !isServer)
             throw new RefusedException("--no-worker needs --server", ExitCode.Usage);
-        await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation);
+        request.TakenHostnames.Add(await ListHostnamesAsync(session.Api, cancellation));
         var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
         await remote.InstallAsync(parse.GetValue(_packages), cancellation);
         var joins = isServer ? CredentialKind.CredentialServer : CredentialKind.CredentialAgent;
@@ -110,21 +141,38 @@ internal sealed class SetupCommands
         var result = await remote.RunAsync(request, cancellation);
         await AwaitNodeAsync(session.Api, result.NodeId, session.Time, cancellation);
         if (isServer)
-            await NoteServersAsync(session, token.Servers, await remote.FindHostAsync(cancellation), cancellation);
-        session.Out.WriteLine($"{Text.OneLine(parse.GetRequiredValue(_machine))} is in the cluster");
+            await NoteServersAsync(session, token.Servers, remote, cancellation);
+        var name = Text.OneLine(parse.GetRequiredValue(_machine));
+        if (!await new PathCheck(session, remote, result, isServer).RunAsync(cancellation))
+            throw new RefusedException(
+                $"{name} has joined, but not all paths between it and the other machines work; open them, and run the "
+                + "command again");
+        session.Out.WriteLine($"{name} is in the cluster");
         return ExitCode.Done;
     }
 
-    // If the context has addresses that the servers do not know, the user reaches the new one at the host of ssh, too.
+    // A machine that is down may be the one that is set up anew, and that one must keep its name for its volumes.
+    private static async Task<IEnumerable<string>> ListHostnamesAsync(Api.ApiClient api, CancellationToken stop)
+    {
+        var info = await api.GetClusterInfoAsync(new(), cancellationToken: stop);
+        var nodes = (await api.ListNodesAsync(new(), cancellationToken: stop)).Nodes;
+        return info.Servers.ExceptBy(info.Unreachable.Select(lost => lost.ServerId), s => s.Id).Select(s => s.Hostname)
+            .Union(nodes.Where(node => node.Status != NodeStatus.NodeDown).Select(node => node.Hostname));
+    }
+
+    // If the context has addresses that the servers do not know, the user reaches the new one in the same way.
     private static async Task NoteServersAsync(
-        Session session, IReadOnlyList<string> before, string? host, CancellationToken cancellation)
+        Session session, IReadOnlyList<string> before, RemoteSetup remote, CancellationToken cancellation)
     {
         var info = await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation);
         var context = AdminContext.Load(session.ContextPath);
-        string[] outside = host is not null && context.Servers.Except(before).Any()
-            ? [$"{host}:{ServerAddress.DefaultApiPort}"] : [];
-        var servers = context.Servers.Concat(outside).Concat(info.Servers.Select(s => s.ApiAddress));
-        (context with { Servers = [.. servers.Distinct()] }).Save(session.ContextPath);
+        var advertised = info.Servers.Select(s => s.ApiAddress).ToList();
+        var port = advertised.Except(before).Select(PortOf).FirstOrDefault(ServerAddress.DefaultApiPort);
+        if (context.Servers.Any(address => SshAddress.Parse(address) is not null))
+            advertised = [SshAddress.Of(remote.Destination, port).ToString()];
+        else if (context.Servers.Except(before).Any() && await remote.FindHostAsync(cancellation) is { } host)
+            advertised.Insert(0, $"{host}:{port}");
+        (context with { Servers = [.. context.Servers.Union(advertised)] }).Save(session.ContextPath);
         if (info.Servers.Count % 2 == 0)
             session.Warn([$"{info.Servers.Count} servers survive no more failures than one less; add another one"]);
     }

@@ -1,5 +1,6 @@
-using System.ComponentModel;
-using System.Diagnostics;
+using System.Text;
+using Orchestrator.Cli.Contexts;
+using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Setup;
 
@@ -11,13 +12,16 @@ namespace Orchestrator.Cli.Setup;
 /// <param name="progress">Receives the standard error, except for the errors of orcd and ssh.</param>
 internal sealed class SshMachine(string destination, Action<string> progress)
 {
-    private const int SshFailed = 255, OutputMost = 1 << 20;
+    private const int SshFailed = 255, OutputMost = 1 << 20, ShownMost = 300;
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(30);
 
     public string Destination => destination;
 
     /// <summary>True if scripts need sudo, because the user is not root.</summary>
     public bool UsesSudo { get; set; }
+
+    /// <summary>The password that sudo gets on its standard input, or null if it needs none.</summary>
+    public string? SudoPassword { get; set; }
 
     /// <summary>Returns the host name or address to which ssh connects.</summary>
     public async Task<string?> FindHostAsync(CancellationToken cancellation) =>
@@ -28,16 +32,20 @@ internal sealed class SshMachine(string destination, Action<string> progress)
     /// <param name="script">Has no ', ! or \, because the login shell reads it first and may be of any kind.</param>
     /// <param name="input">The parts of the standard input.</param>
     /// <exception cref="RefusedException">The machine cannot be reached, or the script has failed.</exception>
-    public Task<string> RunScriptAsync(string script, IReadOnlyList<Stream> input, CancellationToken cancellation) =>
-        RunAsync(
-        [
-            "-T", "-o", "ConnectTimeout=15", "-o", "ServerAliveInterval=10", "--", destination,
-            $"{(UsesSudo ? "sudo -n " : "")}sh -c '{script.ReplaceLineEndings(" ")}'",
-        ], input, cancellation);
+    public Task<string> RunScriptAsync(string script, IReadOnlyList<Stream> input, CancellationToken cancellation)
+    {
+        // A shell that waits for its last program can say that it has died. Otherwise ssh reports a fault of its own.
+        var shell = $"sh -c '{script.ReplaceLineEndings(" ").TrimEnd(' ', ';')}; exit $?'";
+        if (SudoPassword is null)
+            return RunAsync(["--", destination, UsesSudo ? $"sudo -n {shell}" : shell], input, cancellation);
+        // With -k, sudo always reads the password, so the script never gets it as its input.
+        var password = new MemoryStream(Encoding.UTF8.GetBytes($"{SudoPassword}\n"));
+        return RunAsync(["--", destination, $"sudo -S -k -p '' {shell}"], [password, .. input], cancellation);
+    }
 
     private async Task<string> RunAsync(string[] arguments, IReadOnlyList<Stream> input, CancellationToken cancellation)
     {
-        using var ssh = Start(arguments);
+        using var ssh = SshProgram.Start(arguments);
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         late.CancelAfter(s_limit);
         try
@@ -46,7 +54,8 @@ internal sealed class SshMachine(string destination, Action<string> progress)
             await SendAsync(input, ssh.StandardInput.BaseStream, late.Token);
             await ssh.WaitForExitAsync(late.Token);
             var reason = await error.WaitAsync(late.Token);
-            return ssh.ExitCode == 0 ? await output.WaitAsync(late.Token) : throw Failure(ssh.ExitCode, reason);
+            var said = await output.WaitAsync(late.Token);
+            return ssh.ExitCode == 0 ? said : throw Failure(ssh.ExitCode, reason, said);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -59,23 +68,16 @@ internal sealed class SshMachine(string destination, Action<string> progress)
         }
     }
 
-    private RefusedException Failure(int exitCode, string? reason) => exitCode == SshFailed
-        ? new($"ssh cannot reach {destination}: {reason ?? "try ssh itself"}", ExitCode.Unreachable)
-        : new($"{destination}: {reason ?? $"a command there has failed with exit code {exitCode}"}");
-
-    private static Process Start(string[] arguments)
+    internal RefusedException Failure(int exitCode, string? reason, string output)
     {
-        try
-        {
-            return Process.Start(new ProcessStartInfo("ssh", arguments)
-            {
-                RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-            })!;
-        }
-        catch (Win32Exception)
-        {
-            throw new RefusedException("this command needs the program ssh; install OpenSSH's client");
-        }
+        if (exitCode == SshFailed)
+            return new RefusedException(
+                $"ssh cannot reach {destination}: {reason ?? "try ssh itself"}", ExitCode.Unreachable);
+        // Cloud images tell root on the standard output which user must log in instead.
+        var last = output.Split('\n', StringSplitOptions.TrimEntries).LastOrDefault(line => line.Length > 0);
+        var words = last is null ? "" : $", and says: {ShortText.Line(Text.OneLine(last), ShownMost)}";
+        return new RefusedException(
+            $"{destination}: {reason ?? $"a command there has failed with exit code {exitCode}{words}"}");
     }
 
     private static async Task SendAsync(IReadOnlyList<Stream> input, Stream ssh, CancellationToken cancellation)

@@ -10,13 +10,23 @@ public sealed class RemoteSetupTests
     [Theory]
     [InlineData("x86_64", "aarch64", "the system is Linux aarch64")]
     [InlineData("systemd=yes", "", "no systemd")]
-    [InlineData("root=yes", "", "sudo without a password")]
+    [InlineData("root=yes", "", "has no sudo")]
     [InlineData("root=yes", "root=yes\norcd=0.2.0+cd175a1b", "the release 0.2.0")]
     public void A_machine_that_cannot_be_set_up_gets_its_reason(string part, string other, string reason)
     {
         var facts = RemoteSetup.ReadFacts(Good.Replace(part, other, StringComparison.Ordinal));
         Assert.Contains(reason, RemoteSetup.FindObstacle(facts), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_user_whose_sudo_needs_a_password_is_no_obstacle() => Assert.Null(RemoteSetup.FindObstacle(
+        RemoteSetup.ReadFacts(Good.Replace("root=yes", "sudo=yes", StringComparison.Ordinal))));
+
+    [Fact]
+    public void A_failed_command_shows_the_last_words_of_the_machine() => Assert.EndsWith(
+        "exit code 142, and says: Please login as the user \"debian\".",
+        new SshMachine("root@host", _ => { }).Failure(142, null, "Please login as the user \"debian\".\n\n").Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void The_output_of_login_scripts_is_ignored()

@@ -1,0 +1,63 @@
+using System.Net;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Setup;
+
+/// <summary>Tries the paths between a new machine and the others, and says how to open those that are closed.</summary>
+internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult machine, bool isServer)
+{
+    private static readonly string[] s_subjects = ["vxlan", "nat", "mtu", "images", "ports"];
+    private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(2);
+
+    /// <returns>True if all paths work.</returns>
+    public async Task<bool> RunAsync(CancellationToken cancellation)
+    {
+        var nodes = (await session.Api.ListNodesAsync(new(), cancellationToken: cancellation)).Nodes;
+        var servers = (await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation)).Servers;
+        var node = nodes.FirstOrDefault(each => each.Id == machine.NodeId);
+        var name = node?.Hostname ?? machine.Hostname;
+        var server = servers.FirstOrDefault(each => each.Hostname == name);
+        if (await FindAsync(name, server?.ApiAddress, cancellation) is [])
+            return true;
+        // The other nodes may not have heard of the new one yet.
+        await Task.Delay(s_settling, session.Time, cancellation);
+        if (await FindAsync(name, server?.ApiAddress, cancellation) is not [_, ..] findings)
+            return true;
+        foreach (var finding in findings)
+            session.Error.WriteLine(Text.OneLine($"{finding.Machine}: {finding.Problem}; {finding.Remedy}"));
+        var peers = nodes.Where(each => each != node && each.Description is not null)
+            .SelectMany(each => new[] { each.Description.Address, each.Description.DataAddress })
+            .Concat(servers.Where(each => each != server).Select(each => HostOf(each.ApiAddress)));
+        if (findings.Exists(finding => finding.Subject is not ("nat" or "mtu")))
+            await AdviseAsync(name, node, [.. peers.Where(a => IPAddress.TryParse(a, out _)).Distinct()], cancellation);
+        return false;
+    }
+
+    /// <summary>True if a finding is about a path from or to this machine.</summary>
+    internal static bool Concerns(Finding finding, string hostname, string? serverAddress)
+    {
+        var words = finding.Problem.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+        return s_subjects.Contains(finding.Subject) && (finding.Machine == hostname || words.Contains(hostname)
+            || (serverAddress is not null && words.Any(word => HostOf(word) == HostOf(serverAddress))));
+    }
+
+    private static string HostOf(string address) => address.Split(':')[0];
+
+    private async Task<List<Finding>> FindAsync(string hostname, string? serverAddress, CancellationToken stop) =>
+    [
+        .. (await session.Api.ExamineAsync(new ExamineRequest(), cancellationToken: stop)).Findings
+            .Where(finding => Concerns(finding, hostname, serverAddress)),
+    ];
+
+    private async Task AdviseAsync(string name, Node? node, IReadOnlyList<string> peers, CancellationToken stop)
+    {
+        var firewall = await remote.FindFirewallAsync(stop);
+        session.Error.WriteLine(Text.OneLine(firewall.Length > 0 ? $"{name} runs {firewall}. Run this there as root:"
+            : $"If {name} uses nftables, its input chain needs these rules:"));
+        foreach (var command in FirewallCommands.For(firewall, node, isServer, peers))
+            session.Error.WriteLine($"  {command}");
+        session.Error.WriteLine(
+            "The other machines and the provider's firewall must allow the same ports in both directions.");
+    }
+}

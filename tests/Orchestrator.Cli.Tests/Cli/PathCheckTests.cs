@@ -1,0 +1,35 @@
+using Orchestrator.Cli.Setup;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Cli;
+
+public sealed class PathCheckTests
+{
+    [Theory]
+    [InlineData("new", "vxlan", "UDP 4789 does not arrive from any other node", true)]
+    [InlineData("old", "images", "this node cannot copy images from new at 10.0.0.2:4602: no answer", true)]
+    [InlineData("old", "ports", "this machine cannot connect to the server at 10.0.0.2:4601: no answer", true)]
+    [InlineData("old", "vxlan", "UDP 4789 does not arrive from newer, so containers there fail", false)]
+    [InlineData("new", "clock", "the clock is wrong", false)]
+    public void Only_the_paths_of_the_new_machine_count(string machine, string subject, string problem, bool counts)
+    {
+        var finding = new Finding { Machine = machine, Subject = subject, Problem = problem };
+
+        Assert.Equal(counts, PathCheck.Concerns(finding, "new", "10.0.0.2:4600"));
+    }
+
+    [Theory]
+    [InlineData("ufw", "ufw allow from 10.0.0.1 to any port 4602,4600,4601 proto tcp")]
+    [InlineData("firewalld", "firewall-cmd --reload")]
+    [InlineData("", "ip saddr { 10.0.0.1, 10.0.0.3 } udp dport { 4790, 4788 } accept")]
+    public void Ports_are_opened_only_to_the_other_machines(string firewall, string command)
+    {
+        var node = new Node { Description = new NodeDescription { DataPort = 4790 } };
+
+        var commands = FirewallCommands.For(firewall, node, isServer: true, ["10.0.0.1", "10.0.0.3"]).ToList();
+
+        Assert.Contains(command, commands);
+        Assert.All(commands, each => Assert.Matches(@"10\.0\.0\.[13]|--reload", each));
+    }
+}
