@@ -18,7 +18,7 @@ internal sealed class ClusterLogins(Dispatcher.DispatcherClient servers, TimePro
             var deadline = time.GetUtcNow().UtcDateTime + s_patience;
             var request = new GetLoginRequest { Registry = registry };
             var login = await servers.GetLoginAsync(request, deadline: deadline, cancellationToken: cancellation);
-            return login.Username.Length == 0 ? null : new(login.Username, login.Password);
+            return login.Username.Length == 0 ? null : RegistryCredentials.Of(login.Username, login.Password);
         }
         catch (RpcException e) when (!cancellation.IsCancellationRequested)
         {

@@ -22,11 +22,16 @@ internal static class LoginCommands
         var registry = Registry();
         var username = Flag.Text("--username", "USER", "account with which nodes pull; it needs no other rights", "-u");
         var piped = Flag.Switch("--password-stdin", "read the password from standard input");
+        var helper = Flag.Text("--helper", "NAME", "get logins from the program docker-credential-NAME on the servers");
         return shell.On(
-            new Command("login", "Log in to a registry for all nodes") { registry, username, piped },
+            new Command("login", "Log in to a registry for all nodes") { registry, username, piped, helper },
             async (session, parse, cancellation) =>
         {
             var (name, user) = (parse.GetRequiredValue(registry), parse.GetValue(username));
+            if (parse.GetValue(helper) is { } program)
+                return user is null && !parse.GetValue(piped)
+                    ? await UseHelperAsync(session, name, program, cancellation)
+                    : throw new RefusedException("--helper takes neither a user nor a password", ExitCode.Usage);
             if (string.IsNullOrEmpty(user))
                 throw new RefusedException("missing --username: the account with which nodes pull", ExitCode.Usage);
             var password = await ReadPasswordAsync(session, parse.GetValue(piped), cancellation);
@@ -35,6 +40,22 @@ internal static class LoginCommands
             session.Out.WriteLine($"all nodes pull from {name} as {user} from now on");
             return ExitCode.Done;
         });
+    }
+
+    private static async Task<int> UseHelperAsync(
+        Session session, string registry, string helper, CancellationToken cancellation)
+    {
+        var program = $"docker-credential-{helper}";
+        // Each login needs a new version, and that follows from the content.
+        var request = new CreateSecretRequest
+        {
+            Kind = SecretKind.Login, Name = registry, Replace = true,
+            Content = ByteString.CopyFromUtf8(Session.NewRequestId()),
+            Labels = { [SecretRules.Username] = program, [SecretRules.Helper] = helper },
+        };
+        await session.Api.CreateSecretAsync(request, cancellationToken: cancellation);
+        session.Out.WriteLine($"all nodes pull from {registry} with the logins of {program} from now on");
+        return ExitCode.Done;
     }
 
     private static Command Logout(Shell shell)

@@ -23,9 +23,20 @@ internal sealed class DockerCredentials(Func<string, string?> environment)
             return given;
         if (Read(ConfigPath()) is not { } config)
             return null;
-        var kept = config.HelperFor(address) is { } helper
-            ? await new CredentialProgram(helper, environment("PATH")).FindAsync(address, cancellation) : null;
+        var kept = config.HelperFor(address) is { } helper ? await AskAsync(helper, address, cancellation) : null;
         return kept ?? config.Find(address);
+    }
+
+    private async Task<RegistryCredentials?> AskAsync(string helper, string address, CancellationToken cancellation)
+    {
+        try
+        {
+            return await new CredentialProgram(helper, environment("PATH")).FindAsync(address, cancellation);
+        }
+        catch (CredentialProgramException e)
+        {
+            throw new RefusedException(Text.OneLine(e.Message));
+        }
     }
 
     private string ConfigPath() => environment("DOCKER_CONFIG") is { Length: > 0 } directory

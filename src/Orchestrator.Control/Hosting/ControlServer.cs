@@ -90,12 +90,12 @@ public sealed class ControlServer : IAsyncDisposable
         _revocationWatch = new RevocationWatch(store, calls, _upkeep);
         _admission = new OwnAdmission(store, identity, _logger);
         _keyUpkeep = new KeyUpkeep(directory.DataKey, identity, store, _proposals, _logger);
-        var logins = new RegistryLogins(store, Key);
+        var logins = new RegistryLogins(store, Key, time);
         var registries = new RegistryOptions
         {
             InsecureRegistries = options.InsecureRegistries.ToHashSet(),
             Mirrors = options.RegistryMirrors,
-            FindCredentials = (registry, _) => new(logins.Find(registry)),
+            FindCredentials = logins.FindAsync,
             TrustedRoots = () => identity.Current.Trusted.All,
         };
         _registry = new RegistryClient(registries);

@@ -4,6 +4,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
+using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Control.Nodes;
 
@@ -65,7 +66,9 @@ internal sealed class DispatcherEndpoint(
                 context.CancellationToken)
             is { } answer)
             return answer;
-        var known = logins.Find(request.Registry);
+        var known = await logins.FindAsync(request.Registry, context.CancellationToken);
+        if (known?.IdentityToken is { } token)
+            return new GetLoginResponse { Username = RegistryCredentials.TokenUser, Password = token };
         return new GetLoginResponse { Username = known?.Username ?? "", Password = known?.Password ?? "" };
     }
 

@@ -44,6 +44,8 @@ internal sealed class SecretCalls(
             throw Refusals.Invalid($"{name}: {misnamed}");
         if (SecretRules.ContentError(request.Kind, request.Content.Span, request.Template) is { } error)
             throw Refusals.Invalid($"{name}: {error}");
+        if (request.Kind == SecretKind.Login && request.Labels.ContainsKey(SecretRules.Helper))
+            proposals.NeedLevel(FormatLevel.Fourth, "orc login --helper");
         if (request.Kind == SecretKind.Login)
             await RegistryLogins.CheckAsync(registries, request, cancellation);
         var secret = key().Seal(request.Kind, "", request.Name, request.Content.Span, request.Template);

@@ -20,6 +20,9 @@ public static class SecretRules
     public const string Username = "username";
 
     /// <summary>Returns "secret", "config" or "login".</summary>
+    /// <summary>The label of a login that names a credential helper on the servers, instead of a password.</summary>
+    public const string Helper = "helper";
+
     public static string Name(SecretKind kind) => kind switch { SecretKind.Config => "config", SecretKind.Login => "login", _ => "secret" };
 
     /// <summary>Returns the reason why the cluster cannot have a secret, config or login of this name, or null if it

@@ -5,12 +5,19 @@ namespace Orchestrator.Oci.Registry;
 
 public sealed record RegistryCredentials(string Username, string Password)
 {
+    /// <summary>The user name by which Docker's credential helpers say that the secret is an identity token.</summary>
+    public const string TokenUser = "<token>";
+
     /// <summary>A token that is exchanged for access tokens at the registry's token service. It replaces user name and
     /// password.</summary>
     public string? IdentityToken { get; init; }
 
     /// <summary>A token that is sent to the registry unchanged.</summary>
     public string? RegistryToken { get; init; }
+
+    /// <summary>Makes a login from the two fields that a credential helper gives.</summary>
+    public static RegistryCredentials Of(string username, string secret) => username == TokenUser
+        ? new RegistryCredentials("", "") { IdentityToken = secret } : new RegistryCredentials(username, secret);
 
     /// <summary>Returns only the user name, because this text may appear in messages.</summary>
     public override string ToString() => Username;

@@ -1,45 +1,49 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
-using Orchestrator.Oci.Registry;
 
-namespace Orchestrator.Cli.Registries;
+namespace Orchestrator.Oci.Registry;
 
 /// <summary>Asks one of Docker's credential helpers, such as the program docker-credential-pass, for the login to a
 /// registry. The login is read from the program's output.</summary>
 /// <param name="name">The name of the helper in Docker's config file, such as "pass".</param>
 /// <param name="searchPath">The directories in which the program is searched, as in $PATH.</param>
-internal sealed class CredentialProgram(string name, string? searchPath)
+public sealed class CredentialProgram(string name, string? searchPath)
 {
-    // The time limit for the helper's answer. It is long, because some helpers ask the user for a passphrase.
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
-
     private const int AnswerCharsMax = 1 << 16;
     private const string NotFound = "credentials not found";
 
-    private string Program => $"docker-credential-{name}";
+    /// <summary>The time limit for the answer. It is long, because some helpers ask the user for a passphrase.
+    /// </summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>The end of the message for a program that is not installed.</summary>
+    public string Remedy { get; init; } = "install it, or remove it from docker's config file";
+
+    public string Program => $"docker-credential-{name}";
 
     /// <summary>Returns the login, or null if the helper has none for this registry.</summary>
-    /// <exception cref="RefusedException">The helper is missing or fails.</exception>
+    /// <exception cref="CredentialProgramException">The helper is missing or fails.</exception>
     public async Task<RegistryCredentials?> FindAsync(string address, CancellationToken cancellation)
     {
         using var helper = Start();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        limit.CancelAfter(Patience);
         try
         {
             var answer = await AskAsync(helper, address, limit.Token);
             if (helper.ExitCode == 0)
                 return Read(answer);
             return answer.StartsWith(NotFound, StringComparison.OrdinalIgnoreCase) ? null
-                : throw new RefusedException(
+                : throw new CredentialProgramException(
                     $"the program {Program}, which keeps docker's logins, gives none for {address}: "
-                    + (answer.Length > 0 ? Text.OneLine(answer) : $"it failed with exit code {helper.ExitCode}"));
+                    + (answer.Length > 0 ? answer : $"it failed with exit code {helper.ExitCode}"));
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new RefusedException(
+            throw new CredentialProgramException(
                 $"the program {Program}, which keeps docker's logins, did not answer within "
-                + $"{s_patience.TotalMinutes:0} min");
+                + $"{Patience.TotalSeconds:0} s");
         }
         finally
         {
@@ -53,12 +57,18 @@ internal sealed class CredentialProgram(string name, string? searchPath)
         var path = name.Contains('/', StringComparison.Ordinal) ? null
             : (searchPath ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries)
                 .Select(d => Path.Combine(d, Program)).FirstOrDefault(File.Exists);
-        return path is null
-            ? throw new RefusedException(
-                $"docker's config file says that the program {Program} keeps the logins, but it is not installed; "
-                + "install it, or remove it from that file")
-            : Process.Start(
+        if (path is null)
+            throw new CredentialProgramException(
+                $"the program {Program} keeps the logins, but it is not installed; {Remedy}");
+        try
+        {
+            return Process.Start(
                 new ProcessStartInfo(path, ["get"]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        }
+        catch (Win32Exception e)
+        {
+            throw new CredentialProgramException($"the program {path} cannot be started: {e.Message}");
+        }
     }
 
     private static async Task<string> AskAsync(Process helper, string address, CancellationToken cancellation)
@@ -87,12 +97,11 @@ internal sealed class CredentialProgram(string name, string? searchPath)
             using var document = JsonDocument.Parse(answer);
             var username = document.RootElement.GetProperty("Username").GetString()!;
             var secret = document.RootElement.GetProperty("Secret").GetString()!;
-            return username == "<token>" ? new RegistryCredentials("", "") { IdentityToken = secret }
-                : new RegistryCredentials(username, secret);
+            return RegistryCredentials.Of(username, secret);
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw new RefusedException(
+            throw new CredentialProgramException(
                 $"the program {Program}, which keeps docker's logins, gave an answer that is not a login");
         }
     }
