@@ -53,7 +53,10 @@ internal sealed class RestoreFlags
             {
                 Server = new(
                     parsed.GetValue(_endpoint) ?? "", parsed.GetValue(_region) ?? "", Variable("AWS_ACCESS_KEY_ID"),
-                    Variable("AWS_SECRET_ACCESS_KEY")),
+                    Variable("AWS_SECRET_ACCESS_KEY"))
+                {
+                    SessionToken = Variable("AWS_SESSION_TOKEN"),
+                },
             };
 
     private static string Variable(string name) => Environment.GetEnvironmentVariable(name) ?? "";

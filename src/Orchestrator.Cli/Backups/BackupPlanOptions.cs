@@ -48,17 +48,24 @@ internal sealed class BackupPlanOptions
         Description = "file with the secret part of the access key", HelpName = "FILE",
     };
 
+    private readonly Option<string?> _sessionToken = new Option<string?>("--session-token-file")
+    {
+        Description = "file with the session token of a temporary access key", HelpName = "FILE",
+    };
+
     /// <summary>Adds the options and the argument for the place to a command.</summary>
     public void AddTo(Command command, Argument<string?> place)
     {
         command.Add(place);
-        Option[] all = [_when, _keep, _off, _password, _endpoint, _region, _accessKey, _secretKey];
+        Option[] all = [_when, _keep, _off, _password, _endpoint, _region, _accessKey, _secretKey, _sessionToken];
         foreach (var option in all)
             command.Add(option);
         command.Validators.Add(result =>
         {
             if ((result.GetValue(_accessKey) ?? "").Length > 0 != (result.GetValue(_secretKey) is not null))
                 result.AddError("--access-key and --secret-key-file can be used only together; add the missing one");
+            if (result.GetValue(_sessionToken) is not null && result.GetValue(_secretKey) is null)
+                result.AddError("--session-token-file needs the key that it belongs to; add --secret-key-file");
             if (result.GetValue(_off) && result.GetValue(place) is not null)
                 result.AddError("--off ends the scheduled backups, so it takes no PLACE");
         });
@@ -77,6 +84,8 @@ internal sealed class BackupPlanOptions
             AccessKey = parse.GetValue(_accessKey),
             SecretKey = parse.GetValue(_secretKey) is { } file
                 ? (await BackupCommand.ReadFileAsync(file, cancellation)).Trim() : "",
+            SessionToken = parse.GetValue(_sessionToken) is { } token
+                ? (await BackupCommand.ReadFileAsync(token, cancellation)).Trim() : "",
             Password = await BackupCommand.ReadPasswordAsync(session, parse.GetValue(_password), cancellation),
         };
 

@@ -64,6 +64,7 @@ internal sealed class VolumeScheduleCommand
         var request = new ScheduleVolumeRequest
         {
             Schedule = schedule, Password = asked.Password, AccessKey = asked.AccessKey, SecretKey = asked.SecretKey,
+            SessionToken = asked.SessionToken,
         };
         var answer = await session.Api.ScheduleVolumeBackupsAsync(request, cancellationToken: cancellation);
         if (!asked.Off || session.Json)

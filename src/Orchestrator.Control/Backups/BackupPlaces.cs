@@ -7,7 +7,7 @@ internal static class BackupPlaces
 {
     public static IBackupPlace Open(BackupPlan plan, BackupSecrets secrets) =>
         plan.Place.StartsWith(S3Place.Scheme, StringComparison.Ordinal)
-            ? new S3Place(plan.Place, new(plan.Endpoint, plan.Region, secrets.AccessKey, secrets.SecretKey))
+            ? new S3Place(plan.Place, secrets.ServerOf(plan))
             : new DirectoryPlace(plan.Place);
 
     /// <summary>

@@ -29,7 +29,7 @@ internal sealed class BackupSchedule(
         if (BackupTimes.Error(request.Plan) is { } error)
             throw Refusals.Invalid(error);
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
-            .Or(BackupSecrets.Of(store.State, key()));
+            .With(request.SessionToken, store.State).Or(BackupSecrets.Of(store.State, key()));
         if (secrets.Error is { } wrong)
             throw Refusals.Invalid(wrong);
         var reports = await new ScheduledBackup(store, time).MakeAsync(

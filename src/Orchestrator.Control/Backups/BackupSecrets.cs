@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -13,25 +14,38 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
     private const string PasswordName = "cluster-backup-password", S3Name = "cluster-backup-s3",
         AccessKeyLabel = "access-key";
 
-    private const int LengthMost = 4096;
+    private const int LengthMost = 4096, TokenMost = 16_384;
+
+    /// <summary>The third part of a temporary key, or empty for a permanent one.</summary>
+    public string SessionToken { get; init; } = "";
+
+    // Neither part has a control character, so the secrets of earlier releases read as keys without a token.
+    private string StoredKey => SessionToken.Length == 0 ? SecretKey : $"{SecretKey}\n{SessionToken}";
 
     /// <exception cref="InvalidDataException">The secrets cannot be read.</exception>
     public static BackupSecrets Of(ClusterState state, DataKey? key)
     {
         var s3 = Find(state, S3Name);
         var accessKey = s3?.Labels.GetValueOrDefault(AccessKeyLabel) ?? "";
-        return new(Open(Find(state, PasswordName), key), accessKey, Open(s3, key));
+        return OfStored(Open(Find(state, PasswordName), key), accessKey, Open(s3, key));
     }
+
+    /// <summary>Adds the session token of a request.</summary>
+    /// <exception cref="Grpc.Core.RpcException">A server of the cluster could not use the session token.</exception>
+    public BackupSecrets With(string sessionToken, ClusterState state) =>
+        sessionToken.Length > 0 && state.FormatLevel < FormatLevel.Fourth
+            ? throw Refusals.Precondition(LevelErrors.TooEarly("a session token for S3"))
+            : this with { SessionToken = sessionToken };
 
     /// <summary>Returns the secrets of a volume's schedule. They are empty if there is no schedule.</summary>
     /// <exception cref="InvalidDataException">The secrets cannot be read.</exception>
     public static BackupSecrets Of(VolumeSchedule? schedule, DataKey? key) =>
         Open(schedule?.Secrets, key).Split('\0', 3) is [var accessKey, var secretKey, var password]
-            ? new(password, accessKey, secretKey) : new("", "", "");
+            ? OfStored(password, accessKey, secretKey) : new("", "", "");
 
     /// <summary>Encrypts the secrets for a volume's schedule.</summary>
     public Secret Seal(DataKey key, string volume) => key.Seal(
-        SecretKind.Secret, "", $"backup-of-{volume}", Encoding.UTF8.GetBytes($"{AccessKey}\0{SecretKey}\0{Password}"),
+        SecretKind.Secret, "", $"backup-of-{volume}", Encoding.UTF8.GetBytes($"{AccessKey}\0{StoredKey}\0{Password}"),
         template: false);
 
     /// <summary>Returns the reason why backups cannot be made with these secrets, or null if they can.</summary>
@@ -40,6 +54,8 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
             ? $"the password of a backup needs at least {ClusterBackup.PasswordMin} characters"
         : new[] { Password, AccessKey, SecretKey }.Any(s => s.Length > LengthMost)
             ? $"the password and the key for S3 may have at most {LengthMost} characters"
+        : SessionToken.Length > TokenMost || SessionToken.Any(c => c is <= ' ' or > '~')
+            ? $"the session token for S3 must be one word of at most {TokenMost} characters"
         : (AccessKey + SecretKey).Any(char.IsControl) ? "the key for S3 contains a control character"
         : null;
 
@@ -49,7 +65,14 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
     public BackupSecrets Or(BackupSecrets known) => new(
         Password.Length > 0 ? Password : known.Password,
         AccessKey.Length > 0 ? AccessKey : known.AccessKey,
-        SecretKey.Length > 0 ? SecretKey : known.SecretKey);
+        SecretKey.Length > 0 ? SecretKey : known.SecretKey)
+    {
+        // A token belongs to its key, so a new key drops the old token.
+        SessionToken = SecretKey.Length > 0 ? SessionToken : known.SessionToken,
+    };
+
+    public S3Server ServerOf(BackupPlan plan) =>
+        new S3Server(plan.Endpoint, plan.Region, AccessKey, SecretKey) { SessionToken = SessionToken };
 
     /// <summary>Returns the operations that store the secrets.</summary>
     public IEnumerable<Operation> Operations(DataKey key)
@@ -57,13 +80,19 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
         yield return Put(key, PasswordName, Password);
         if (SecretKey.Length == 0)
             yield break;
-        var s3 = Put(key, S3Name, SecretKey);
+        var s3 = Put(key, S3Name, StoredKey);
         s3.PutSecret.Secret.Labels[AccessKeyLabel] = AccessKey;
         yield return s3;
     }
 
     /// <summary>Returns a text without the secrets, because it may appear in messages.</summary>
     public override string ToString() => nameof(BackupSecrets);
+
+    private static BackupSecrets OfStored(string password, string accessKey, string storedKey)
+    {
+        var parts = storedKey.Split('\n', 2);
+        return new BackupSecrets(password, accessKey, parts[0]) { SessionToken = parts.ElementAtOrDefault(1) ?? "" };
+    }
 
     private static Operation Put(DataKey key, string name, string content) => new()
     {

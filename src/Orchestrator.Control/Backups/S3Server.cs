@@ -9,6 +9,9 @@ public sealed record S3Server(string Endpoint, string Location, string AccessKey
 {
     private const string UsualRegion = "us-east-1";
 
+    /// <summary>The third part of a temporary key, or empty for a permanent one.</summary>
+    public string SessionToken { get; init; } = "";
+
     public string Region => Location.Length > 0 ? Location : UsualRegion;
 
     public string Url => Endpoint.Length > 0 ? Endpoint : $"https://s3.{Region}.amazonaws.com";

@@ -22,6 +22,11 @@ internal static class S3Signature
             [("host", request.RequestUri!.Authority), ("x-amz-content-sha256", contentSha256), ("x-amz-date", time)];
         if (request.Content?.Headers.ContentMD5 is { } checksum)
             headers.Insert(0, ("content-md5", Convert.ToBase64String(checksum)));
+        if (server.SessionToken.Length > 0)
+        {
+            headers.Add(("x-amz-security-token", server.SessionToken));
+            request.Headers.Add("x-amz-security-token", server.SessionToken);
+        }
         var signed = string.Join(';', headers.Select(h => h.Name));
         var canonical = string.Join(
             '\n', request.Method.Method, request.RequestUri.AbsolutePath, QueryOf(request.RequestUri),

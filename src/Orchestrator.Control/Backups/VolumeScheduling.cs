@@ -71,6 +71,7 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         var schedule = new VolumeSchedule(request.Schedule) { Record = new() { Plan = request.Schedule.Record.Plan } };
         (schedule.Volume, schedule.Node) = NamesOf(state, schedule);
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
+            .With(request.SessionToken, state)
             .Or(BackupSecrets.Of(VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node), key()));
         if ((VolumeSchedules.Error(schedule, state.Cluster!) ?? secrets.Error) is { } error)
             throw Refusals.Invalid(error);
