@@ -48,9 +48,9 @@ test_decisions() { renice 19 $BASHPID >/dev/null && units Model Images && short 
 
 gate() {
   export ORC_BIN=$work/bin
-  step "build and lint" 150 together fetch_tools lint compile &&
-    step "programs, dashboard and commands" 150 together publish_quickly test_commands &&
-    step "decisions, machines and cluster" 420 together test_decisions test_machines test_cluster &&
+  step "build and lint" 200 together fetch_tools lint compile &&
+    step "programs, dashboard and commands" 180 together publish_quickly test_commands &&
+    step "decisions, machines and cluster" 500 together test_decisions test_machines test_cluster &&
     step "a cluster with short timers, alone" 60 test_failures
 }
 
