@@ -207,7 +207,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     {
         InsecureRegistries = options.InsecureRegistries,
         Mirrors = options.RegistryMirrors,
-        FindCredentials = logins.FindAsync,
+        FindCredentials = logins.FindAsync, LendsLogins = true,
         // Nodes serve the cluster's own image registry. Their certificates are signed by the cluster's CA, so trust
         // that CA.
         TrustedRoots = () => membership.Identity.Current.Trusted.All,

@@ -95,7 +95,7 @@ public sealed class ControlServer : IAsyncDisposable
         {
             InsecureRegistries = options.InsecureRegistries.ToHashSet(),
             Mirrors = options.RegistryMirrors,
-            FindCredentials = logins.FindAsync,
+            FindCredentials = logins.FindAsync, LendsLogins = true,
             TrustedRoots = () => identity.Current.Trusted.All,
         };
         _registry = new RegistryClient(registries);

@@ -43,9 +43,9 @@ public sealed record RegistryOptions
     /// when the registry asks for authorization. Null: there are none.</summary>
     public Func<string, CancellationToken, ValueTask<RegistryCredentials?>> FindCredentials { get; init; } = (_, _) => default;
 
-    /// <summary>If true, a registry that has a login may redirect to another one, whose login is then used. It must be
-    /// false if a caller can bring a login of its own, because that proves nothing about the registry.</summary>
-    public bool LendsLogins { get; init; } = true;
+    /// <summary>If true, a registry that has a login may redirect to another one, whose login is then used. It is only
+    /// for the cluster's logins, because a login that a caller brings proves nothing about the registry.</summary>
+    public bool LendsLogins { get; init; }
 
     /// <summary>The number of attempts for a request if the network or the registry (5xx) fails.</summary>
     public int AttemptsMax { get; init; } = 4;

@@ -12,8 +12,10 @@ public sealed class RegistryRedirectTests : IAsyncLifetime
     private readonly RegistryClient _client;
     private FaultyRegistry _named = null!, _other = null!;
 
-    public RegistryRedirectTests() => _client = new RegistryClient(
-        new RegistryOptions { FindCredentials = (name, _) => ValueTask.FromResult(_logins.GetValueOrDefault(name)) });
+    public RegistryRedirectTests() => _client = new RegistryClient(new RegistryOptions
+    {
+        FindCredentials = (name, _) => ValueTask.FromResult(_logins.GetValueOrDefault(name)), LendsLogins = true,
+    });
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -64,6 +66,19 @@ public sealed class RegistryRedirectTests : IAsyncLifetime
 
         Assert.Equal(RegistryFailure.Unauthorized, refusal.Failure);
         await AssertPullsAsync();
+    }
+
+    // A cache has one login, and gives it whichever registry is named.
+    [Fact]
+    public async Task By_default_no_login_goes_to_another_registry()
+    {
+        _other.Add("private:1", s_image);
+        var login = new RegistryCredentials(EcrMock.User, new EcrMock(_other).Password);
+        _named.Fault = context => Task.FromResult(Redirect(context, _other, "private"));
+        using var client = new RegistryClient(
+            new RegistryOptions { FindCredentials = (_, _) => ValueTask.FromResult<RegistryCredentials?>(login) });
+
+        await Assert.ThrowsAsync<RegistryException>(() => client.ResolveAsync(Image, null, Stop));
     }
 
     private async Task AssertPullsAsync() =>

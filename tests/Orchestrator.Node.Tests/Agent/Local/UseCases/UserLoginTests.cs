@@ -27,6 +27,7 @@ public sealed class UserLoginTests
         var cluster = new RegistryOptions
         {
             FindCredentials = (_, _) => ValueTask.FromResult<RegistryCredentials?>(new RegistryCredentials("ops", "x")),
+            LendsLogins = true,
         };
         using var client = new RegistryClient(cluster.With(image, new RegistryLogin { Username = "any" }));
 
