@@ -115,6 +115,11 @@ internal sealed class ImageResolver(RegistryClient registry)
             return copy is not null && e.IsTransient ? ImageAnswer.Of(copy, service, nodes.ReasonFor(copy, e.Message))
                 : new ImageAnswer("", []) { Error = e.Message };
         }
+        catch (Grpc.Core.RpcException e) when (known is not null)
+        {
+            // The login cannot be read now, so the registry cannot be asked.
+            return KeepKnownDigest(service, known, e.Status.Detail);
+        }
         catch (TimeoutException)
         {
             var reason = registry.FindRateLimit(reference.Registry, Patience)?.Message

@@ -13,21 +13,29 @@ internal sealed partial class RenewedLogin(string name, string registry, TimePro
     private const int ReasonMost = 300;
     private static readonly TimeSpan s_fresh = TimeSpan.FromMinutes(5), s_pause = TimeSpan.FromSeconds(10);
 
+    // Agents wait only some seconds for a login, and then pull without one.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new Lock();
     private Task<RegistryCredentials>? _asking;
-    private RegistryCredentials? _last;
+    private volatile RegistryCredentials? _last;
     private long _askedAt;
 
     /// <summary>A name is part of a file's name, so it must not lead to any other program.</summary>
     public static bool IsName(string text) => Name().IsMatch(text);
 
-    /// <summary>Returns the login. While the helper fails, this is its last one, which may still be valid.</summary>
+    /// <summary>Returns the login. While the helper fails or hangs, this is its last one.</summary>
     /// <exception cref="Grpc.Core.RpcException">The helper has never given a login.</exception>
     public async Task<RegistryCredentials> FindAsync(CancellationToken cancellation)
     {
+        var asking = Current();
         try
         {
-            return _last = await Current().WaitAsync(cancellation);
+            return await asking.WaitAsync(_last is null ? Timeout.InfiniteTimeSpan : s_patience, time, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            return _last!;
         }
         catch (CredentialProgramException e)
         {
@@ -55,7 +63,7 @@ internal sealed partial class RenewedLogin(string name, string registry, TimePro
             Patience = TimeSpan.FromSeconds(20), Remedy = "install it on each server",
         };
         var address = registry == ImageReference.DefaultRegistry ? "https://index.docker.io/v1/" : registry;
-        return await program.FindAsync(address, CancellationToken.None)
+        return _last = await program.FindAsync(address, CancellationToken.None)
             ?? throw new CredentialProgramException($"the program {program.Program} has no login for {registry}");
     }
 

@@ -86,6 +86,42 @@ public sealed class RenewedLoginTests : IDisposable
         Assert.Equal(string.Concat(Enumerable.Repeat("ecr.test", 4)), File.ReadAllText($"{_directory}/asked"));
     }
 
+    [Fact]
+    public async Task A_helper_that_hangs_holds_up_no_pull()
+    {
+        var (time, stop) = (new ManualTime(), TestContext.Current.CancellationToken);
+        var helper = new RenewedLogin(_name, "ecr.test", time);
+        Answer("first");
+        await helper.FindAsync(stop);
+        File.Delete($"{_directory}/answer");
+        (await TestCommands.RunAsync("mkfifo", [$"{_directory}/answer"])).Succeeded();
+        time.Advance(TimeSpan.FromMinutes(5));
+
+        var finding = helper.FindAsync(stop);
+        time.Advance(await time.NextTimerAsync(stop));
+
+        Assert.Equal("first", (await finding).Password);
+        (await TestCommands.RunAsync("sh", ["-c", $"echo >{_directory}/answer"])).Succeeded();
+    }
+
+    [Fact]
+    public async Task A_known_image_is_applied_although_the_helper_has_never_answered()
+    {
+        await using var registry = await FakeRegistry.StartAsync();
+        await using var group = await ServerGroup.StartAsync(1);
+        var (api, stop) = (new Api.ApiClient(group.Channel(Role.Admin)), ServerGroup.Deadline);
+        var apply = new ApplyStackRequest { Spec = Specs.Stack("shop", Specs.Service("web", 1, registry.Image)) };
+        await api.ApplyStackAsync(apply, cancellationToken: stop);
+        registry.Guard = "AWS:first";
+        Answer("first");
+        await api.CreateSecretAsync(Login(registry.Address, _name), cancellationToken: stop);
+        File.Delete($"{_directory}/answer");
+
+        var applied = await api.ApplyStackAsync(apply, cancellationToken: stop);
+
+        Assert.Contains($"docker-credential-{_name}", Assert.Single(applied.Warnings), StringComparison.Ordinal);
+    }
+
     private void Answer(string password) =>
         File.WriteAllText($"{_directory}/answer", $$"""{"Username":"AWS","Secret":"{{password}}"}""");
 
