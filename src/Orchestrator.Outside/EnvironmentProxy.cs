@@ -41,6 +41,9 @@ public sealed class EnvironmentProxy : IWebProxy
     /// valid.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>True if a variable names a proxy.</summary>
+    public bool IsSet => (_forHttp ?? _forHttps) is not null;
+
     public ICredentials? Credentials { get; set; }
 
     /// <summary>Returns the address of the proxy without a login; null if there is none for the destination.</summary>

@@ -24,6 +24,7 @@ internal static class Download
             {
                 RateLimitPatience = TimeSpan.FromMinutes(1),
                 Trust = OperatingSystem.IsLinux() ? SystemCertificates.ReadPolicy() : null,
+                Adjust = UseSystemProxy,
             });
             using var answer = await client.GetAsync(
                 new Uri(url), HttpCompletionOption.ResponseHeadersRead, limit.Token);
@@ -43,6 +44,13 @@ internal static class Download
                     ? new RefusedException($"the download of {shown} took over {s_patience.TotalMinutes:0} min")
                     : failed;
         }
+    }
+
+    // macOS and Windows have settings for a proxy, which .NET reads if no variable names one.
+    private static void UseSystemProxy(SocketsHttpHandler handler)
+    {
+        if (!OperatingSystem.IsLinux() && !EnvironmentProxy.Current.IsSet)
+            handler.Proxy = null;
     }
 
     private static async Task CopyAsync(Stream from, Stream to, string url, CancellationToken cancellation)

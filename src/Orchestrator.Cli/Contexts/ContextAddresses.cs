@@ -32,6 +32,7 @@ internal static class ContextAddresses
         HostsOf(used).Except(HostsOf(advertised));
 
     private static IEnumerable<string> HostsOf(IEnumerable<string> addresses) => addresses
+        .Where(address => !address.Contains('@', StringComparison.Ordinal))
         .Select(address => Uri.TryCreate($"https://{address}", UriKind.Absolute, out var url) ? url : null)
         .Where(url => url is { IsLoopback: false }).Select(url => url!.IdnHost);
 

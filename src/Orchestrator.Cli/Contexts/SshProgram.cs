@@ -11,11 +11,19 @@ internal static class SshProgram
         ["-T", "-o", "RemoteCommand=none", "-o", "ConnectTimeout=15", "-o", "ServerAliveInterval=10"];
 
     /// <summary>Starts ssh with pipes for its input, output and errors.</summary>
-    public static Process Start(params IEnumerable<string> arguments)
+    public static Process Start(params IEnumerable<string> arguments) => Launch("ssh", [.. s_options, .. arguments]);
+
+    /// <summary>Starts an ssh that survives Ctrl-C, because a command may still pass the signal on through it.
+    /// </summary>
+    public static Process StartTunnel(params IEnumerable<string> arguments) => OperatingSystem.IsWindows()
+        ? Start(arguments)
+        : Launch("/bin/sh", ["-c", "trap '' INT QUIT; exec ssh \"$@\"", "ssh", .. s_options, .. arguments]);
+
+    private static Process Launch(string program, List<string> arguments)
     {
         try
         {
-            return Process.Start(new ProcessStartInfo("ssh", [.. s_options, .. arguments])
+            return Process.Start(new ProcessStartInfo(program, arguments)
             {
                 RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
             })!;

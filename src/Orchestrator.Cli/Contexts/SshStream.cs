@@ -14,7 +14,7 @@ internal sealed class SshStream : Stream
 
     public SshStream(SshAddress address)
     {
-        _ssh = SshProgram.Start("-W", address.Target, "--", address.Destination);
+        _ssh = SshProgram.StartTunnel("-W", address.Target, "--", address.Destination);
         (_input, _output) = (_ssh.StandardInput.BaseStream, _ssh.StandardOutput.BaseStream);
         _errors = ReadErrorsAsync(_ssh.StandardError);
     }

@@ -24,7 +24,7 @@ internal static class DashboardCommand
             if (parse.GetValue(url) is null && SshAddress.Parse(used) is { } server)
                 await ForwardAsync(session, SshAddress.Of(server.Destination, status.Listener.Port), status, stop);
             else
-                await OpenAsync(session, parse.GetValue(url) ?? own, stop);
+                await OpenAsync(session, parse.GetValue(url) ?? WithWarning(session, status, own), stop);
             return ExitCode.Done;
         });
     }
@@ -41,6 +41,14 @@ internal static class DashboardCommand
         var names = status.Listener.Hosts.Where(host => !host.StartsWith('*')).ToList();
         var name = names.Find(host => host == outside) ?? names.FirstOrDefault() ?? outside;
         return name is null ? listening.Url : new UriBuilder(listening.Url) { Host = name }.Uri.AbsoluteUri;
+    }
+
+    private static string WithWarning(Session session, WebStatus status, string address)
+    {
+        var host = new Uri(address).IdnHost;
+        if (status.Listener is { Hosts.Count: 0, Certificate: "" } && status.Servers.All(s => s.Url != address))
+            session.Warn([$"the dashboard's certificate lacks {host}; `orc api enable --host {host}` adds it"]);
+        return address;
     }
 
     private static async Task OpenAsync(Session session, string address, CancellationToken stop)

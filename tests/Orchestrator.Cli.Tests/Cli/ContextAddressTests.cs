@@ -30,6 +30,7 @@ public sealed class ContextAddressTests
 
     [Theory]
     [InlineData("10.0.0.1:4600", "https://10.0.0.1:4603/")]
+    [InlineData("127.0.0.1:4600 via root@alias", "https://10.0.0.1:4603/")]
     [InlineData("127.0.0.1:4600", "https://10.0.0.1:4603/")]
     [InlineData("203.0.113.5:4600", "https://203.0.113.5:4603/")]
     [InlineData("203.0.113.5:4600", "https://orc.example.org:4603/", "orc.example.org")]
