@@ -30,6 +30,8 @@ public sealed record ExecOptions(IReadOnlyList<string> Command)
 /// <summary>A command that runs in a container. All processes that it started end with it.</summary>
 public sealed class ExecSession : IAsyncDisposable
 {
+    private static readonly TimeSpan s_reaping = TimeSpan.FromSeconds(5);
+
     private readonly Process _process;
     private readonly string? _fifo;
     private readonly FileStream? _sizes;
@@ -122,7 +124,13 @@ public sealed class ExecSession : IAsyncDisposable
     public Task KillRemainingAsync() => _group.EndAsync();
 
     /// <summary>Kills the command so that it leaves no zombies. A script may begin its next step meanwhile.</summary>
-    public Task KillWithoutZombiesAsync() => _group.KillFromBelowAsync();
+    public async Task KillWithoutZombiesAsync()
+    {
+        await _group.KillFromBelowAsync();
+        await _group.EndAsync();
+        // The runtime is the command's parent, so it must live until it has reaped the command.
+        await _process.WaitForExitAsync().WaitAsync(s_reaping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Ends the command if it still runs, with all processes that it started.</summary>
     public async ValueTask DisposeAsync()

@@ -9,36 +9,49 @@ namespace Orchestrator.Engine.Containers;
 /// if that process reaps none.</summary>
 internal static class ProcessTree
 {
-    private const int Continue = 18, Stop = 19;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private const int Continue = 18, Stop = 19, KillsMost = 500;
 
-    /// <summary>Kills the processes of a cgroup. The caller must kill those that are left after the time
-    /// limit.</summary>
+    // The time counts from the last kill, because the processes of a busy or throttled container advance slowly.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Kills the processes of a cgroup. The caller must kill those that are left, because they hang or start
+    /// new ones without end.</summary>
     public static void KillFromBelow(Cgroup group)
     {
-        var clock = Stopwatch.StartNew();
-        for (var round = 0; clock.Elapsed < s_patience && group.Processes() is { Count: > 0 } all; round++)
+        var (clock, killed) = (Stopwatch.StartNew(), new HashSet<int>());
+        for (var round = 0; clock.Elapsed < s_patience && killed.Count < KillsMost; round++)
         {
+            if (group.Processes() is not { Count: > 0 } all)
+                return;
             foreach (var pid in all)
                 Cgroup.Send(pid, Stop);
             foreach (var pid in all.Where(pid => StateOf(pid) == 'T'))
-                Advance(pid, round);
-            Thread.Yield();
+                if (Advance(pid, round) && killed.Add(pid))
+                    clock.Restart();
+            Thread.Sleep(1);
         }
     }
 
-    private static void Advance(int pid, int round)
+    /// <returns>True if the process has no children, and is killed.</returns>
+    private static bool Advance(int pid, int round)
     {
         var children = ChildrenOf(pid);
         if (children.Count == 0)
             Cgroup.Send(pid, Signals.Kill);
         else if (children.Exists(child => StateOf(child) == 'Z'))
-        {
-            // The parent must reap its child, but a loop would start the next one. So it runs for varying moments.
-            Cgroup.Send(pid, Continue);
-            Thread.SpinWait(1 << (round % 14));
-            Cgroup.Send(pid, Stop);
-        }
+            LetReap(pid, round);
+        return children.Count == 0;
+    }
+
+    // A loop starts its next child right after the reaping, so the parent mostly runs for varying moments. On a busy
+    // machine it gets no processor in these, so it sometimes runs until the next round.
+    private static void LetReap(int pid, int round)
+    {
+        Cgroup.Send(pid, Continue);
+        if (round % 5 == 0)
+            return;
+        Thread.SpinWait(1 << (round % 14));
+        Cgroup.Send(pid, Stop);
     }
 
     private static char StateOf(int pid) =>

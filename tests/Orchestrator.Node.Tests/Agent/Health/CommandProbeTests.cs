@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Local.Health;
 using Orchestrator.Tests.Engine.Containers;
 using Xunit;
@@ -11,7 +12,13 @@ public sealed class CommandProbeTests
     [InlineData("sleep 999 || exit 1")]
     [InlineData("(sleep 999 | cat; true) | cat; exit 1")]
     [InlineData("sleep 999; sleep 999; sleep 999; exit 1")]
-    public async Task A_check_that_times_out_leaves_no_zombie(string script)
+    public Task A_check_that_times_out_leaves_no_zombie(string script) => TimeOutAsync(script, new ContainerLimits());
+
+    [Fact]
+    public Task A_check_that_gets_little_processor_time_leaves_no_zombie() => TimeOutAsync(
+        string.Concat(Enumerable.Repeat("sleep 999; ", 100)) + "exit 1", new ContainerLimits(NanoCpus: 10_000_000));
+
+    private static async Task TimeOutAsync(string script, ContainerLimits limits)
     {
         await using var lab = await EngineLab.OpenAsync();
         var container = await lab.StartAsync(lab.Shell("exec sleep 1000"));
@@ -20,6 +27,7 @@ public sealed class CommandProbeTests
         using var limit = new CancellationTokenSource();
         var asking = probe.AskAsync(limit.Token);
         await Wait.UntilAsync(() => Count(processes) >= 3);
+        await lab.Engine.UpdateAsync(container, new ContainerLimits(), limits);
 
         await limit.CancelAsync();
 
