@@ -77,8 +77,11 @@ dashboard_suite() {
   count "$passed" 0
 }
 
-# Prints the failed tests in a suite's log, with their reasons.
-reasons() { awk '/^    [^ ].*\[FAIL\]$/ { left = 8 } /^ ? ? ? ?[^ ]/ && !/\[FAIL\]$/ { left = 0 } left-- > 0' "$1"; }
+# Prints the failed tests in a suite's log, with their reasons. A property test has the cause in its inner stack trace.
+reasons() {
+  awk '/^    [^ ].*\[FAIL\]$/ { left = 8; failed = 1 } /^ ? ? ? ?[^ ]/ && !/\[FAIL\]$/ { left = failed = 0 }
+    failed && /--- Inner Stack Trace/ { left = 8 } left-- > 0' "$1"
+}
 
 tally() { # LOG
   local total errors failed skipped explicit
