@@ -17,7 +17,10 @@ public static partial class SendFormats
     {
         if (!peerReadsHoles)
             return SendFormat.Plain;
-        return ReadsHoles && Environment.OSVersion.Version >= s_kernel ? SendFormat.Second : SendFormat.Filtered;
+        // btrfs-progs reads this file to learn the kernel's formats, and a machine that is a container may lack it.
+        var isKnown = File.Exists("/sys/fs/btrfs/features/send_stream_version");
+        return ReadsHoles && isKnown && Environment.OSVersion.Version >= s_kernel
+            ? SendFormat.Second : SendFormat.Filtered;
     }
 
     internal static bool IsRecent(string version) =>
