@@ -3,32 +3,18 @@ using System.Net;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>The other end of a WireGuard tunnel.</summary>
-/// <param name="Key">The peer's public key in base64, as <c>wg</c> prints it.</param>
-/// <param name="Endpoint">The address to which encrypted packets for the peer are sent.</param>
-/// <param name="Inside">The peer's address in the tunnel. WireGuard drops its packets from any other address.</param>
-public sealed record WireGuardPeer(string Key, IPEndPoint Endpoint, IPAddress Inside)
-{
-    private const int KeyLength = 32;
-
-    public static bool IsKey(string text) => Convert.TryFromBase64String(text, new byte[KeyLength + 1], out var length) && length == KeyLength;
-}
-
-/// <summary>A WireGuard device. <c>Key</c> is its public key in base64, or null if it has no key yet.</summary>
-public sealed record WireGuardDevice(string? Key, IReadOnlyList<WireGuardPeer> Peers);
-
 /// <summary>
 /// Reads and changes the WireGuard devices of one network namespace (include/uapi/linux/wireguard.h). A device must
 /// exist before this class is used, because the kernel loads the WireGuard module with the first device.
 /// </summary>
-public sealed class WireGuardSocket : IDisposable
+public sealed class WireGuardSocket : IWireGuard
 {
     private const int GenericNetlink = 16;
     private const ushort Control = 16;
     private const byte GetFamily = 3, GetDevice = 0, SetDevice = 1, Version = 1;
     private const ushort FamilyId = 1, FamilyName = 2;
     private const ushort DeviceName = 2, DevicePrivateKey = 3, DevicePublicKey = 4, DevicePort = 6, DevicePeers = 8;
-    private const ushort PeerKey = 1, PeerFlags = 3, PeerEndpoint = 4, PeerAllowed = 9;
+    private const ushort PeerKey = 1, PeerFlags = 3, PeerEndpoint = 4, PeerKeepalive = 5, PeerAllowed = 9;
     private const ushort AllowedFamily = 1, AllowedAddress = 2, AllowedLength = 3;
     private const uint RemovePeer = 1, ReplaceAllowed = 2;
     private const ushort Inet = 2;
@@ -49,25 +35,16 @@ public sealed class WireGuardSocket : IDisposable
         var parts = _socket.Dump(
             new NetlinkMessage(_family, NetlinkFlags.Request | NetlinkFlags.Dump, [GetDevice, Version, 0, 0]).Text(DeviceName, device), $"read {device}", p => p);
         var key = parts.Select(p => NetlinkAttributes.Find(p.AsSpan(4), DevicePublicKey).ToArray()).FirstOrDefault(k => k.Length > 0);
-        return new(key is null ? null : Convert.ToBase64String(key), [.. parts.SelectMany(p => ParsePeers(p))]);
+        var peers = parts.SelectMany(ParsePeers).GroupBy(peer => peer.Key).Select(Join);
+        return new WireGuardDevice(key is null ? null : Convert.ToBase64String(key), [.. peers]);
     }
 
-    /// <summary>
-    /// Sets the private key of a device, 32 random bytes. The device listens on the UDP port <paramref name="port"/>
-    /// while it is up.
-    /// </summary>
     public void SetKey(string device, byte[] privateKey, ushort port) =>
         _socket.Request(Change(device).Bytes(DevicePrivateKey, privateKey).Bytes(DevicePort, BitConverter.GetBytes(port)), $"give {device} a key");
 
-    /// <summary>Adds a peer or changes its settings. An existing encrypted session continues.</summary>
     public void Put(string device, WireGuardPeer peer) => _socket.Request(
-        Change(device).Nest(DevicePeers, peers => peers.Nest(0, one => one
-            .Bytes(PeerKey, Convert.FromBase64String(peer.Key))
-            .Number(PeerFlags, ReplaceAllowed)
-            .Bytes(PeerEndpoint, ToSocketAddress(peer.Endpoint))
-            .Nest(PeerAllowed, all => all.Nest(0, allowed => allowed
-                .Bytes(AllowedFamily, BitConverter.GetBytes(Inet)).Address(AllowedAddress, peer.Inside).Number(AllowedLength, (byte)32))))),
-        $"put peer {peer.Endpoint} of {device}");
+        Change(device).Nest(DevicePeers, peers => peers.Nest(0, one => Write(one, peer))),
+        $"put peer {peer.Key} of {device}");
 
     public void Remove(string device, WireGuardPeer peer) => _socket.Request(
         Change(device).Nest(DevicePeers, peers => peers.Nest(0, one => one.Bytes(PeerKey, Convert.FromBase64String(peer.Key)).Number(PeerFlags, RemovePeer))),
@@ -94,14 +71,42 @@ public sealed class WireGuardSocket : IDisposable
         foreach (var peer in new NetlinkAttributes(NetlinkAttributes.Find(payload.AsSpan(4), DevicePeers)))
         {
             var endpoint = NetlinkAttributes.Find(peer.Value, PeerEndpoint);
-            var allowed = NetlinkAttributes.Find(peer.Value, PeerAllowed);
-            var first = NetlinkAttributes.Find(allowed, 0);
-            var inside = NetlinkAttributes.Find(first, AllowedAddress);
-            found.Add(new(
-                Convert.ToBase64String(NetlinkAttributes.Find(peer.Value, PeerKey)),
-                endpoint.Length >= 8 ? new(new IPAddress(endpoint[4..8]), BinaryPrimitives.ReadUInt16BigEndian(endpoint[2..])) : new(IPAddress.Any, 0),
-                inside.Length == 4 ? new IPAddress(inside) : IPAddress.Any));
+            var keepalive = NetlinkAttributes.Find(peer.Value, PeerKeepalive);
+            found.Add(new WireGuardPeer(
+                Convert.ToBase64String(NetlinkAttributes.Find(peer.Value, PeerKey)), ToEndpoint(endpoint),
+                ParseAllowed(NetlinkAttributes.Find(peer.Value, PeerAllowed)),
+                keepalive.IsEmpty ? 0 : BitConverter.ToUInt16(keepalive)));
         }
         return found;
+    }
+
+    private static IPEndPoint? ToEndpoint(ReadOnlySpan<byte> address) =>
+        address.Length >= 8 && BitConverter.ToUInt16(address) == Inet
+            ? new IPEndPoint(new IPAddress(address[4..8]), BinaryPrimitives.ReadUInt16BigEndian(address[2..])) : null;
+
+    private static List<IPAddress> ParseAllowed(ReadOnlySpan<byte> list)
+    {
+        var found = new List<IPAddress>();
+        foreach (var allowed in new NetlinkAttributes(list))
+            found.Add(new IPAddress(NetlinkAttributes.Find(allowed.Value, AllowedAddress)));
+        return found;
+    }
+
+    // The kernel continues a peer with many addresses in the next part of its answer.
+    private static WireGuardPeer Join(IEnumerable<WireGuardPeer> parts) =>
+        parts.First() with { Inside = [.. parts.SelectMany(part => part.Inside)] };
+
+    private static void Write(NetlinkMessage message, WireGuardPeer peer)
+    {
+        message.Bytes(PeerKey, Convert.FromBase64String(peer.Key)).Number(PeerFlags, ReplaceAllowed)
+            .Bytes(PeerKeepalive, BitConverter.GetBytes((ushort)peer.KeepaliveSeconds));
+        if (peer.Endpoint is { } endpoint)
+            message.Bytes(PeerEndpoint, ToSocketAddress(endpoint));
+        message.Nest(PeerAllowed, all =>
+        {
+            foreach (var address in peer.Inside)
+                all.Nest(0, allowed => allowed.Bytes(AllowedFamily, BitConverter.GetBytes(Inet))
+                    .Address(AllowedAddress, address).Number(AllowedLength, (byte)32));
+        });
     }
 }
