@@ -29,6 +29,9 @@ public sealed record AgentOptions
     /// <summary>The UDP port on which this node receives the containers' traffic from other nodes.</summary>
     public ushort DataPort { get; init; } = OverlayDevices.VxlanPort;
 
+    /// <summary>True if no other node can connect to this one, as behind a router at home.</summary>
+    public bool IsOutboundOnly { get; init; }
+
     public required string Hostname { get; init; }
 
     /// <summary>The servers to join. A restarted agent finds them in its data directory.</summary>

@@ -30,6 +30,8 @@ internal static class Machine
             TakesChanges = true,
             PullsAhead = true,
             RelaysCalls = true,
+            KnowsWireguard = true,
+            OutboundOnly = options.IsOutboundOnly,
             OwnAddresses = { NodeAddress.All().Select(a => a.ToString()).Order(StringComparer.Ordinal) },
             NanoCpus = nanoCpus - reservedNanoCpus,
             MemoryBytes = memory - reservedMemory,

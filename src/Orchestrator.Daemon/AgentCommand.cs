@@ -42,6 +42,10 @@ internal sealed class AgentCommand
         DefaultValueFactory = _ => OverlayDevices.VxlanPort,
         CustomParser = ParseDataPort,
     };
+    private readonly Option<bool> _outboundOnly = new Option<bool>("--outbound-only")
+    {
+        Description = "no other node can connect to this one, as behind a router at home; needs wireguard=on",
+    };
     private readonly Option<ushort> _imagePort = new("--image-port")
     {
         Description = "TCP port at which other nodes copy images from this one; 0 turns this off",
@@ -126,6 +130,7 @@ internal sealed class AgentCommand
             command.Add(option);
         foreach (var option in new Option[] { agent._cpus, agent._memory, agent._reserveCpus, agent._reserveMemory, agent._resources, agent._metrics, agent._http })
             command.Add(option);
+        command.Add(agent._outboundOnly);
         command.Add(agent._logDays);
         command.Add(agent._logBytes);
         command.Add(agent._poolBytes);
@@ -170,6 +175,7 @@ internal sealed class AgentCommand
         Address = parsed.GetValue(_advertise),
         DataAddress = parsed.GetValue(_dataAddress),
         DataPort = parsed.GetValue(_dataPort),
+        IsOutboundOnly = parsed.GetValue(_outboundOnly),
         ImagePort = parsed.GetValue(_imagePort),
         Hostname = parsed.GetValue(_daemon.Hostname) ?? Environment.MachineName,
         Servers = _daemon.Addresses(parsed),

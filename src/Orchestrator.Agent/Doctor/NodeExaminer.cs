@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
@@ -17,7 +18,7 @@ internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetw
     public async Task<NodeFacts> ExamineAsync(
         NodeExamination examination, Func<string, string> nameOf, CancellationToken cancellationToken)
     {
-        var heard = new PeerProbes(examination, nodeId, options.DataPort).RunAsync(cancellationToken);
+        var heard = HearAsync(examination, cancellationToken);
         var tried = Task.WhenAll(examination.ServerAddresses.Select(a => TcpTrial.TryAsync(a, s_patience, cancellationToken)));
         var nameless = new ContainerNames(options.DataDirectory, networks, nameOf).FindNamelessAsync(cancellationToken);
         var machine = new MachineExamination(options.DataDirectory, networks.Networks.Count > 0).GatherAsync(cancellationToken);
@@ -25,5 +26,16 @@ internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetw
         facts.Disks.AddRange(disks.Disks.Where(d => FullDisks.Problem(d) is not null && facts.Disks.All(known => known.Path != d.Path)));
         facts.Nameless.AddRange(await nameless);
         return new NodeFacts { Machine = facts, Heard = { await heard }, Tried = { await tried } };
+    }
+
+    // A packet from the tunnel does not show whether its sender is behind NAT, but the outer address does.
+    private async Task<IEnumerable<HeardPeer>> HearAsync(NodeExamination examination, CancellationToken stop)
+    {
+        var heard = await new PeerProbes(examination, nodeId, options.DataPort).RunAsync(stop);
+        var inTunnel = heard.Where(peer => NodeNumber.IsTunnelAddress(IPAddress.Parse(peer.FromAddress))).ToList();
+        var senders = inTunnel.Count == 0 ? [] : await networks.FindTunnelSendersAsync(stop);
+        foreach (var peer in inTunnel)
+            peer.FromAddress = senders.GetValueOrDefault(IPAddress.Parse(peer.FromAddress))?.ToString() ?? "";
+        return heard;
     }
 }

@@ -96,6 +96,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         {
             GuestsChanged = reports.Nudge, DataPort = options.DataPort, Servers = () => _surroundings.Servers,
             Mtu = NodeAddress.MtuOf(options.DataAddress ?? options.Address!, membership.Servers),
+            FullTunnel = new FullTunnel(options.ImagePort, options.IsOutboundOnly, Relay: 0),
         };
         var lease = new NodeLease(options.Time.NowMs, engine.Renew) { RenewOne = engine.Renew };
         await using var docker = new DockerFront(options, membership, dispatcher, logger);
@@ -241,7 +242,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Standby = _standby,
             Data = data,
             Process = new AgentProcess(membership.Directory),
-            Surroundings = _surroundings,
+            Surroundings = _surroundings, Relays = new RelayWatch(dataPlane, options.Time, logger),
             Authority = new(
                 membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
         };
@@ -254,7 +255,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             session.RunAsync(cancellationToken),
             new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
-            Mending.RunAsync(dataPlane, logger, cancellationToken),
+            Mending.RunAsync(dataPlane, logger, cancellationToken), node.Relays.RunAsync(cancellationToken),
             disks.RunAsync(cancellationToken), data.RunAsync(cancellationToken),
             _standby.RunAsync(
                 Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),

@@ -19,6 +19,9 @@ internal sealed class AssignedNetworks
 
     public IReadOnlyList<Peer> Peers { get; private set; } = [];
 
+    /// <summary>True if all traffic between nodes goes through WireGuard.</summary>
+    public bool AllInTunnel { get; private set; }
+
     /// <summary>The addresses and ports on which the cluster's servers listen. Containers must not reach
     /// them.</summary>
     public IReadOnlyList<string> ServerPorts { get; private set; } = [];
@@ -52,7 +55,8 @@ internal sealed class AssignedNetworks
     /// services and replicas do not need this.
     /// </summary>
     public static bool ChangesPlan(Assignments assignments) =>
-        assignments.Whole || assignments.ServerPortsSet || ChangesNetworks(assignments) || ChangesPeers(assignments);
+        assignments.Whole || assignments.ServerPortsSet || assignments.HasWireguard || ChangesNetworks(assignments)
+        || ChangesPeers(assignments);
 
     public void Merge(Assignments assignments)
     {
@@ -65,6 +69,8 @@ internal sealed class AssignedNetworks
         if (ChangesPeers(assignments))
             Peers = assignments.Whole || assignments.PeersSet ? [.. assignments.Peers]
                 : With(Peers, assignments.PutPeers, assignments.RemovePeers, p => p.NodeId);
+        if (assignments.Whole || assignments.HasWireguard)
+            AllInTunnel = assignments.Wireguard;
         if (assignments.Whole || assignments.ServerPortsSet)
             (ServerPorts, ClusterPorts) = ([.. assignments.ServerPorts], ClusterPorts.Of([.. assignments.ServerPorts]));
         lock (_lock)
@@ -138,6 +144,7 @@ internal sealed class AssignedNetworks
     public Assignments ToWhole() => new()
     {
         Whole = true,
+        Wireguard = AllInTunnel,
         Networks = { Networks },
         Peers = { Peers },
         ServerPorts = { ServerPorts },

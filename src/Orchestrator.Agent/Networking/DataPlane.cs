@@ -63,6 +63,13 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     /// <summary>The MTU of the interface through which the containers' traffic leaves, or 0 if it is unknown.</summary>
     public int Mtu { get; init; }
 
+    /// <summary>This node's part if the cluster sends all traffic through WireGuard.</summary>
+    public FullTunnel FullTunnel { get; init; } = new FullTunnel(ImagePort: 0, IsOutboundOnly: false, Relay: 0);
+
+    /// <inheritdoc cref="RelayChoice.CandidatesAmong"/>
+    public IReadOnlyList<int>? RelayCandidates =>
+        _assigned.AllInTunnel ? RelayChoice.CandidatesAmong(_assigned.Peers) : null;
+
     /// <summary>Returns the addresses of the servers.</summary>
     public Func<IReadOnlyList<IPAddress>> Servers { get; init; } = () => [];
 
@@ -135,6 +142,19 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     {
         await Networks.MendAsync(cancellationToken);
         await Publisher.PublishAsync(whole: false, [], []);
+    }
+
+    public async Task UseRelayAsync(int relay, CancellationToken cancellationToken)
+    {
+        await _planning.WaitAsync(cancellationToken);
+        try
+        {
+            await Networks.EnsureAsync(Plan(relay), cancellationToken);
+        }
+        finally
+        {
+            _planning.Release();
+        }
     }
 
     public async Task ChangeBridgesAsync(Action change)
@@ -265,11 +285,11 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     private IReadOnlySet<(string NetworkId, string Address)> ChosenVirtualIps(IEnumerable<string> services) =>
         NetworkPlanner.ChosenVirtualIps(_assigned, services.Select(_assigned.Find).OfType<ServiceEndpoint>());
 
-    private NetworkPlan Plan()
+    private NetworkPlan Plan(int? relay = null)
     {
         var node = new PlannedNode(NodeNumber, _underlay, DataPort, Networks.TunnelKey is not null, Ipv6.IsHere)
         {
-            Mtu = Mtu,
+            Mtu = Mtu, FullTunnel = FullTunnel with { Relay = relay ?? Networks.Relay },
         };
         var shared = WithoutHarmful(NetworkPlanner.NetworksOf(_assigned, node));
         ClusterNetwork[] all = [.. shared, .. BridgesBeside(shared)];

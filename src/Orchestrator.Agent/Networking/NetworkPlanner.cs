@@ -22,6 +22,7 @@ internal static class NetworkPlanner
         return
         [
             .. assigned.Networks.Select(n => ToPlan(n, node.HasIpv6) with { ChosenVirtualIps = [.. chosen[n.Id]] })
+                .Select(n => assigned.AllInTunnel ? n with { Encrypted = true } : n)
                 .Where(n => Addressing.PartOf(n, node.Number) is not null && (!n.Encrypted || node.HasTunnel)),
         ];
     }
@@ -48,6 +49,7 @@ internal static class NetworkPlanner
         {
             DataPort = node.DataPort,
             Mtu = node.Mtu,
+            FullTunnel = assigned.AllInTunnel ? node.FullTunnel : null,
             Closed =
             [
                 .. assigned.ServerPorts.Select(p => ServerAddress.Parse(p)).OfType<IPEndPoint>()
@@ -101,6 +103,7 @@ internal static class NetworkPlanner
         ParseAddress(peer.Address) is not { } address ? null : new NetworkPeer(address, peer.Number, peer.Mtu)
         {
             DataPort = (ushort)peer.DataPort,
+            IsOutboundOnly = peer.OutboundOnly,
             OwnAddresses =
             [
                 .. peer.OwnAddresses.Select(a => IPAddress.TryParse(a, out var own) ? own : null).OfType<IPAddress>(),

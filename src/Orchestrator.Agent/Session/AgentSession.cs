@@ -122,6 +122,8 @@ internal sealed class AgentSession(
         _isMeasuring = acknowledged.Measure;
         if (node.FollowAuthority(acknowledged.AuthorityStep) != (register.Description?.AuthorityStep ?? 0))
             throw new IOException("this node has followed the rotation of the CA, and connects again");
+        if (node.TunnelKey != (register.Description?.WireguardKey ?? ""))
+            throw new IOException("this node has a new WireGuard key, and connects again");
     }
 
     private void Answer(Ping ping)

@@ -9,6 +9,9 @@ internal interface ISessionNode
     /// <summary>Messages about problems of the node.</summary>
     IEnumerable<string> Troubles { get; }
 
+    /// <summary>The node's present WireGuard key, or an empty text.</summary>
+    string TunnelKey { get; }
+
     /// <summary>Creates the first message of a session, without the replicas.</summary>
     Register Introduce();
 

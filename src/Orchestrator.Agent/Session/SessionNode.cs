@@ -37,9 +37,13 @@ internal sealed class SessionNode(
 
     public required AuthorityFollower Authority { get; init; }
 
+    public required RelayWatch Relays { get; init; }
+
+    public string TunnelKey => dataPlane.Networks.TunnelKey ?? "";
+
     public IEnumerable<string> Troubles =>
     [
-        .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles,
+        .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles, .. Relays.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];
@@ -53,7 +57,7 @@ internal sealed class SessionNode(
             Description = Agent.Machine.Describe(options, membership.Servers),
             Labels = { options.Labels.ToDictionary() },
         };
-        register.Description.WireguardKey = dataPlane.Networks.TunnelKey ?? "";
+        register.Description.WireguardKey = TunnelKey;
         register.Description.AuthorityStep = Authority.Step;
         register.Description.StandbyObstacle =
             options.ImagePort == 0 ? "its agent has --image-port 0" : Engine.Volumes.Pool.FindObstacle() ?? "";

@@ -43,6 +43,8 @@ internal static class ForwardingRules
               chain forward {
                 type filter hook forward priority filter;
                 iifname "{{Addressing.VethPrefix}}*" udp dport {{dataPorts}} drop
+                iifname "{{Tunnel.Device}}" oifname != "{{Tunnel.Device}}" drop
+                oifname "{{Tunnel.Device}}" iifname != "{{Tunnel.Device}}" drop
                 iifname "orc*" ip daddr . tcp dport @closed reject with tcp reset
                 ip daddr @virtual_ips reject with icmp host-unreachable
               }
@@ -170,26 +172,39 @@ internal static class ForwardingRules
         var shared = networks.Where(n => !n.IsLocal).ToArray();
         var alone = string.Concat(
             networks.Where(n => n.IsLocal).Select(n => $"    udp dport {port} @th,96,24 {n.Vni} drop\n"));
-        if (shared.Length == 0)
+        if (shared.Length == 0 && plan.FullTunnel is null)
             return alone.Length == 0 ? "" : $"  chain input {{ type filter hook input priority filter;\n{alone}  }}";
         var others = Ports([.. plan.Peers.Select(p => p.DataPort).DefaultIfEmpty(plan.DataPort)]);
         var strangers = Senders(port, [.. shared.Where(n => !n.Encrypted)], "ip saddr != @peers")
             + Senders(port, [.. shared.Where(n => n.Encrypted)], $"iifname != \"{Tunnel.Device}\"");
         return $$"""
-              chain underlay_in { type filter hook prerouting priority raw; {{Vxlan(port, shared)}} notrack; }
+              chain underlay_in { type filter hook prerouting priority raw;
+                {{Untracked(port, shared)}}
+              }
               chain underlay_out {
                 type filter hook output priority raw;
                 ip daddr {{NodeNumber.TunnelRange}} oifname != "{{Tunnel.Device}}" drop
-                {{Vxlan(others, shared)}} notrack
+                {{Untracked(others, shared)}}
               }
               chain input {
                 type filter hook input priority filter;
             {{strangers}}
+            {{BesideNetworks(plan.FullTunnel)}}
                 iifname "{{Tunnel.Device}}" meta l4proto != udp drop
                 iifname "{{Tunnel.Device}}" udp dport != {{port}} drop
             {{alone}}  }
             """;
     }
+
+    // The tunnel passes the provider's firewall, so other nodes must not reach this machine's programs through it.
+    private static string BesideNetworks(FullTunnel? tunnel) => tunnel is null ? "" : $"""
+            iifname "{Tunnel.Device}" ct state established,related accept
+            iifname "{Tunnel.Device}" icmp type echo-request accept
+            iifname "{Tunnel.Device}" tcp dport {tunnel.ImagePort} accept
+        """;
+
+    private static string Untracked(string ports, ClusterNetwork[] networks) =>
+        networks.Length == 0 ? "" : $"{Vxlan(ports, networks)} notrack";
 
     private static string Senders(string port, ClusterNetwork[] networks, string others) =>
         networks.Length == 0 ? "" : $"    {Vxlan(port, networks)} {others} drop\n";

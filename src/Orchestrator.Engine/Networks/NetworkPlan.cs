@@ -42,6 +42,9 @@ public sealed record NetworkPlan(
     /// <summary>The ports that no container may reach, such as those of the cluster's servers. Null in records of
     /// earlier releases.</summary>
     public IReadOnlyList<ClosedPort>? Closed { get; init; }
+
+    /// <summary>Null unless all traffic between the nodes goes through WireGuard.</summary>
+    public FullTunnel? FullTunnel { get; init; }
 }
 
 /// <summary>A TCP port that containers must not reach at this address. The port is also closed on all addresses of this
@@ -136,6 +139,9 @@ public sealed record NetworkPeer(IPAddress Address, [property: JsonPropertyName(
 
     /// <summary>The node's public WireGuard key. Null means that the node cannot use encrypted networks.</summary>
     public string? TunnelKey { get; init; }
+
+    /// <summary>True if the node cannot be reached at <see cref="Address"/>, so it must open the tunnel.</summary>
+    public bool IsOutboundOnly { get; init; }
 }
 
 /// <summary>A network as it is set up on this machine.</summary>

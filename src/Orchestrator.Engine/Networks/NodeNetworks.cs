@@ -32,9 +32,12 @@ public sealed class NodeNetworks : IDisposable
         OutwardAddresses = Outward(_records);
     }
 
-    /// <summary>This node's public WireGuard key, set by <see cref="PrepareTunnelAsync"/>. Null means that the kernel
+    /// <summary>This node's public WireGuard key, set by <see cref="PrepareTunnelAsync"/>. Null means that the machine
     /// has no WireGuard, so the node cannot use encrypted networks.</summary>
     public string? TunnelKey { get; private set; }
+
+    /// <summary>The relay of the last plan, also if an earlier process has applied that plan, or 0.</summary>
+    public int Relay => _records.Plan?.FullTunnel?.Relay ?? 0;
 
     /// <summary>The networks that exist on this machine, as the last <see cref="EnsureAsync"/> of this process or an
     /// earlier one has set them up. The list object changes only when its content changes, so callers can compare
@@ -60,6 +63,10 @@ public sealed class NodeNetworks : IDisposable
     /// <summary>Creates this node's WireGuard key for encrypted networks, unless it exists already.</summary>
     public async Task PrepareTunnelAsync(CancellationToken cancellationToken = default) => TunnelKey = await OnHost(Tunnel.EnsureKey, cancellationToken);
 
+    /// <inheritdoc cref="Tunnel.Senders"/>
+    public Task<Dictionary<IPAddress, IPAddress>> FindTunnelSendersAsync(CancellationToken cancellationToken) =>
+        OnHost(Tunnel.Senders, cancellationToken);
+
     /// <summary>Changes devices, routes and rules so that they match the plan. Networks that are no longer in the plan
     /// are removed.</summary>
     /// <exception cref="ArgumentException">The plan contradicts itself.</exception>
@@ -76,7 +83,13 @@ public sealed class NodeNetworks : IDisposable
 
     /// <summary>Applies the last plan again, to restore devices, routes and rules that other programs have changed.
     /// This is fast if nothing has changed.</summary>
-    public Task MendAsync(CancellationToken cancellationToken = default) => OnHost(route => _records.Plan is { } plan && Ensure(route, plan), cancellationToken);
+    public Task MendAsync(CancellationToken cancellationToken = default) => OnHost(route =>
+    {
+        // A device that is made anew gets a new key. While it is missing, the old key keeps the networks in the plan.
+        if (TunnelKey is not null || route.FindLink(Tunnel.Device) is not null)
+            TunnelKey = Tunnel.EnsureKey(route) ?? TunnelKey;
+        return _records.Plan is { } plan && Ensure(route, plan);
+    }, cancellationToken);
 
     /// <summary>Creates the container's network namespace with an interface for each network, in the given order. If a
     /// crash has interrupted this, a repeated call completes it with the same addresses.</summary>

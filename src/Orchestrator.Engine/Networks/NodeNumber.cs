@@ -51,6 +51,9 @@ public static class NodeNumber
     /// <summary>Returns the node's address in the WireGuard tunnel.</summary>
     public static IPAddress TunnelAddress(int number) => LinkLocal(FirstTunnelByte, number);
 
+    public static bool IsTunnelAddress(IPAddress address) =>
+        address.GetAddressBytes() is [169, 254, >= FirstTunnelByte and <= FirstTunnelByte + (Last >> 8), _];
+
     /// <summary>Returns the node's link-local address. It uses this address in networks where it has no addresses of
     /// the subnet, because it runs no containers there.</summary>
     public static IPAddress LinkAddress(int number) => LinkLocal(FirstLinkByte, number);

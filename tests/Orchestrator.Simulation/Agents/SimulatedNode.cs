@@ -12,6 +12,8 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public IEnumerable<string> Troubles => [];
 
+    public string TunnelKey => "";
+
     public Register Introduce() => new()
     {
         NodeId = agent.NodeId,

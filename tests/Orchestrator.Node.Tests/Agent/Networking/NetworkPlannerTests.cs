@@ -23,6 +23,19 @@ public sealed class NetworkPlannerTests
     }
 
     [Fact]
+    public void With_the_setting_wireguard_no_network_is_plain_also_after_a_restart()
+    {
+        var (told, restarted) = (Assigned(Small("lan", "172.28.0.0/24", 16)), new AssignedNetworks());
+        told.Merge(new Assignments { Wireguard = true });
+        told.Merge(new Assignments { PeersSet = true });
+        restarted.Merge(told.ToWhole());
+
+        Assert.True(Assert.Single(NetworkPlanner.NetworksOf(restarted, s_node with { HasTunnel = true })).Encrypted);
+        Assert.Empty(NetworkPlanner.NetworksOf(restarted, s_node));
+        Assert.NotNull(NetworkPlanner.Plan(restarted, s_node, []).FullTunnel);
+    }
+
+    [Fact]
     public void Only_virtual_ips_outside_their_range_are_kept_from_containers()
     {
         var assigned = Assigned(Small("lan", "172.28.0.0/24", 16));
