@@ -14,7 +14,7 @@ internal static class ClusterSettings
         "rebalance=on, rebalance=off", "rebalance-after=DURATION such as 10m", "acme-directory=URL",
         "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "acme-dns=PROVIDER:FILE",
         "registry-copies=1 to 7", "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
-        "traefik-labels=warn|routes|ignore",
+        "traefik-labels=warn|routes|ignore", "wireguard=on|off",
     ];
 
     private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";
@@ -29,7 +29,8 @@ internal static class ClusterSettings
                 + "how many nodes have each image of the cluster's registry; "
                 + "whether nodes get the logins for all registries; "
                 + "where new networks get their subnets; "
-                + "whether Traefik's labels make HTTP routes",
+                + "whether Traefik's labels make HTTP routes; "
+                + "whether all traffic between workers goes through WireGuard",
         };
         settings.Validators.Add(result =>
         {
@@ -58,6 +59,7 @@ internal static class ClusterSettings
         + (settings.NeededLoginsOnly ? " node-logins=needed" : "")
         + (settings.SubnetPool.Length > 0 ? $" subnet-pool={settings.SubnetPool}" : "")
         + (settings.TraefikLabels.Length > 0 ? $" traefik-labels={settings.TraefikLabels}" : "")
+        + (settings.Wireguard ? " wireguard=on" : "")
         + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
 
     private static string? FormOf(string setting) =>
@@ -71,6 +73,9 @@ internal static class ClusterSettings
         {
             case ["rebalance", "on" or "off"]:
                 update.Rebalance = setting.EndsWith("on", StringComparison.Ordinal);
+                return true;
+            case ["wireguard", "on" or "off"]:
+                update.Wireguard = setting.EndsWith("on", StringComparison.Ordinal);
                 return true;
             case ["rebalance-after", var after] when Duration.TryParse(after, out var milliseconds):
                 update.RebalanceAfterMs = milliseconds;

@@ -129,7 +129,8 @@ internal static class NodeCommands
         {
             var description = node.Description ?? new NodeDescription();
             table.Add(
-                Text.ShortId(node.Id), node.Hostname, Status(node), Available(node), description.Address,
+                Text.ShortId(node.Id), node.Hostname, Status(node), Available(node),
+                description.OutboundOnly ? $"{description.Address} (outbound only)" : description.Address,
                 (description.NanoCpus / 1e9m).ToString("0.##", CultureInfo.InvariantCulture), Amount.Bytes(description.MemoryBytes), Resources(description), description.Version,
                 Labels(node));
         }

@@ -26,7 +26,7 @@ public sealed class ClusterView
     {
         State = state;
         Networks = [.. state.Networks.Values];
-        Peers = [.. state.Nodes.Values.Select(PeerOf)];
+        Peers = [.. state.Nodes.Values.Select(node => PeerOf(state, node))];
         ServerPorts = ServerPortsOf(state);
         Removed = RemovedOf(state);
         Endpoints = EndpointView.Compute(state).ToDictionary(endpoint => endpoint.ServiceId);
@@ -36,7 +36,8 @@ public sealed class ClusterView
     {
         State = state;
         Networks = ReferenceEquals(state.Networks, before.State.Networks) ? before.Networks : [.. state.Networks.Values];
-        Peers = ReferenceEquals(state.Nodes, before.State.Nodes) ? before.Peers : PeersOf(state, before);
+        Peers = ReferenceEquals(state.Nodes, before.State.Nodes) && ReferenceEquals(state.Cluster, before.State.Cluster)
+            ? before.Peers : PeersOf(state, before);
         ServerPorts = ReferenceEquals(state.Cluster, before.State.Cluster) ? before.ServerPorts : Keep(before.ServerPorts, ServerPortsOf(state));
         Removed = ReferenceEquals(state.Services, before.State.Services) ? before.Removed : Keep(before.Removed, RemovedOf(state));
         (Endpoints, var changed) = EndpointsOf(state, before);
@@ -89,7 +90,7 @@ public sealed class ClusterView
     }
 
     /// <summary>Returns the address and settings with which other nodes reach this node's containers.</summary>
-    internal static Peer PeerOf(Node node)
+    internal static Peer PeerOf(ClusterState state, Node node)
     {
         var description = node.Description ?? new NodeDescription();
         return new()
@@ -101,6 +102,8 @@ public sealed class ClusterView
             DataPort = description.DataPort,
             OwnAddresses = { description.OwnAddresses },
             WireguardKey = description.WireguardKey,
+            OutboundOnly = description.OutboundOnly,
+            RelaysLast = state.AllInTunnel() && WorkerPaths.RelaysLast(state.Cluster, node),
             // Other nodes send no more traffic to a lost node. A node that only lost its connection to the servers may
             // still answer, so it does not count as lost.
             Lost = node is { Status: NodeStatus.NodeDown, CutOff: false },
@@ -112,10 +115,11 @@ public sealed class ClusterView
     private static IReadOnlyList<Peer> PeersOf(ClusterState state, ClusterView before)
     {
         var known = before.Peers.ToDictionary(p => p.NodeId, StringComparer.Ordinal);
+        bool IsSame(Node node) => ReferenceEquals(before.State.Nodes.GetValueOrDefault(node.Id), node)
+            && ReferenceEquals(state.Cluster, before.State.Cluster);
         Peer Of(Node node) =>
-            known.TryGetValue(node.Id, out var peer)
-            && (ReferenceEquals(before.State.Nodes.GetValueOrDefault(node.Id), node) || peer.Equals(PeerOf(node)))
-                ? peer : PeerOf(node);
+            known.TryGetValue(node.Id, out var peer) && (IsSame(node) || peer.Equals(PeerOf(state, node)))
+                ? peer : PeerOf(state, node);
         var now = state.Nodes.Values.Select(Of).ToArray();
         return now.SequenceEqual(before.Peers, ReferenceEqualityComparer.Instance) ? before.Peers : now;
     }

@@ -21,6 +21,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private readonly Dictionary<string, ServiceEndpoint> _endpoints = [];
     private readonly HashSet<string> _unclaimed = new(StringComparer.Ordinal);
     private ulong _revision;
+    private bool _allInTunnel;
     private NodeReplicas? _seen;
     private ImmutableDictionary<string, Replica> _held = ImmutableDictionary<string, Replica>.Empty;
     private IReadOnlyList<string> _removed = [];
@@ -37,7 +38,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         _endpoints.Clear();
         _unclaimed.Clear();
         (_seen, _networks, _peers, _serverPorts, _preparing, _revision) = (null, null, null, null, null, 0);
-        _manifests = null;
+        (_manifests, _allInTunnel) = (null, false);
         var whole = Collect(view);
         whole.Whole = true;
         return whole;
@@ -54,7 +55,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         var difference = Collect(view);
         return difference.Put.Count + difference.Remove.Count + difference.PutEndpoints.Count + difference.RemoveEndpoints.Count + difference.ChangeBackends.Count > 0
             || difference.NetworksSet || difference.PeersSet || difference.ServerPortsSet || difference.PullsSet
-            || difference.KeptManifestsSet
+            || difference.KeptManifestsSet || difference.HasWireguard
             || difference.PutNetworks.Count + difference.RemoveNetworks.Count + difference.PutPeers.Count
                 + difference.RemovePeers.Count > 0
             ? difference : null;
@@ -77,6 +78,8 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         CollectNetworks(difference, view.Networks, takesChanges);
         CollectPeers(difference, view.Peers, takesChanges);
         CollectServerPorts(difference, view.ServerPorts);
+        if (_allInTunnel != view.State.AllInTunnel())
+            difference.Wireguard = _allInTunnel = view.State.AllInTunnel();
         CollectEndpoints(difference, view, endpoints ?? [.. view.Endpoints.Keys.Union(_endpoints.Keys)]);
         return difference;
     }

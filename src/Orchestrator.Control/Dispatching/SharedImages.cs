@@ -67,7 +67,8 @@ internal sealed class SharedImages(Func<ClusterState> state, TimeProvider time)
     /// <summary>Returns the address at which a node shares its images, or null if it shares none.</summary>
     public string? AddressOf(string nodeId) =>
         _nodes.GetValueOrDefault(nodeId)?.Port is { } port
-        && state().Nodes.GetValueOrDefault(nodeId)?.Description.Address is { Length: > 0 } address
+        && state() is var now && now.Nodes.GetValueOrDefault(nodeId) is { } node
+        && WorkerPaths.AddressForCopies(now, node) is { Length: > 0 } address
             ? $"{address}:{port.Port}" : null;
 
     /// <summary>

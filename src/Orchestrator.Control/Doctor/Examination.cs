@@ -22,6 +22,8 @@ namespace Orchestrator.Control.Doctor;
 /// </summary>
 internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLook own, Identity identity)
 {
+    private const int EthernetMtu = 1500;
+
     // The time to wait for a machine's answer. Agents need two seconds, because they wait for test packets of each
     // other. A machine that has not answered after this time is reported as a problem.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(8);
@@ -85,11 +87,13 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         {
             from other in state.Nodes.Values
             where other.Id != node.Id && other.Status == NodeStatus.NodeReady
-            let peer = ClusterView.PeerOf(other)
-            select new ExaminedPeer { NodeId = other.Id, Address = peer.Address, Port = peer.DataPort },
+            let peer = ClusterView.PeerOf(state, other)
+            let address = state.AllInTunnel() ? WorkerPaths.TunnelAddress(other) : peer.Address
+            select new ExaminedPeer { NodeId = other.Id, Address = address, Port = peer.DataPort },
         },
         ServerAddresses = { state.Cluster!.Servers.Select(s => s.ApiAddress).Concat(images.AddressesAfter(node.Id)) },
-        WholeBytes = state.Nodes.Values.Select(n => n.Description.DataMtu).Where(m => m > 0).DefaultIfEmpty().Min(),
+        WholeBytes = state.Nodes.Values.Select(n => n.Description.DataMtu).Where(m => m > 0)
+            .DefaultIfEmpty(EthernetMtu).Min() - (state.AllInTunnel() ? WorkerPaths.TunnelOverhead : 0),
     };
 
     private async Task<ExaminedNode> ExamineAsync(
@@ -114,12 +118,14 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         {
             // A machine that does not answer is reported as a problem, so the examination continues without its facts.
         }
-        var peer = ClusterView.PeerOf(node);
+        var (state, peer) = (store.State, ClusterView.PeerOf(store.State, node));
         return new ExaminedNode(node.Id, node.Hostname, peer.Address, facts, clock)
         {
             DataPort = peer.DataPort, ImageAddress = work.Sessions.Images.AddressOf(node.Id) ?? "",
-            OwnAddresses = [.. node.Description.OwnAddresses],
-            IsLockedOut = RotationRules.IsLockedOut(store.State.Cluster!, node),
+            OwnAddresses = [.. node.Description.OwnAddresses], Description = node.Description,
+            IsInTunnel = state.AllInTunnel(),
+            IsRelay = state.AllInTunnel() && WorkerPaths.UsualRelay(state)?.Id == node.Id,
+            IsLockedOut = RotationRules.IsLockedOut(state.Cluster!, node),
         };
     }
 

@@ -148,5 +148,6 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         NeededLoginsOnly = cluster.NeededLoginsOnly,
         SubnetPool = cluster.SubnetPool,
         TraefikLabels = cluster.TraefikLabels,
+        Wireguard = cluster.Wireguard,
     };
 }

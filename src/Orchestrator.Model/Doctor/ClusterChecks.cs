@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using static Orchestrator.Model.Doctor.MachineChecks;
@@ -23,6 +22,14 @@ public sealed record ExaminedNode(string Id, string Hostname, string Address, No
 
     /// <summary>The addresses of the machine's interfaces.</summary>
     public IReadOnlyList<string> OwnAddresses { get; init; } = [];
+
+    public NodeDescription Description { get; init; } = new NodeDescription();
+
+    /// <summary>True if all traffic between workers goes through WireGuard.</summary>
+    public bool IsInTunnel { get; init; }
+
+    /// <summary>True if outbound-only workers reach each other through this node.</summary>
+    public bool IsRelay { get; init; }
 
     /// <summary>True if the node has missed a rotation of the CA.</summary>
     public bool IsLockedOut { get; init; }
@@ -50,7 +57,7 @@ public static class ClusterChecks
     public static IReadOnlyList<Finding> Of(IReadOnlyList<ExaminedNode> nodes, IReadOnlyList<ExaminedServer> servers) =>
     [
         .. Silent(nodes, servers), .. Servers(servers), .. Releases(servers), .. Clocks(nodes, servers),
-        .. nodes.SelectMany(n => Closed(n, nodes)), .. servers.SelectMany(Closed), .. Overlay(nodes),
+        .. nodes.SelectMany(n => Closed(n, nodes)), .. servers.SelectMany(Closed), .. PathChecks.Of(nodes),
         .. nodes.Where(n => n.Facts?.Machine is not null).SelectMany(n => MachineChecks.Of(n.Hostname, n.Facts!.Machine)),
         .. servers.Where(s => s.Facts is not null && nodes.All(n => n.Hostname != s.Member.Hostname)).SelectMany(s => On(s.Member.Hostname, Disks(s.Facts!.Disks))),
     ];
@@ -149,7 +156,8 @@ public static class ClusterChecks
         var unread = (tried?[true] ?? []).Where(t => t.Error.Length > 0);
         return Closed(node.Hostname, tried?[false]).Concat(unread.SelectMany(t => On(node.Hostname, [Finding(
             "images", $"this node cannot copy images from {images[t.Address]} at {t.Address}: {t.Error}",
-            $"allow connections from {node.Hostname} to TCP port {PortOf(t.Address)} there in all firewalls")])));
+            node.IsInTunnel ? "make WireGuard work between both, and allow all input on the interface orc-wg there"
+            : $"allow connections from {node.Hostname} to TCP port {PortOf(t.Address)} there in all firewalls")])));
     }
 
     private static string PortOf(string address) => address[(address.LastIndexOf(':') + 1)..];
@@ -161,49 +169,7 @@ public static class ClusterChecks
             "ports", $"this machine cannot connect to the server at {t.Address}: {t.Error}",
             $"allow connections from {hostname} to TCP port {PortOf(t.Address)} there in all firewalls")]));
 
-    private static IEnumerable<Finding> Overlay(IReadOnlyList<ExaminedNode> nodes)
-    {
-        var examined = nodes.Where(n => n.Facts?.Machine is not null).ToList();
-        return examined.SelectMany(to => On(to.Hostname, Overlay(to, [.. examined.Where(from => from != to)])));
-    }
-
-    private static IEnumerable<Finding> Overlay(ExaminedNode to, IReadOnlyList<ExaminedNode> others)
-    {
-        var vxlan = $"UDP {(to.DataPort == 0 ? ClusterPorts.Vxlan : to.DataPort)}";
-        var heard = to.Facts!.Heard.ToDictionary(h => h.NodeId, StringComparer.Ordinal);
-        var unheard = others.Where(o => !heard.ContainsKey(o.Id)).ToList();
-        if (TranslatedAddress(to, others) is { } seen)
-            yield return Finding(
-                "nat",
-                $"this node is behind NAT: it advertises {to.Address}, but its packets arrive from {seen}, so "
-                + "containers on other nodes cannot reach those here",
-                $"forward {vxlan} from {seen} to this machine and start the agent with --advertise {seen}, or connect "
-                + "the machines by a VPN and advertise that address");
-        else if (unheard.Count > 0)
-            yield return Finding(
-                "vxlan",
-                $"{vxlan} does not arrive from {Names(unheard, others)}, so containers there cannot reach containers "
-                + "on this node",
-                $"allow {vxlan} to {to.Address} in the firewalls of both machines and between them (security groups)");
-        var cut = others.Where(o => heard.GetValueOrDefault(o.Id) is { Whole: false }).ToList();
-        if (cut.Count > 0)
-            yield return Finding(
-                "mtu",
-                $"small packets arrive from {Names(cut, others)}, but large ones "
-                + $"({string.Join(" or ", cut.Select(o => heard[o.Id].WholeBytes).Distinct())} bytes) do not, so large "
-                + "transfers between containers hang",
-                "on all nodes, set the MTU of the interface to one that the network between them supports (ip link set "
-                + "dev NAME mtu N), and restart the agents");
-    }
-
-    private static string? TranslatedAddress(ExaminedNode node, IEnumerable<ExaminedNode> others) =>
-        others.SelectMany(o => o.Facts!.Heard).Where(h => h.NodeId == node.Id).Select(h => h.FromAddress)
-            .FirstOrDefault(seen => seen.Length > 0 && seen != node.Address && !node.OwnAddresses.Contains(seen));
-
-    private static string Names(List<ExaminedNode> some, IReadOnlyCollection<ExaminedNode> all) =>
-        some.Count == all.Count && all.Count > 1 ? "any other node" : string.Join(", ", some.Select(n => n.Hostname));
-
-    private static IEnumerable<Finding> On(string machine, IEnumerable<Finding> findings)
+    internal static IEnumerable<Finding> On(string machine, IEnumerable<Finding> findings)
     {
         foreach (var finding in findings)
         {

@@ -24,7 +24,8 @@ public static class LoneServer
 
     public static bool IsOnServer(ClusterState state, Node node) => state.Cluster?.Servers is [var only]
         && (only.Hostname == node.Hostname
-            || only.ApiAddress.StartsWith($"{node.Description.Address}:", StringComparison.Ordinal));
+            || (!node.Description.OutboundOnly
+                && only.ApiAddress.StartsWith($"{node.Description.Address}:", StringComparison.Ordinal)));
 
     private static bool CanExtend(ClusterState state, Node owner, Node standby) =>
         state.FormatLevel >= FormatLevel.Fourth && LeaseExtensions.IsPossible(owner, standby)

@@ -11,6 +11,12 @@ internal sealed class NetworkPlaces(ClusterState state)
 {
     private const int NamedMost = 3;
 
+    private static readonly Filter s_hasWireGuard =
+        new Filter("lacks WireGuard, which all networks use", c => c.Node.Description.WireguardKey.Length > 0);
+
+    private static readonly Filter s_isReachable =
+        new Filter($"is outbound-only, which needs `{WorkerPaths.TurnOn}`", c => !c.Node.Description.OutboundOnly);
+
     private readonly Dictionary<string, Room> _rooms = new(StringComparer.Ordinal);
 
     public IEnumerable<string> IdsOf(string serviceId, ServiceSpec spec) =>
@@ -41,6 +47,7 @@ internal sealed class NetworkPlaces(ClusterState state)
 
     private IEnumerable<Filter> FiltersOf(string id)
     {
+        yield return state.AllInTunnel() ? s_hasWireGuard : s_isReachable;
         if (state.Networks[id].Encrypted)
         {
             yield return new Filter($"has an agent of an earlier version, which cannot encrypt network {id}", c => c.Node.Description.OwnAddresses.Count > 0);

@@ -22,12 +22,16 @@ public static class RegisterCheck
             return $"the hostname '{ShortText.Of(register.Hostname, 50)}' cannot be used; it must have 1 to "
                 + $"{HostnameMost} characters and no spaces (--hostname of `orcd agent` sets another one)";
         var description = register.Description ?? new();
+        if (state.AllInTunnel() && !description.KnowsWireguard)
+            return "the cluster sends all traffic through WireGuard, which this release cannot; upgrade this machine";
         foreach (var address in MainAddresses(description))
         {
             if (!IsAddress(address))
                 return $"'{ShortText.Of(address, 50)}' is no IP address: --address and --data-address take one, or the name of an interface";
-            if (Others(state, register).FirstOrDefault(n => IsUp(n) && MainAddresses(n.Description).Contains(address)) is { } holder)
-                return $"{address} is the address of node {holder.Hostname} ({holder.Id}), which is up: each node needs its own";
+            var holder = Rivals(state, register).FirstOrDefault(n => MainAddresses(n.Description).Contains(address));
+            if (holder is not null)
+                return $"{address} is the address of node {holder.Hostname} ({holder.Id}), which is up: each node "
+                    + "needs its own, or --outbound-only if it is behind NAT";
         }
         return null;
     }
@@ -89,7 +93,7 @@ public static class RegisterCheck
         // Other nodes use these addresses to recognise requests from this node. So remove an address that is the main
         // address of another node. Other equal addresses stay, because several nodes may have the same address on a
         // bridge.
-        var taken = others.Where(IsUp).SelectMany(n => MainAddresses(n.Description)).ToHashSet(StringComparer.Ordinal);
+        var taken = Rivals(state, register).SelectMany(n => MainAddresses(n.Description)).ToHashSet();
         var own = remarks.First(AddressesMost, next.OwnAddresses, "addresses").Where(IsAddress).ToList();
         foreach (var address in own.Where(taken.Contains))
             remarks.Add($"{address} is another node's address");
@@ -99,7 +103,10 @@ public static class RegisterCheck
 
     private static IEnumerable<Node> Others(ClusterState state, Register register) => state.Nodes.Values.Where(n => n.Id != register.NodeId);
 
-    private static bool IsUp(Node node) => node.Status == NodeStatus.NodeReady;
+    // No node sends packets to the address of an outbound-only one, so that address may repeat.
+    private static IEnumerable<Node> Rivals(ClusterState state, Register register) =>
+        register.Description is { OutboundOnly: true } ? []
+        : Others(state, register).Where(n => n is { Status: NodeStatus.NodeReady, Description.OutboundOnly: false });
 
     private static IEnumerable<string> MainAddresses(NodeDescription? description) =>
         new[] { description?.Address ?? "", description?.DataAddress ?? "" }.Where(a => a.Length > 0 && !a.StartsWith("127.", StringComparison.Ordinal));

@@ -72,6 +72,10 @@ internal static class ServerChanges
         if (next.TraefikLabels.Length > 0 && !RouteFacts.LabelModes.Contains(next.TraefikLabels))
             return Refuse.Invalid(
                 $"cluster: traefik-labels is '{next.TraefikLabels}'; it must be warn, routes or ignore");
+        if (update.HasWireguard && draft.Level >= FormatLevel.Fourth)
+            next.Wireguard = update.Wireguard;
+        if (next.Wireguard != cluster.Wireguard && WireGuardSetting.Obstacle(draft.Nodes, next.Wireguard) is { } why)
+            return Refuse.Conflict($"cluster: wireguard cannot be turned {(next.Wireguard ? "on" : "off")}: {why}");
         if (update.HasRegistryCopies)
             next.RegistryCopies = update.RegistryCopies;
         if (update.HasNeededLoginsOnly)

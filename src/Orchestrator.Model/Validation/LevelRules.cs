@@ -13,7 +13,8 @@ public static class LevelRules
     /// <summary>Returns the reason why the cluster's settings cannot be changed in this way yet, or null if they
     /// can.</summary>
     public static string? Error(UpdateCluster update, int level) =>
-        level < FormatLevel.Third && update.HasSubnetPool ? TooEarly("subnet-pool")
+        level < FormatLevel.Fourth && update.HasWireguard ? TooEarly("wireguard")
+        : level < FormatLevel.Third && update.HasSubnetPool ? TooEarly("subnet-pool")
         : level < FormatLevel.Third && update.HasTraefikLabels ? TooEarly("traefik-labels")
         : level >= FormatLevel.Second ? null
         : update.HasRegistryCopies ? RegistryError
