@@ -29,10 +29,11 @@ need_root() {
 
 remove() {
   if is_live; then systemctl disable --now orcd-agent orcd-server 2>/dev/null || true; fi
+  if is_live; then systemctl disable --now orcd-wireguard 2>/dev/null || true; fi
   for program in $all; do rm -f "$root$prefix/bin/$program"; done
   rm -f "$root$units/orcd-agent.service" "$root$units/orcd-server.service" "$root$presets/80-orchestrator.preset" \
     "$root$lib/sysctl.d/60-orchestrator.conf" "$root$lib/systemd/networkd.conf.d/60-orchestrator.conf" \
-    "$root/etc/needrestart/conf.d/orchestrator.conf"
+    "$root/etc/needrestart/conf.d/orchestrator.conf" "$root$units/orcd-wireguard.service"
   rm -rf "$root$examples"
   rmdir "$root${examples%/*}" 2>/dev/null || true
   if is_live; then systemctl daemon-reload; fi
@@ -50,7 +51,7 @@ add() {
   # A power failure during `orc upgrade` may leave copies of the old programs. While that of orcd exists, no other
   # upgrade can begin.
   for program in orcd orc orc-runtime; do rm -f "$root$prefix/bin/$program.before-upgrade"; done
-  for unit in orcd-server.service orcd-agent.service; do
+  for unit in orcd-server.service orcd-agent.service orcd-wireguard.service; do
     sed "s|/usr/local/bin/|$prefix/bin/|" "$here/systemd/$unit" >"$work/$unit"
     put 644 "$work/$unit" "$units/$unit"
   done

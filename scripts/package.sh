@@ -72,7 +72,7 @@ make_daemon() {
   control orchestrator "orchestrator-cli (= $version), $libraries, libnftables1" \
     "runs containers on many machines, from compose files" \
     "orcd runs the servers and workers of a cluster, and orc-runtime its containers. Neither starts before you ask." \
-    "Recommends: btrfs-progs, ca-certificates, systemd" "Suggests: libmsquic, nftables"
+    "Recommends: btrfs-progs, ca-certificates, systemd" "Suggests: libmsquic, nftables, wireguard-go"
   (cd "$tree" && find etc -type f -printf '/%p\n' | sort) >"$tree/DEBIAN/conffiles"
   for file in postinst prerm postrm; do
     install -m 755 "deploy/debian/orchestrator.$file" "$tree/DEBIAN/$file"

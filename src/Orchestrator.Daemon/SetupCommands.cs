@@ -33,17 +33,22 @@ internal static class SetupCommands
     {
         var (advertise, noWorker, token) = (Advertise(), NoWorker(), new TokenOptions());
         var servers = new Argument<string>("HOST[:PORT]") { Description = "a server of the cluster" };
+        var outboundOnly = new Option<bool>("--outbound-only")
+        {
+            Description = "no other machine can connect to this worker, as behind a router at home",
+        };
         var command = new Command(
             "join",
             "Adds this machine to a cluster, also after each boot. The token comes from the standard input, and one "
             + "for servers makes the machine a server, too.")
         {
-            servers, advertise, noWorker,
+            servers, advertise, noWorker, outboundOnly,
         };
         token.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(async stop =>
         {
             var request = Request(parsed, advertise, noWorker);
+            request.OutboundOnly = parsed.GetValue(outboundOnly);
             request.Servers.Add(parsed.GetRequiredValue(servers).Split(','));
             request.Token = token.Read(parsed) ?? await ReadTokenAsync(stop);
             await SetUpAsync(new(request, Say), request.NoWorker, stop);

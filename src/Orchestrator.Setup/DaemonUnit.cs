@@ -39,8 +39,16 @@ internal sealed class DaemonUnit(string kind)
         if (flags.Find(name) == value)
             return;
         flags.Set(name, value);
-        Directory.CreateDirectory(Path.GetDirectoryName(FlagsPath)!);
-        DurableFile.Write(FlagsPath, Encoding.UTF8.GetBytes(flags.ToString()));
+        Save(flags);
+    }
+
+    public bool HasSwitch(string name) => ReadFlags().HasSwitch(name);
+
+    public void SetSwitch(string name, bool isOn)
+    {
+        var flags = ReadFlags();
+        flags.SetSwitch(name, isOn);
+        Save(flags);
     }
 
     public async Task CheckInstalledAsync()
@@ -84,6 +92,12 @@ internal sealed class DaemonUnit(string kind)
 
     private Task<string> ControlAsync(params string[] arguments) =>
         OtherProgram.RunAsync(s_command, "systemctl", [.. arguments, Name]);
+
+    private void Save(UnitFlags flags)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(FlagsPath)!);
+        DurableFile.Write(FlagsPath, Encoding.UTF8.GetBytes(flags.ToString()));
+    }
 
     private UnitFlags ReadFlags() => new(File.Exists(FlagsPath) ? File.ReadAllText(FlagsPath) : "");
 }

@@ -37,6 +37,8 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
         var token = ReadToken();
         if (request.NoWorker && token?.Role == Role.Agent)
             throw new SetupException("--no-worker needs a join token for servers, but this one is for agents");
+        if (request.OutboundOnly && (token?.Role != Role.Agent || request.Advertise.Length > 0))
+            throw new SetupException("--outbound-only needs a join token for agents, and excludes --advertise");
         if (!Environment.IsPrivilegedProcess)
             throw new SetupException("only root can set up a machine; use sudo");
         await _server.CheckInstalledAsync();
@@ -165,8 +167,7 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
     {
         var (worker, wasWorker) = (new WorkerSetup(_agent, servers), WasWorker);
         await worker.JoinAsync(token, cancellation);
-        if (!wasWorker && request.Advertise.Length > 0)
-            _agent.SetFlag("--advertise", request.Advertise);
+        await worker.SetReachAsync(request.Advertise, request.OutboundOnly);
         var id = await worker.StartAsync(cancellation);
         say(wasWorker ? "this machine is a worker already" : "the agent has joined the cluster, and runs containers");
         return id;

@@ -33,6 +33,16 @@ internal sealed class UnitFlags
             _words.AddRange([flag, value]);
     }
 
+    public bool HasSwitch(string flag) => _words.Contains(flag);
+
+    /// <summary>Adds or removes a flag that has no value.</summary>
+    public void SetSwitch(string flag, bool isOn)
+    {
+        _words.RemoveAll(word => word == flag);
+        if (isOn)
+            _words.Add(flag);
+    }
+
     public override string ToString()
     {
         var line = $"{Start}{_quote}{string.Join(' ', _words)}{_quote}";

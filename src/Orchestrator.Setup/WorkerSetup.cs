@@ -8,6 +8,8 @@ namespace Orchestrator.Setup;
 /// <summary>Makes this machine a worker of a cluster.</summary>
 internal sealed class WorkerSetup(DaemonUnit agent, IReadOnlyList<string> servers)
 {
+    private const string OutboundOnly = "--outbound-only";
+
     /// <summary>Gets a certificate, unless the cluster accepts the one that the machine has.</summary>
     public async Task JoinAsync(JoinToken token, CancellationToken cancellation)
     {
@@ -17,6 +19,18 @@ internal sealed class WorkerSetup(DaemonUnit agent, IReadOnlyList<string> server
         var joined = await Joiner.JoinAsync(servers, token, agent.Hostname, cancellation, former);
         await agent.StopAsync();
         joined.Credentials.Save(agent.IdentityDirectory);
+    }
+
+    /// <summary>Notes how other machines reach this one. An agent that runs otherwise is stopped, and its containers
+    /// go on. Without a wish, its flags stay.</summary>
+    public async Task SetReachAsync(string advertise, bool isOutboundOnly)
+    {
+        var wanted = (Address: advertise.Length > 0 ? advertise : null, isOutboundOnly);
+        if (wanted == (null, false) || wanted == (agent.Flag("--advertise"), agent.HasSwitch(OutboundOnly)))
+            return;
+        await agent.StopAsync();
+        agent.SetFlag("--advertise", wanted.Address);
+        agent.SetSwitch(OutboundOnly, isOutboundOnly);
     }
 
     /// <returns>The id of the node.</returns>

@@ -29,6 +29,32 @@ internal static class FirewallCommands
         };
     }
 
+    /// <summary>Returns the commands for a cluster with wireguard=on. Its ports accept any sender, because the address
+    /// of a worker at home changes. Raft stays open to the other machines only.</summary>
+    public static IEnumerable<string> ForTunnel(
+        string firewall, Node? node, bool isServer, IReadOnlyList<string> peers)
+    {
+        string[] ports =
+        [
+            .. node is { Description.OutboundOnly: false } ? [$"{WireGuard}/udp"] : Array.Empty<string>(),
+            .. isServer ? [$"{Api}/tcp"] : Array.Empty<string>(),
+        ];
+        IEnumerable<string> open = firewall switch
+        {
+            "ufw" =>
+            [
+                .. ports.Select(port => $"ufw allow {port}"), "ufw allow in on orc-wg", "ufw route allow in on orc-wg",
+            ],
+            "firewalld" =>
+            [
+                .. ports.Select(port => $"firewall-cmd --permanent --add-port={port}"),
+                "firewall-cmd --permanent --zone=trusted --add-interface=orc+",
+            ],
+            _ => [.. ports.Select(port => $"{port[^3..]} dport {port[..^4]} accept"), "iifname \"orc-wg\" accept"],
+        };
+        return open.Concat(For(firewall, node: null, isServer, peers));
+    }
+
     private static IEnumerable<string> ForFirewalld(ILookup<string, int> ports, IReadOnlyList<string> peers) =>
     [
         .. from peer in peers

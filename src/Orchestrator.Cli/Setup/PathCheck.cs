@@ -1,23 +1,28 @@
 using System.Net;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Cli.Setup;
 
 /// <summary>Tries the paths between a new machine and the others, and says how to open those that are closed.</summary>
 internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult machine, bool isServer)
 {
-    private static readonly string[] s_subjects = ["vxlan", "nat", "mtu", "images", "ports"];
+    private static readonly string[] s_subjects = ["vxlan", "wireguard", "nat", "mtu", "images", "ports"];
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(2);
 
     /// <returns>True if all paths work.</returns>
     public async Task<bool> RunAsync(CancellationToken cancellation)
     {
         var nodes = (await session.Api.ListNodesAsync(new(), cancellationToken: cancellation)).Nodes;
-        var servers = (await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation)).Servers;
+        var info = await session.Api.GetClusterInfoAsync(new(), cancellationToken: cancellation);
+        var (servers, isInTunnel) = (info.Servers, info.Settings is { Wireguard: true });
         var node = nodes.FirstOrDefault(each => each.Id == machine.NodeId);
         var name = node?.Hostname ?? machine.Hostname;
         var server = servers.FirstOrDefault(each => each.Hostname == name);
+        var isExposed = !isInTunnel && node is not null && CrossesInternet(nodes);
+        if (isExposed)
+            session.Warn([$"traffic between workers uses public addresses unencrypted; run `{WorkerPaths.TurnOn}`"]);
         if (await FindAsync(name, server?.ApiAddress, cancellation) is [])
             return true;
         // The other nodes may not have heard of the new one yet.
@@ -26,13 +31,22 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
             return true;
         foreach (var finding in findings)
             session.Error.WriteLine(Text.OneLine($"{finding.Machine}: {finding.Problem}; {finding.Remedy}"));
-        var peers = nodes.Where(each => each != node && each.Description is not null)
+        if (findings.Exists(finding => finding.Subject == "nat") || findings.TrueForAll(each => each.Subject == "mtu"))
+            return false;
+        var peers = nodes.Where(each => each != node && each.Description is { OutboundOnly: false })
             .SelectMany(each => new[] { each.Description.Address, each.Description.DataAddress })
-            .Concat(servers.Where(each => each != server).Select(each => HostOf(each.ApiAddress)));
-        if (findings.Exists(finding => finding.Subject is not ("nat" or "mtu")))
-            await AdviseAsync(name, node, [.. peers.Where(a => IPAddress.TryParse(a, out _)).Distinct()], cancellation);
+            .Concat(servers.Where(each => each != server).Select(each => HostOf(each.ApiAddress)))
+            .Where(address => IPAddress.TryParse(address, out _)).Distinct().ToList();
+        var firewall = await remote.FindFirewallAsync(cancellation);
+        // VXLAN must not be opened to the internet.
+        Advise(name, firewall, isInTunnel || isExposed ? FirewallCommands.ForTunnel(firewall, node, isServer, peers)
+            : FirewallCommands.For(firewall, node, isServer, peers));
         return false;
     }
+
+    internal static bool CrossesInternet(IReadOnlyList<Node> nodes) => nodes.Count > 1 && nodes.Any(node =>
+        node.Description is { } machine
+        && WorkerPaths.IsPublic(machine.DataAddress.Length > 0 ? machine.DataAddress : machine.Address));
 
     /// <summary>True if a finding is about a path from or to this machine.</summary>
     internal static bool Concerns(Finding finding, string hostname, string? serverAddress)
@@ -50,12 +64,11 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
             .Where(finding => Concerns(finding, hostname, serverAddress)),
     ];
 
-    private async Task AdviseAsync(string name, Node? node, IReadOnlyList<string> peers, CancellationToken stop)
+    private void Advise(string name, string firewall, IEnumerable<string> commands)
     {
-        var firewall = await remote.FindFirewallAsync(stop);
         session.Error.WriteLine(Text.OneLine(firewall.Length > 0 ? $"{name} runs {firewall}. Run this there as root:"
             : $"If {name} uses nftables, its input chain needs these rules:"));
-        foreach (var command in FirewallCommands.For(firewall, node, isServer, peers))
+        foreach (var command in commands)
             session.Error.WriteLine($"  {command}");
         session.Error.WriteLine(
             "The other machines and the provider's firewall must allow the same ports in both directions.");

@@ -6,6 +6,7 @@ using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Options;
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Setup;
@@ -26,6 +27,8 @@ internal sealed class SetupCommands
     private readonly Option<string?> _advertise =
         Flag.Text("--advertise", "IP", "address at which other machines reach this one [found by itself]");
     private readonly Option<bool> _noWorker = Flag.Switch("--no-worker", "this server runs no containers");
+    private readonly Option<bool> _outboundOnly =
+        Flag.Switch("--outbound-only", "no other machine can connect to this worker, as behind a router at home");
     private readonly Option<bool> _ssh =
         Flag.Switch("--ssh", "reach the cluster through ssh from now on [only if its port is closed]");
 
@@ -44,8 +47,10 @@ internal sealed class SetupCommands
     {
         var setup = new SetupCommands();
         var server = Flag.Switch("--server", "make the machine a server, too");
+        var command = setup.Create("add", "Add a machine to the cluster through ssh", server);
+        command.Add(setup._outboundOnly);
         return shell.On(
-            setup.Create("add", "Add a machine to the cluster through ssh", server),
+            command,
             (session, parse, cancellation) => setup.AddAsync(session, parse, parse.GetValue(server), cancellation));
     }
 
@@ -131,7 +136,13 @@ internal sealed class SetupCommands
         var request = Request(parse);
         if (request.NoWorker && !isServer)
             throw new RefusedException("--no-worker needs --server", ExitCode.Usage);
-        request.TakenHostnames.Add(await ListHostnamesAsync(session.Api, cancellation));
+        request.OutboundOnly = parse.GetValue(_outboundOnly);
+        if (request.OutboundOnly && (isServer || request.Advertise.Length > 0))
+            throw new RefusedException("--outbound-only cannot be used with --server or --advertise", ExitCode.Usage);
+        var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
+        if (request.OutboundOnly && info.Settings is not { Wireguard: true })
+            throw new RefusedException($"--outbound-only needs WireGuard between the workers: {WorkerPaths.TurnOn}");
+        request.TakenHostnames.Add(await ListHostnamesAsync(session.Api, info, cancellation));
         var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
         await remote.InstallAsync(parse.GetValue(_packages), cancellation);
         var joins = isServer ? CredentialKind.CredentialServer : CredentialKind.CredentialAgent;
@@ -145,16 +156,16 @@ internal sealed class SetupCommands
         var name = Text.OneLine(parse.GetRequiredValue(_machine));
         if (!await new PathCheck(session, remote, result, isServer).RunAsync(cancellation))
             throw new RefusedException(
-                $"{name} has joined, but not all paths between it and the other machines work; open them, and run the "
-                + "command again");
+                $"{name} has joined, but not all paths between it and the other machines work; follow the advice "
+                + "above, and run the command again");
         session.Out.WriteLine($"{name} is in the cluster");
         return ExitCode.Done;
     }
 
     // A machine that is down may be the one that is set up anew, and that one must keep its name for its volumes.
-    private static async Task<IEnumerable<string>> ListHostnamesAsync(Api.ApiClient api, CancellationToken stop)
+    private static async Task<IEnumerable<string>> ListHostnamesAsync(
+        Api.ApiClient api, GetClusterInfoResponse info, CancellationToken stop)
     {
-        var info = await api.GetClusterInfoAsync(new(), cancellationToken: stop);
         var nodes = (await api.ListNodesAsync(new(), cancellationToken: stop)).Nodes;
         return info.Servers.ExceptBy(info.Unreachable.Select(lost => lost.ServerId), s => s.Id).Select(s => s.Hostname)
             .Union(nodes.Where(node => node.Status != NodeStatus.NodeDown).Select(node => node.Hostname));

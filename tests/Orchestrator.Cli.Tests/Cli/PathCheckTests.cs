@@ -32,4 +32,26 @@ public sealed class PathCheckTests
         Assert.Contains(command, commands);
         Assert.All(commands, each => Assert.Matches(@"10\.0\.0\.[13]|--reload", each));
     }
+
+    [Theory]
+    [InlineData("ufw", "ufw allow 4788/udp")]
+    [InlineData("firewalld", "firewall-cmd --permanent --add-port=4788/udp")]
+    [InlineData("", "udp dport 4788 accept")]
+    public void With_WireGuard_a_worker_opens_one_port(string firewall, string command)
+    {
+        var node = new Node { Description = new NodeDescription() };
+
+        var commands = FirewallCommands.ForTunnel(firewall, node, isServer: false, ["203.0.113.1"]).ToList();
+
+        Assert.Equal([command], commands.Where(each => each.Any(char.IsAsciiDigit)));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.1 172.16.0.2 100.64.0.3", false)]
+    [InlineData("203.0.113.1", false)]
+    [InlineData("203.0.113.1 10.0.0.2", true)]
+    public void Traffic_between_public_addresses_gets_a_warning(string addresses, bool warns) => Assert.Equal(
+        warns,
+        PathCheck.CrossesInternet(
+            [.. addresses.Split(' ').Select(ip => new Node { Description = new NodeDescription { Address = ip } })]));
 }
