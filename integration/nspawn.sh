@@ -21,7 +21,7 @@ trap end EXIT
 make_machine() { # NUMBER
   local tree=$dir/server$1/root
   mkdir "$tree"
-  tar -C "$tree" -xf "$root/.cache/images/server.tar"
+  tar -C "$tree" -xf "$root/.cache/images/${image:-server}.tar"
   echo "machine$1" >"$tree/etc/hostname"
   rm -f "$tree/etc/resolv.conf" "$tree"/etc/apt/sources.list{,.d/*} "$tree"/etc/systemd/system/timers.target.wants/*
   echo "nameserver 10.99.0.254" >"$tree/etc/resolv.conf"
@@ -34,9 +34,10 @@ make_machine() { # NUMBER
   mkdir "$tree/etc/orchestrator"
   echo "ORCD_FLAGS=\"--insecure-registry $registry\"" >"$tree/etc/orchestrator/agent.env"
   echo "ORCD_FLAGS=--insecure-registry $registry --node-down-after 30s" >"$tree/etc/orchestrator/server.env"
-  # nspawn mounts the cgroups read-only.
+  # nspawn mounts the cgroups read-only, and offers no loop devices.
   cat >"$tree/etc/rc.local" <<'END'
 #!/bin/sh
+mknod /dev/loop-control c 10 237; for number in $(seq 0 63); do mknod /dev/loop$number b 7 $number; done
 for place in /sys/fs/cgroup/*/; do mount -o remount,bind,rw "$place"; done; true
 END
   chmod +x "$tree/etc/rc.local"

@@ -12,7 +12,7 @@ declare -A packages=(
     chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq mmdebstrap"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
-  [machines]="systemd-container openssh-client mmdebstrap"
+  [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"
   [v2]="qemu-system-x86 cpio busybox-static mmdebstrap e2fsprogs"
   [bench]="gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static curl util-linux procps docker.io podman conmon etcd-server etcd-client crun runc mmdebstrap wrk haproxy nginx-light caddy nghttp2-client openssl python3"
 )

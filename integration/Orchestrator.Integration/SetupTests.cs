@@ -15,6 +15,10 @@ public sealed class SetupTests
         RunAsync("ssh-only.sh", "the laptop needs only ssh");
 
     [Fact]
+    public Task Public_machines_and_workers_at_home_reach_each_other_through_WireGuard() =>
+        RunAsync("providers.sh", "all workers reach each other");
+
+    [Fact]
     public Task Each_recipe_for_a_failure_keeps_the_files_of_a_volume() =>
         RunAsync("recover.sh", "all recipes keep the files");
 
