@@ -69,7 +69,7 @@ make_daemon() {
     install -D -m 644 "deploy/firewall/firewalld-orchestrator-$file.xml" \
       "$tree/usr/lib/firewalld/services/orchestrator-$file.xml"
   done
-  control orchestrator "orchestrator-cli (= $version), $libraries, libnftables1" \
+  control orchestrator "orchestrator-cli (= $version), $libraries, libnftables1 (>= 1.0.3)" \
     "runs containers on many machines, from compose files" \
     "orcd runs the servers and workers of a cluster, and orc-runtime its containers. Neither starts before you ask." \
     "Recommends: btrfs-progs, ca-certificates, systemd" "Suggests: libmsquic, nftables, wireguard-go"

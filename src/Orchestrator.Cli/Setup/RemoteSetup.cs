@@ -14,6 +14,8 @@ internal sealed class RemoteSetup(Session session, string destination)
         command -v sudo >/dev/null && echo sudo=yes;
         [ -d /run/systemd/system ] && echo systemd=yes;
         command -v apt-get >/dev/null && echo apt=yes;
+        v=$(dpkg-query -W libnftables1 2>/dev/null | cut -f 2);
+        [ -n "$v" ] && dpkg --compare-versions "$v" lt 1.0.3 && echo "old-nftables=$v";
         PATH=$PATH:/usr/local/bin; command -v orcd >/dev/null && echo "orcd=$(orcd --version)";
         true
         """;
@@ -65,7 +67,9 @@ internal sealed class RemoteSetup(Session session, string destination)
     public async Task<SetupResult> RunAsync(SetupRequest request, CancellationToken cancellation)
     {
         using var input = new MemoryStream(request.ToByteArray());
-        var output = await _machine.RunScriptAsync("PATH=$PATH:/usr/local/bin; orcd setup", [input], cancellation);
+        // Without the last command, a crash of orcd would end the shell, and look like a failure of ssh.
+        var output = await _machine.RunScriptAsync(
+            "PATH=$PATH:/usr/local/bin; orcd setup; exit $?", [input], cancellation);
         try
         {
             // The login scripts of the machine may print other lines first.
@@ -90,6 +94,8 @@ internal sealed class RemoteSetup(Session session, string destination)
         facts.GetValueOrDefault("system", "unknown") is not "Linux x86_64" and var system
             ? $"the system is {system}, but Orchestrator needs Linux on x86_64"
         : !facts.ContainsKey("systemd") ? "the machine runs no systemd; install and start orcd by hand"
+        : facts.TryGetValue("old-nftables", out var old)
+            ? $"the machine has libnftables {old}, but Orchestrator needs 1.0.3 or later, as in Debian 12"
         : !(facts.ContainsKey("root") || facts.ContainsKey("sudo")) || !facts.ContainsKey("user")
             ? "this user is not root, and the machine has no sudo; log in as root"
         : facts.GetValueOrDefault("orcd") is { } version && version.Split('.') is ["0", "1" or "2", ..]

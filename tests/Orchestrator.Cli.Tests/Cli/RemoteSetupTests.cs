@@ -11,6 +11,7 @@ public sealed class RemoteSetupTests
     [InlineData("x86_64", "aarch64", "the system is Linux aarch64")]
     [InlineData("systemd=yes", "", "no systemd")]
     [InlineData("root=yes", "", "has no sudo")]
+    [InlineData("root=yes", "root=yes\nold-nftables=1.0.2-1ubuntu3", "needs 1.0.3 or later")]
     [InlineData("root=yes", "root=yes\norcd=0.2.0+cd175a1b", "the release 0.2.0")]
     public void A_machine_that_cannot_be_set_up_gets_its_reason(string part, string other, string reason)
     {
