@@ -31,6 +31,7 @@ internal static class Machine
             PullsAhead = true,
             RelaysCalls = true,
             KnowsWireguard = true,
+            RunsHooks = true,
             OutboundOnly = options.IsOutboundOnly,
             OwnAddresses = { NodeAddress.All().Select(a => a.ToString()).Order(StringComparer.Ordinal) },
             NanoCpus = nanoCpus - reservedNanoCpus,

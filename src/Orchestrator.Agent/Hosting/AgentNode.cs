@@ -183,6 +183,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         {
             Sockets = docker.Sockets,
             Lease = lease,
+            Time = options.Time,
             KeepLog = (replica, directory) => logs.Keep(ReplicaLog.Of(replica, directory)),
             Hostname = options.Hostname,
             Owners = new(engine, new(Path.Combine(options.RunDirectory, "shm")), options.Time),

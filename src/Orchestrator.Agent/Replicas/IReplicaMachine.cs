@@ -49,6 +49,10 @@ internal interface IReplicaMachine
     /// replicas.</summary>
     Task? FindEndOfOwner(string replicaId) => null;
 
+    /// <inheritdoc cref="HookCommand.RunAsync"/>
+    Task<string?> RunHookAsync(string replicaId, Hook hook, CancellationToken cancellation) =>
+        Task.FromResult<string?>("cannot run on this machine");
+
     /// <returns>Null if the container has no health check and no probes.</returns>
     ProbePlan? ProbesOf(ContainerSpec spec);
 

@@ -23,6 +23,11 @@ internal sealed class ReplicaRunner : IDisposable
     private readonly SemaphoreSlim _changed = new(0, 1);
     private readonly Lock _lock = new();
     private readonly Deadline _deadline;
+    private readonly ReplicaHooks _hooks;
+
+    // Completes when the replica must stop for any reason, which ends its hooks of post_start.
+    private readonly TaskCompletionSource _ending =
+        new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Cancels the preparation of the container. Do not dispose this, because it may be cancelled after the replica was
     // removed.
@@ -42,7 +47,7 @@ internal sealed class ReplicaRunner : IDisposable
     public ReplicaRunner(IReplicaMachine machine, TimeProvider time, FileTurns files, ReplicaRecord record)
     {
         (_machine, _time, _files, _deadline) = (machine, time, files, new(time));
-        _record = record;
+        (_record, _hooks) = (record, new ReplicaHooks(machine, time));
         _goal = ReplicaFacts.GoalOf(record.Assignment);
         // An earlier agent may have found the container unhealthy and ended before it stopped the container. Stop it
         // now.
@@ -116,7 +121,7 @@ internal sealed class ReplicaRunner : IDisposable
             "replica {Id} is being stopped, because this node has reached no server for too long: the cluster may "
             + "start another one elsewhere, and this one must not run twice",
             Id);
-        Wake();
+        End();
     }
 
     /// <summary>
@@ -138,7 +143,7 @@ internal sealed class ReplicaRunner : IDisposable
             "replica {Id} is being stopped, because the replica that replaces it is on this node, too, and needs the "
             + "same volume",
             Id);
-        Wake();
+        End();
     }
 
     /// <returns>Completes when the replica is removed.</returns>
@@ -185,7 +190,7 @@ internal sealed class ReplicaRunner : IDisposable
     private ReplicaFacts Facts => new(Observed.State, _goal, Container?.State, MustEnd, _released);
 
     private bool MustEnd => _unhealthy is not null || _fenced || _stopsForSuccessor || _deadline.IsPassed
-        || HasLostOwner;
+        || HasLostOwner || _hooks.StartFailure is not null;
 
     private bool HasLostOwner => EndOfOwner?.IsCompleted == true;
 
@@ -211,6 +216,12 @@ internal sealed class ReplicaRunner : IDisposable
             _goal = goal;
         }
         _ = CancelPreparingAsync();
+        End();
+    }
+
+    private void End()
+    {
+        _ending.TrySetResult();
         Wake();
     }
 
@@ -267,7 +278,7 @@ internal sealed class ReplicaRunner : IDisposable
     {
         ReplicaStep.Prepare => PrepareAsync(cancellationToken),
         ReplicaStep.Start => StartAsync(cancellationToken),
-        ReplicaStep.NoteRunning => NoteRunningAsync(),
+        ReplicaStep.NoteRunning => CompleteStartAsync(cancellationToken),
         ReplicaStep.Stop => StopAsync(Container!, cancellationToken),
         ReplicaStep.Finish => FinishAsync(),
         ReplicaStep.Release => ReleaseAsync(),
@@ -288,12 +299,38 @@ internal sealed class ReplicaRunner : IDisposable
     {
         await TakeFilesAsync(cancellationToken);
         var lease = await TakeLeaseAsync(cancellationToken);
-        using var turn = await _machine.TakeTurnAsync(cancellationToken);
-        Observe(Observed.At(ReplicaState.Starting));
-        await _machine.StartAsync(Assignment, lease, cancellationToken);
+        using (await _machine.TakeTurnAsync(cancellationToken))
+        {
+            Observe(Observed.At(ReplicaState.Starting));
+            await _machine.StartAsync(Assignment, lease, cancellationToken);
+        }
         if (lease is not null)
             _machine.Lease.CatchUp(lease);
-        await NoteRunningAsync();
+        await CompleteStartAsync(cancellationToken);
+    }
+
+    // The replica gets no traffic before its hooks have succeeded. After a restart of the agent they run again.
+    private async Task CompleteStartAsync(CancellationToken cancellationToken)
+    {
+        if (Assignment.Spec.Container.PostStart.Count == 0 || await RunPostStartAsync(Container!, cancellationToken))
+            NoteRunning();
+    }
+
+    private async Task<bool> RunPostStartAsync(IContainer container, CancellationToken cancellationToken)
+    {
+        Observe(Observed.At(ReplicaState.Starting).Saying("runs post_start"));
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        async Task<bool> IsOverAsync() =>
+            await Task.WhenAny(container.Ended, Task.Delay(s_ownerEnd, _time, stop.Token)) == container.Ended;
+        var running = _hooks.AfterStartAsync(Assignment, IsOverAsync, stop.Token);
+        if (await Task.WhenAny(running, _ending.Task, EndOfOwner ?? _ending.Task) == running)
+        {
+            await running;
+            return _hooks.StartFailure is null;
+        }
+        await stop.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return false;
     }
 
     private async Task TakeFilesAsync(CancellationToken cancellationToken)
@@ -312,10 +349,10 @@ internal sealed class ReplicaRunner : IDisposable
         return _goal == ReplicaGoal.Run ? lease : throw new OperationCanceledException();
     }
 
-    private Task NoteRunningAsync()
+    private void NoteRunning()
     {
         if (Container is not { Record: { Process: { } process } record })
-            return Task.CompletedTask;
+            return;
         var running = Observed.At(ReplicaState.Running);
         running.Pid = process.Pid;
         running.StartedMs = record.StartedAtUnixMs;
@@ -323,7 +360,6 @@ internal sealed class ReplicaRunner : IDisposable
         if (_machine.FindAttachment(Id) is { } attachment)
             running = running.With(attachment);
         Observe(running);
-        return Task.CompletedTask;
     }
 
     private async Task StopAsync(IContainer container, CancellationToken cancellationToken)
@@ -335,7 +371,8 @@ internal sealed class ReplicaRunner : IDisposable
         }
         if (_goal != ReplicaGoal.Run && _unhealthy is null && !_fenced)
             await _machine.DrainAsync(Assignment, () => _fenced, cancellationToken);
-        await container.StopAsync(ContainerSetup.Grace(Assignment.Spec.Container), cancellationToken);
+        var grace = await _hooks.BeforeStopAsync(Assignment, _fenced, cancellationToken);
+        await container.StopAsync(grace, cancellationToken);
     }
 
     private async Task FinishAsync()
@@ -350,6 +387,7 @@ internal sealed class ReplicaRunner : IDisposable
     {
         var outcome = _deadline.Judge(ReplicaOutcome.Of(Observed, _goal, Container?.Record.Exit, _unhealthy, Now),
             Assignment.Spec.Job);
+        outcome = _hooks.Judge(outcome, _goal);
         outcome.ChangedFiles.Add(_machine.FindChangedFiles(Assignment));
         // If the replica's lease is over, the process that supervises containers (`orc-runtime keeper`) may have killed
         // the container before this agent could stop it. In this case, too, the replica is reported as stopped by its

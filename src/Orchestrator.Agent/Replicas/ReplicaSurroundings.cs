@@ -44,6 +44,7 @@ internal sealed class ReplicaSurroundings(
     public BindPaths Paths { get; } = new(engine.Volumes.Paths, deliveries.Paths.IsUnchanged);
     public ILogger Logger { get; } = logger;
     public required NodeLease Lease { get; init; }
+    public required TimeProvider Time { private get; init; }
     public required SidecarOwners Owners { get; init; }
 
     public required ServiceSockets Sockets { private get; init; }
@@ -335,6 +336,9 @@ internal sealed class ReplicaSurroundings(
         Files.Release(replica.ReplicaId);
         Owners.Memory.Remove(replica.ReplicaId);
     }
+
+    public Task<string?> RunHookAsync(string replicaId, Hook hook, CancellationToken cancellation) =>
+        HookCommand.RunAsync(Engine, Engine.Find(replicaId)!, hook, Time, cancellation);
 
     public ProbePlan? ProbesOf(ContainerSpec spec)
     {

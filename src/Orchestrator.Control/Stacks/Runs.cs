@@ -102,9 +102,11 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         spec.DependsOn.Clear();
         spec.Constraints.AddRange(own.Constraints);
         (spec.Job, spec.Autoscale, spec.MinAvailable) = (own.Job, null, 0);
-        // The run executes another command than the service, and the service's health checks are not made for it. So
-        // remove them.
+        // The run executes another command than the service, and the service's health checks and hooks are not made for
+        // it. So remove them.
         (spec.Container.Healthcheck, spec.Container.Probes) = (null, null);
+        spec.Container.PostStart.Clear();
+        spec.Container.PreStop.Clear();
         if (own.Container.EntrypointSet)
             spec.Container.Entrypoint.Clear();
         if (own.Container.CommandSet || own.Container.EntrypointSet)

@@ -24,6 +24,9 @@ public sealed record ExecOptions(IReadOnlyList<string> Command)
     /// <summary>If true, processes that the command has left in the background continue after its end.</summary>
     public bool KeepsChildren { get; init; }
 
+    /// <summary>If true, the command gets all capabilities. The container's other limits stay.</summary>
+    public bool IsPrivileged { get; init; }
+
     internal bool WaitsIfFrozen { get; init; }
 }
 
@@ -161,6 +164,11 @@ public sealed class ExecSession : IAsyncDisposable
             yield return "--user";
             var user = ResolveUser(container, options.User);
             yield return string.Create(CultureInfo.InvariantCulture, $"{user.Uid}:{user.Gid}");
+        }
+        foreach (var capability in options.IsPrivileged ? KnownCapabilities.Available : [])
+        {
+            yield return "--cap";
+            yield return capability;
         }
         if (options.WorkingDirectory.Length > 0)
         {

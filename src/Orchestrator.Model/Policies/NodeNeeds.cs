@@ -51,6 +51,7 @@ public static partial class NodeNeeds
     private static (bool IsOn, Need Need)[] Switches(ServiceSpec service, ContainerSpec container) =>
     [
         (container.Privileged, new("privileged", "privileged")),
+        .. container.NamedHooks().Select(h => (h.Hook.Privileged, new Need($"{h.Name}.privileged", "privileged"))),
         (!IsOwn(service.NetworkMode), new("network_mode", "namespace", "network")),
         (!IsOwn(container.PidMode), new("pid", "namespace", "pid")),
         (!IsOwn(container.IpcMode), new("ipc", "namespace", "ipc")),

@@ -2,6 +2,7 @@ using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Stacks;
 
@@ -38,6 +39,7 @@ internal static class HiddenFields
             .. Words("healthcheck.test", false, container.Healthcheck?.Test ?? []),
             .. Probe("startup", container.Probes?.Startup), .. Probe("readiness", container.Probes?.Readiness), .. Probe("liveness", container.Probes?.Liveness),
             .. container.Mounts.DistinctBy(m => m.Target).SelectMany(m => Named($"volumes.{m.Target}.driver_opts", m.DriverOptions)),
+            .. container.NamedHooks().Select(each => (each.Name, Flatten(each.Hook))),
             .. spec.Http.DistinctBy(HttpRoutes.Name).SelectMany(Options),
         ];
     }
@@ -58,6 +60,8 @@ internal static class HiddenFields
 
     private static string Flatten(object value) => value switch
     {
+        Hook hook => string.Join('\n', Flatten(hook.Command), hook.User, hook.WorkingDir, hook.Privileged,
+            Flatten(hook.Environment)),
         IMessage message => message.ToByteString().ToBase64(),
         RepeatedField<string> items => string.Join('\0', items),
         MapField<string, string> map => string.Join('\0', map.OrderBy(e => e.Key, StringComparer.Ordinal)),

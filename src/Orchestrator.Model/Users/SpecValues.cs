@@ -29,6 +29,7 @@ public static class SpecValues
     {
         ServiceSpec service => [service.Labels],
         ContainerSpec container => [container.Environment, container.Labels, container.Annotations],
+        Hook hook => [hook.Environment],
         MountSpec mount => [mount.DriverOptions],
         VolumeSpec volume => [volume.DriverOptions],
         HttpProbe probe => [probe.Headers],
@@ -39,6 +40,7 @@ public static class SpecValues
     private static RepeatedField<string>[] WordsOf(IMessage message) => message switch
     {
         ContainerSpec container => [container.Entrypoint, container.Command],
+        Hook hook => [hook.Command],
         Healthcheck check => [check.Test],
         Probe probe => [probe.Exec],
         VolumeSchedule schedule => [schedule.Before, schedule.After],

@@ -35,7 +35,11 @@ public static class LevelRules
     /// cannot be used while the cluster may still have such a server.</summary>
     public static IEnumerable<string> Errors(StackSpec spec, int level) =>
         (level < FormatLevel.Second ? Parts(spec) : []).Concat(level < FormatLevel.Third ? ThirdParts(spec) : [])
+            .Concat(level < FormatLevel.Fourth ? FourthParts(spec) : [])
             .Distinct(StringComparer.Ordinal).Select(TooEarly);
+
+    private static IEnumerable<string> FourthParts(StackSpec spec) => spec.Services.SelectMany(
+        service => service.Container.NamedHooks().Select(hook => $"service {service.Name}: {hook.Name}"));
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>
         spec.Services.SelectMany(service => ThirdParts(service).Select(part => $"service {service.Name}: {part}"));

@@ -19,7 +19,8 @@ public sealed class SpecFieldTests
         ContainerSpec: entrypoint entrypoint_set command command_set environment working_dir user mounts healthcheck
         ContainerSpec: stop_signal stop_grace_period_ms labels cap_drop read_only init ulimits devices group_add tty dns
         ContainerSpec: shm_size_bytes extra_hosts dns_search dns_options stdin_open domainname log annotations probes
-        ContainerSpec: secrets unnamed_volumes volumes_from
+        ContainerSpec: secrets unnamed_volumes volumes_from post_start pre_stop
+        Hook: command user working_dir environment
         Resources: nano_cpus memory_bytes pids memory_swap_bytes memory_reservation_bytes cpuset_cpus cpuset_mems
         MountSpec: target tmpfs_size_bytes tmpfs_mode create_host_path ephemeral no_copy shared tmpfs_options files
         PortSpec: target protocol_value mode host_ip name published_last
@@ -83,6 +84,8 @@ public sealed class SpecFieldTests
         RouteSecret.version secret:v1 service 'http':[{'options':{'basicAuth':{'users':{'version':'v1'}}}}]
         ForwardAuth.url url:localhost service 'http':[{'options':{'forwardAuth':{'url':'http://localhost:9'}}}]
         ContainerSpec.privileged privileged container 'privileged':true
+        Hook.privileged privileged container 'postStart':[{'privileged':true}]
+        Hook.privileged privileged container 'preStop':[{},{'privileged':true}]
         ContainerSpec.cap_add cap:SYS_ADMIN container 'capAdd':['SYS_ADMIN']
         ContainerSpec.sysctls privileged container 'sysctls':{'net./../kernel/core_pattern':'x'}
         ContainerSpec.security_options unconfined container 'securityOptions':['seccomp={}']

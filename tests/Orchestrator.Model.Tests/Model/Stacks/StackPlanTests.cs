@@ -99,6 +99,8 @@ public sealed class StackPlanTests
             MinAvailable = 1, MinAvailablePercent = true, Preempts = true,
             DnsRoundRobin = true, PreferLocal = true, Sticky = true, Allow = new(),
         };
+        everything.Container.PostStart.Add(new Hook());
+        everything.Container.PreStop.Add(new Hook());
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything).Where(f => f != "healthcheck.test: added").ToList();
         var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 3 + ContainerSpec.Descriptor.Fields.InDeclarationOrder().Count - 3;
         Assert.Equal(fields, shown.Count);

@@ -21,6 +21,10 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
 
     public Func<ProbeKind, IHealthProbe> Probes { get; init; } = _ => throw Unexpected();
 
+    public Func<Hook, CancellationToken, Task<string?>> Hooks { get; init; } = (_, _) => throw Unexpected();
+
+    public TimeSpan? Grace { get; private set; }
+
     public NodeLease Lease { get; } = new(() => 0, _ => { });
 
     public ILogger Logger => NullLogger.Instance;
@@ -84,6 +88,7 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
 
     public Task<ContainerExit> StopAsync(TimeSpan grace, CancellationToken cancellationToken = default)
     {
+        Grace = grace;
         End();
         return Ended;
     }
@@ -98,8 +103,11 @@ internal sealed class EndingMachine(int reads) : IReplicaMachine, IContainer
 
     public IHealthProbe ProbeOf(Assignment replica, ProbeKind kind, HealthCheck check) => Probes(kind);
 
+    public Task<string?> RunHookAsync(string replicaId, Hook hook, CancellationToken cancellation) =>
+        Hooks(hook, cancellation);
+
     public Task DrainAsync(Assignment replica, Func<bool> isUrgent, CancellationToken cancellationToken) =>
-        throw Unexpected();
+        Task.CompletedTask;
 
     private static InvalidOperationException Unexpected() => new("the replica runs already");
 }
