@@ -43,6 +43,32 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
     }
 
     [Fact]
+    public async Task Hooks_run_in_their_order_with_their_own_user_and_rights()
+    {
+        string File(int version) => $$"""
+            {{Head}}
+              a:
+                <<: *box
+                command: [sleep, "1000"]
+                user: "33"
+                environment: {V: {{version}} }
+                volumes: ["data:/data"]
+                pre_start: [{command: [sh, -c, "echo step $$V >>/data/log; chmod 666 /data/log"], user: root}]
+                post_start:
+                  - {command: "ip addr add 192.0.2.1/32 dev lo", user: root, privileged: true}
+                  - {command: [sh, -c, "sleep 999 & echo $$W $$V $$(id -u) >>log"], working_dir: /data,
+                     environment: [W=start]}
+                pre_stop: [{command: [sh, -c, "echo stop $$V $$(pidof sleep | wc -w) >>/data/log"]}]
+            volumes: {data: }
+            """;
+
+        (await lab.ApplyAsync(File(1))).Succeeded();
+        (await lab.ApplyAsync(File(2))).Succeeded();
+
+        Assert.Equal("step 1\nstart 1 33\nstep 2\nstop 1 2\nstart 2 33\n", await ShellAsync("a", "cat /data/log"));
+    }
+
+    [Fact]
     public async Task A_sidecar_shares_all_with_its_owner_and_is_replaced_with_it()
     {
         (await lab.ApplyAsync($$"""

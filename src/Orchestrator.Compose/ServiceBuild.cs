@@ -3,7 +3,7 @@ using Google.Protobuf;
 namespace Orchestrator.Compose;
 
 /// <summary>The key <c>build</c> of a service. Paths are absolute.</summary>
-public sealed class ServiceBuild
+public sealed record ServiceBuild
 {
     public required string Service { get; init; }
 

@@ -35,12 +35,6 @@ internal static class UnsupportedKeys
         ["credential_spec"] = "it is only for Windows; leave it out",
         ["mac_address"] = MacAddress,
         ["models"] = "run the model as a service",
-        ["post_start"] = "run the command in the container's entrypoint, before the program",
-        ["pre_start"] =
-            "make the command a service of its own, and let this one wait for it by `depends_on` with `condition: "
-            + "service_completed_successfully`",
-        ["pre_stop"] =
-            "let the program do this when it gets its `stop_signal`; it then has the time of `stop_grace_period`",
         ["provider"] = "run it as a service with an image",
         ["storage_opt"] = "containers share the disk of their node; leave it out",
         ["use_api_socket"] = "mount the socket that the program needs, by `type: bind` under `volumes`",

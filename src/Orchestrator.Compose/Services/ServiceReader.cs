@@ -29,6 +29,9 @@ internal static partial class ServiceReader
         { "configs", (f, s) => SecretMountReader.Read(f, s, SecretKind.Config) },
         { "healthcheck", (f, s) => s.Container.Healthcheck = HealthcheckReader.Read(f) },
         { "x-orc-probes", ProbeReader.Read },
+        { "pre_start", PreStartReader.Read },
+        { "post_start", (f, s) => s.Container.PostStart.AddRange(HookReader.Read(f)) },
+        { "pre_stop", (f, s) => s.Container.PreStop.AddRange(HookReader.Read(f)) },
         { "depends_on", DependencyReader.Read },
         { "deploy", DeployReader.Read },
         { "restart", RestartReader.Read },
@@ -153,7 +156,7 @@ internal static partial class ServiceReader
     private static void ReadIsolation(Field field, ServiceDraft service) => field.RefuseIf(
         field.Text("default") is not (null or "default"), "Linux knows only the isolation default; leave it out");
 
-    private static string ReadImage(Field field)
+    public static string ReadImage(Field field)
     {
         if (field.Text("the name of an image") is not { } image)
             return "";
@@ -177,7 +180,7 @@ internal static partial class ServiceReader
         service.Spec.Replicas = service.DeployReplicas ?? scale;
     }
 
-    private static string ReadAbsolutePath(Field field)
+    public static string ReadAbsolutePath(Field field)
     {
         var path = field.Text("an absolute path") ?? "/";
         if (!path.StartsWith('/'))

@@ -31,7 +31,7 @@ public sealed partial class ComposeExampleTests
         foreach (var service in result.Spec!.Services.Where(s => s.Job?.Cron is null))
         {
             var replicas = cluster.State.ReplicasOf($"shop/{service.Name}").All;
-            var current = replicas.Where(r => r.IsLive() || service.Job is not null).ToList();
+            var current = replicas.Where(r => r.IsLive() || Ends(service)).ToList();
             Assert.NotEmpty(current);
             Assert.All(current, r => Assert.Equal("", r.Message));
         }
@@ -55,7 +55,7 @@ public sealed partial class ComposeExampleTests
             cluster.AddNode(name, cpus: 8, memoryMiB: 16384, labels: s_labels);
             var update = new PutNode { Id = name, Hostname = name, Description = Specs.Node(8, 16384) };
             update.Description.GenericResources["gpu"] = 2;
-            update.Description.Ipv6 = true;
+            (update.Description.Ipv6, update.Description.RunsHooks) = (true, true);
             update.Description.WireguardKey = "key";
             update.Description.OwnAddresses.Add("10.0.0.1");
             cluster.Do(new Operation { PutNode = update });
@@ -82,7 +82,7 @@ public sealed partial class ComposeExampleTests
             secret.Version = secret.Name;
         foreach (var service in spec.Services)
         {
-            service.Container.Image = service.Job is null ? "app" : "once";
+            service.Container.Image = Ends(service) ? "once" : "app";
             foreach (var mount in service.Container.Secrets)
                 mount.Version = mount.Source;
             foreach (var route in service.Http.Where(r => r.Certificate.Length > 0))
@@ -90,6 +90,9 @@ public sealed partial class ComposeExampleTests
         }
         return spec;
     }
+
+    private static bool Ends(ServiceSpec service) =>
+        service.Job is not null || service.Name.Contains("-pre-start-", StringComparison.Ordinal);
 
     [GeneratedRegex(@"^  (?<name>[\w-]+):\s*\{? ?\n? *external: true", RegexOptions.Multiline)]
     private static partial Regex ExternalNetwork();

@@ -11,9 +11,9 @@ services:
     mem_swappiness: 60
     models: [llm]
     oom_kill_disable: true
-    post_start: [ { command: ./do.sh } ]
-    pre_start: [ { command: ./do.sh } ]
-    pre_stop: [ { command: ./do.sh } ]
+    post_start: [ { user: root } ]
+    pre_start: [ { command: ./do.sh, per_replica: true }, {} ]
+    pre_stop: [ { command: ./do.sh, image: other }, ./do.sh ]
     provider: { type: awesomecloud }
     storage_opt: { size: 1G }
     use_api_socket: true
