@@ -32,11 +32,18 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> logger) : I
         return true;
     });
 
+    private static bool HasLoginEnded(ServerCallContext call) => LoginEnd.Of(call.GetHttpContext()) is { IsOver: true };
+
     private async Task<T> RunAsync<T>(ServerCallContext context, Func<Task<T>> handler)
     {
         try
         {
-            return await handler();
+            var answer = await handler();
+            return HasLoginEnded(context) ? throw LoginEnd.Refusal : answer;
+        }
+        catch (Exception) when (HasLoginEnded(context))
+        {
+            throw LoginEnd.Refusal;
         }
         catch (NotLeaderException e)
         {

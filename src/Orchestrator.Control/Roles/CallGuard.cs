@@ -84,7 +84,14 @@ internal sealed class CallGuard(ReplicatedStore store, LoginCheck logins, AuditW
 
         public Task WriteAsync(T message) => responses.WriteAsync(call.Mask(message));
 
-        public Task WriteAsync(T message, CancellationToken cancellationToken) =>
-            responses.WriteAsync(call.Mask(message), cancellationToken);
+        // With the token, gRPC would reset the stream, and the client could not learn that its login has ended.
+        public Task WriteAsync(T message, CancellationToken cancellationToken) => call.HasLogin
+            ? WriteOpenAsync(message, cancellationToken) : responses.WriteAsync(call.Mask(message), cancellationToken);
+
+        private async Task WriteOpenAsync(T message, CancellationToken cancellation)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            await responses.WriteAsync(call.Mask(message), CancellationToken.None).WaitAsync(cancellation);
+        }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWr
             audit.Refuse(audit.Begin(caller, row.Name), e.Status.Detail);
             return GrpcRefusal.WriteAsync(context.Response, e.StatusCode, e.Status.Detail);
         }
-        return next(context);
+        return Caller.Of(context).Login is null ? next(context) : RunWithLoginAsync(context, next);
     }
 
     /// <summary>Returns the caller with the rights of this moment. A client can delay its first message.</summary>
@@ -49,6 +49,12 @@ internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWr
     public IDisposable? Watch(HttpContext context, Caller caller) => caller.Login is not { } login ? null : calls.Add(
         context, () => FindRights(login)?.Includes(caller.Rights) != true,
         TimeSpan.FromMilliseconds(Math.Clamp(login.ExpiresMs - NowMs, 0, int.MaxValue)));
+
+    private static async Task RunWithLoginAsync(HttpContext context, RequestDelegate next)
+    {
+        using var end = new LoginEnd(context);
+        await next(context);
+    }
 
     private Rights? FindRights(Login login) =>
         !IsRevoked(login, store.State) && login.ExpiresMs > NowMs ? store.State.Accounts.RightsOf(login) : null;

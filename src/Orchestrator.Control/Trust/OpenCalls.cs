@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Control.Calls;
 
 namespace Orchestrator.Control.Trust;
 
@@ -20,7 +21,7 @@ internal sealed class OpenCalls(TimeProvider time)
     /// <param name="longest">The time after which the call is ended; null for no limit.</param>
     public IDisposable Add(HttpContext context, Func<bool> isRevoked, TimeSpan? longest = null)
     {
-        var call = new OpenCall(this, context, isRevoked);
+        var call = new OpenCall(this, context, isRevoked, time);
         if (longest is { } due)
             call.Timer = time.CreateTimer(_ => call.Abort(), null, due, Timeout.InfiniteTimeSpan);
         _calls.TryAdd(call, true);
@@ -37,7 +38,8 @@ internal sealed class OpenCalls(TimeProvider time)
             call.Abort();
     }
 
-    private sealed class OpenCall(OpenCalls all, HttpContext context, Func<bool> isRevoked) : IDisposable
+    private sealed class OpenCall(OpenCalls all, HttpContext context, Func<bool> isRevoked, TimeProvider time)
+        : IDisposable
     {
         // The lock prevents a use of the context after the end of the call, because the web server then uses it for
         // another call.
@@ -51,14 +53,25 @@ internal sealed class OpenCalls(TimeProvider time)
         public bool IsRevoked()
         {
             lock (_lock)
-                return !_hasEnded && isRevoked();
+                return !_hasEnded && LoginEnd.Of(context) is not { IsOver: true } && isRevoked();
         }
 
+        // A call with a token gets a moment to tell its client the reason.
         public void Abort()
         {
             lock (_lock)
-                if (!_hasEnded)
+            {
+                if (_hasEnded)
+                    return;
+                if (LoginEnd.Of(context) is not { IsOver: false } end)
+                {
                     context.Abort();
+                    return;
+                }
+                end.Begin();
+                Timer?.Dispose();
+                Timer = time.CreateTimer(_ => Abort(), null, s_answerTime, Timeout.InfiniteTimeSpan);
+            }
         }
 
         public void Dispose()

@@ -105,8 +105,10 @@ public sealed class LoginTests
 
         await cluster.Owner.AskAsync(method, request);
 
-        await Assert.ThrowsAsync<RpcException>(() =>
+        var end = await Assert.ThrowsAsync<RpcException>(() =>
             watch.ResponseStream.MoveNext().WaitAsync(Wait.Limit, ServerGroup.Deadline));
+        Assert.Equal(Unknown, end.StatusCode);
+        Assert.Contains("revoked", end.Status.Detail);
     }
 
     [Fact]
