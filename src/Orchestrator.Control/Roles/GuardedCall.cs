@@ -18,6 +18,8 @@ internal sealed class GuardedCall(
     private Caller _caller = Caller.Of(context);
     private bool _hasStarted;
 
+    public bool HasLogin => _caller.Login is not null;
+
     public async Task RunAsync(object request, bool isStream, Func<Task> handle)
     {
         using var watch = isStream ? logins.Watch(context.GetHttpContext(), _caller) : null;
@@ -28,13 +30,14 @@ internal sealed class GuardedCall(
         // A client with a token learns from the headers that a stream without messages was admitted.
         if (watch is not null)
             await context.WriteResponseHeadersAsync([]);
-        await HandleAsync(handle, actor);
+        await HandleAsync(handle, actor, request);
         await RecordAsync(actor, AuditOutcome.Done);
     }
 
     public T Mask<T>(T answer)
-        where T : class =>
-            _caller.Rights.OwnsCluster ? answer : new AnswerMask(store.State, _caller.Rights).Apply(answer);
+        where T : class => CreateMask().Apply(answer);
+
+    private AnswerMask CreateMask() => new AnswerMask(store.State, _caller.Rights, _caller.Stack);
 
     private Actor Admit(IMessage request)
     {
@@ -86,7 +89,7 @@ internal sealed class GuardedCall(
         }
     }
 
-    private async Task HandleAsync(Func<Task> handle, Actor actor)
+    private async Task HandleAsync(Func<Task> handle, Actor actor, object request)
     {
         var wasPending = actor.Call is not null;
         try
@@ -95,8 +98,12 @@ internal sealed class GuardedCall(
         }
         catch (RpcException e)
         {
-            var detail = row.IsPublic || e.StatusCode == StatusCode.PermissionDenied ? e.Status.Detail
-                : new ForeignNames(store.State, _caller.Rights).Hide(e.Status.Detail);
+            var names = new ForeignNames(store.State, _caller.Rights)
+            {
+                Typed = e.StatusCode == StatusCode.NotFound ? $"{request}" : "",
+            };
+            var detail = CreateMask().ApplyToError(row.IsPublic || e.StatusCode == StatusCode.PermissionDenied
+                ? e.Status.Detail : names.Hide(e.Status.Detail));
             if (IsRefusal(e.StatusCode) && !(wasPending && actor.Call is null))
                 audit.Refuse(_record, detail);
             else if (_hasStarted && !context.CancellationToken.IsCancellationRequested)

@@ -62,6 +62,7 @@ public static class HoldingsCheck
         var observed = next.Observed;
         observed.Message =
             remarks.Within(ShortText.MessageMost, observed.Message, $"the message of replica {replica.ReplicaId}");
+        observed.Message = ReportedWords.Protect(observed);
         observed.Addresses.Clear();
         foreach (var (network, address) in replica.Observed.Addresses.Take(AddressesMost))
             if (NetworkNames.IsGood(network) && address.Length <= AddressMost)

@@ -27,12 +27,13 @@ public static class ObservedCheck
     {
         var observed = report.Observed;
         var foreign = observed.Addresses.Where(a => !IsOf(state, nodeId, a.Key, a.Value)).ToList();
-        if (foreign.Count == 0 && observed.Message.Length <= ShortText.MessageMost && observed.ChangedFiles.Count == 0)
+        if (foreign.Count == 0 && observed.Message.Length == 0 && observed.ChangedFiles.Count == 0)
             return report;
         foreach (var (network, address) in foreign.Where(a => state.Networks.ContainsKey(a.Key)))
             remarks.Add($"replica {report.ReplicaId}: {ShortText.Of(address, 50)} is no address of this node on network {network}");
         var next = observed.Clone();
         next.Message = remarks.Within(ShortText.MessageMost, observed.Message, $"the message of replica {report.ReplicaId}");
+        next.Message = ReportedWords.Protect(next);
         foreach (var (network, _) in foreign)
             next.Addresses.Remove(network);
         next.ChangedFiles.Clear();

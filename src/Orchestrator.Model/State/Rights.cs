@@ -22,6 +22,9 @@ public sealed class Rights(IReadOnlyList<Grant> grants)
     /// <summary>Deployers see the values in specs, too, because they write them.</summary>
     public bool SeesValues(string stack) => Has(Right.Deploy, stack) || Has(Right.Secrets, stack);
 
+    /// <summary>True if the caller may read the <see cref="PrivateText"/> in messages about the stack.</summary>
+    public bool SeesWords(string stack) => SeesValues(stack) || Has(Right.Logs, stack);
+
     public bool Includes(Rights other) => other.Grants.All(grant =>
         Enum.GetValues<Right>().All(right => !Gives(grant, right) || Has(right, grant.Stack)));
 

@@ -21,7 +21,9 @@ internal static class StartFailures
     {
         var recent = node.StartFailures.Where(f => nowMs - f.AtMs < CountsMs).ToList();
         var own = recent.Find(f => f.ServiceId == KeyOf(serviceId));
-        return own is not null || recent.Count >= ServicesToBlameNode ? (own ?? recent.MaxBy(f => f.AtMs)!).Message : null;
+        // The other services may belong to other stacks.
+        return own?.Message
+            ?? (recent.Count >= ServicesToBlameNode ? PrivateText.Hide(recent.MaxBy(f => f.AtMs)!.Message) : null);
     }
 
     /// <summary>Updates the node's record of failed starts after an operation changed a replica.</summary>

@@ -1,13 +1,16 @@
 using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Google.Protobuf.Reflection;
+using Orchestrator.Model.Reporting;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Users;
 
 /// <summary>Removes from an answer what its reader must not see. It visits all messages in the answer, so that it also
 /// covers new methods.</summary>
-public sealed class AnswerMask(ClusterState state, Rights rights)
+/// <param name="admitted">The stack that the call is about, for messages that name none.</param>
+public sealed class AnswerMask(ClusterState state, Rights rights, string admitted = Rights.Cluster)
 {
     private readonly ForeignNames _names = new(state, rights);
 
@@ -15,24 +18,47 @@ public sealed class AnswerMask(ClusterState state, Rights rights)
     public T Apply<T>(T answer)
         where T : class
     {
-        if (rights.OwnsCluster || answer is LogLine or FoundLines or ExecOutput or CopyChunk or VolumeData or PortData)
+        if (answer is LogLine or FoundLines or ExecOutput or CopyChunk or VolumeData or PortData)
             return answer;
-        var copy = ((IMessage)answer).Descriptor.Parser.ParseFrom(((IMessage)answer).ToByteString());
-        Visit(copy, Rights.Cluster);
+        var bytes = ((IMessage)answer).ToByteString();
+        if (rights.OwnsCluster && !PrivateText.IsIn(bytes.Span))
+            return answer;
+        var copy = ((IMessage)answer).Descriptor.Parser.ParseFrom(bytes);
+        Visit(copy, null);
         return (T)copy;
     }
 
-    private void Visit(IMessage message, string stack)
+    /// <summary>Returns the text of an error with the private words that the reader may see.</summary>
+    public string ApplyToError(string text) => Treat(text, admitted);
+
+    private string Treat(string text, string stack) =>
+        rights.SeesWords(stack) ? PrivateText.Show(text) : PrivateText.Hide(text);
+
+    private void Visit(IMessage message, string? stack)
     {
         stack = StackOf(message) ?? stack;
-        if (!rights.SeesValues(stack))
+        if (!rights.SeesValues(stack ?? Rights.Cluster))
             SpecValues.Hide(message);
         if (!rights.Has(Right.View, Rights.Cluster))
             HideOthers(message);
+        // Earlier releases have stored these messages without marks.
+        if (message is Observed observed && !rights.SeesWords(stack ?? admitted))
+            observed.Message = ReportedWords.Protect(observed);
         foreach (var field in message.Descriptor.Fields.InDeclarationOrder())
-            if (field.FieldType == Google.Protobuf.Reflection.FieldType.Message)
+            if (field.FieldType == FieldType.Message)
                 foreach (var inner in MessagesIn(field.Accessor.GetValue(message)))
                     Visit(inner, stack);
+            else if (field.FieldType == FieldType.String && message.Descriptor.File != ServiceSpec.Descriptor.File)
+                TreatTexts(message, field, stack ?? admitted);
+    }
+
+    private void TreatTexts(IMessage message, FieldDescriptor field, string stack)
+    {
+        var value = field.Accessor.GetValue(message);
+        if (value is string text && Treat(text, stack) is var treated && treated != text)
+            field.Accessor.SetValue(message, treated);
+        for (var i = 0; value is IList<string> texts && i < texts.Count; i++)
+            texts[i] = Treat(texts[i], stack);
     }
 
     private static IEnumerable<IMessage> MessagesIn(object? value) => value switch
@@ -50,6 +76,11 @@ public sealed class AnswerMask(ClusterState state, Rights rights)
         Replica replica => replica.Stack,
         FoundReplica found => found.Stack,
         EndpointStatus endpoint => endpoint.Stack,
+        Network network => network.Stack,
+        Secret secret => secret.Stack,
+        Finding finding => finding.Stack,
+        ClusterEvent happened => happened.Stack,
+        FailedStart failure => ServiceIds.StackOf(failure.ServiceId),
         _ => null,
     };
 

@@ -9,12 +9,17 @@ public sealed partial class ForeignNames(ClusterState state, Rights rights)
 {
     private HashSet<string> Hidden => field ??= [.. NamesOf(IsForeign).Except(NamesOf(stack => !IsForeign(stack)))];
 
+    /// <summary>The request, whose words are no secret to its sender. Hiding one would tell that it exists.</summary>
+    public string Typed { get; init; } = "";
+
     public string Hide(string text)
     {
         if (text.Length == 0 || rights.Has(Right.View, Rights.Cluster))
             return text;
         text = OfStack().Replace(text, found => IsForeign(found.Groups[1].Value) ? "another stack" : found.Value);
-        return Word().Replace(text, found => IsHidden(found.Value) ? "(of another stack)" : found.Value);
+        return Word().Replace(text, found =>
+            IsHidden(found.Value) && !Typed.Contains($"\"{found.Value}\"", StringComparison.Ordinal)
+                ? "(of another stack)" : found.Value);
     }
 
     private bool IsForeign(string stack) => stack.Length > 0 && !rights.Has(Right.View, stack);

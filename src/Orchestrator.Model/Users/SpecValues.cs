@@ -6,7 +6,7 @@ namespace Orchestrator.Model.Users;
 /// <summary>Hides the values of a spec that may contain a password. Plans hide the same fields.</summary>
 public static class SpecValues
 {
-    public const string Hidden = "(hidden)";
+    public const string Hidden = PrivateText.Hidden;
 
     /// <summary>Changes the fields of one message, and not those of the messages in it.</summary>
     public static void Hide(IMessage message)
@@ -31,7 +31,11 @@ public static class SpecValues
         ContainerSpec container => [container.Environment, container.Labels, container.Annotations],
         Hook hook => [hook.Environment],
         MountSpec mount => [mount.DriverOptions],
-        VolumeSpec volume => [volume.DriverOptions],
+        VolumeSpec volume => [volume.DriverOptions, volume.Labels],
+        NetworkSpec network => [network.Labels],
+        Network network => [network.Labels],
+        SecretSpec secret => [secret.Labels],
+        Secret secret => [secret.Labels],
         HttpProbe probe => [probe.Headers],
         RouteOptions options => [options.RequestHeaders, options.ResponseHeaders],
         _ => [],

@@ -69,6 +69,8 @@ public sealed class MarkerTests
         await using var cluster = await StartAsync();
         var user = await cluster.AsAsync("shop=owner");
 
+        var port = await user.TryAsync("LocalContainers/ForwardPort", "'name':'zqx/zqx-api'");
+        Assert.Contains("zqx/zqx-api", port.Text);
         foreach (var (method, request, _, _) in MethodCases.All.Where(c => c.Request.Contains("shop")))
         {
             var guess = request.Replace("shop_data", "shop_zqx-data").Replace("shop", Marker);
