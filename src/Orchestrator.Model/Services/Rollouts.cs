@@ -60,7 +60,7 @@ internal static class Rollouts
             withoutTraffic.Add(to.SpecRevision);
         service.History.Remove(to);
         Retire(service, nowMs, message);
-        service.Spec = HttpRoutes.KeepCertificates(service.Spec, Autoscaler.Keep(service.Spec, to.Spec));
+        service.Spec = HttpRoutes.KeepCertificates(service.Spec, KeepReplicas(service.Spec, to.Spec, level));
         service.SpecRevision = to.SpecRevision;
         service.Version = to.Version;
         service.Rollout = new()
@@ -69,6 +69,17 @@ internal static class Rollouts
             WithoutTraffic = { withoutTraffic }
         };
         CronTimes.Renew(service, cron, nowMs, level);
+    }
+
+    /// <summary>The number of replicas is no part of a version, unless the earlier one works only with its own.
+    /// </summary>
+    internal static ServiceSpec KeepReplicas(ServiceSpec now, ServiceSpec earlier, int level)
+    {
+        var isFree = now is { Mode: ServiceMode.Replicated, Job: null }
+            && earlier is { Mode: ServiceMode.Replicated, Job: null, Autoscale: null }
+            && !earlier.HasStandby() && !SidecarLinks.OwnersOf(earlier).Any();
+        return level >= FormatLevel.Fourth && isFree && now.Replicas != earlier.Replicas
+            ? new ServiceSpec(earlier) { Replicas = now.Replicas } : Autoscaler.Keep(now, earlier);
     }
 
     /// <summary>Returns the reason why the service cannot return to that version, or null if it can.</summary>

@@ -39,7 +39,12 @@ internal sealed class Specs(SimulatedCluster cluster) : Invariant(cluster)
     private void CheckRolledBack(Service before, Service now)
     {
         var good = before.History.LastOrDefault(v => v.Good);
-        if (before.Spec.Update?.FailureAction != FailureAction.Rollback || good is null || now.SpecRevision != good.SpecRevision || !now.Spec.Equals(good.Spec))
+        if (before.Spec.Update?.FailureAction != FailureAction.Rollback || good is null
+            || now.SpecRevision != good.SpecRevision
+            || !now.Spec.Equals(new ServiceSpec(good.Spec) { Replicas = now.Spec.Replicas })
+            || (good.Spec is { Job: null, Mode: ServiceMode.Replicated } && before.Spec.Job is null
+                && before.Spec.Mode == good.Spec.Mode
+                && now.Spec.Replicas != before.Spec.Replicas && Cluster.Rules.FirstLevel >= FormatLevel.Fourth))
             throw Violation($"{before.Id} was rolled back from {before.SpecRevision} to {now.SpecRevision}, which it should not have been");
     }
 

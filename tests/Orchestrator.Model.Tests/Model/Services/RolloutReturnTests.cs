@@ -24,6 +24,19 @@ public sealed class RolloutReturnTests
     }
 
     [Fact]
+    public void A_rollback_keeps_the_number_of_replicas()
+    {
+        _cluster.Do(new Operation { PutCluster = new Cluster { Id = "test", FormatLevel = FormatLevel.Newest } });
+        Apply(Specs.Service("web", 1), "default");
+        Apply(Specs.Service("web", 1, "next"), "default");
+        _cluster.Do(new Operation { ScaleService = new ScaleService { ServiceId = "shop/web", Replicas = 4 } });
+
+        Assert.Null(Undo().Refusal);
+
+        Assert.Equal((1, 4), (Web.Version, Web.Spec.Replicas));
+    }
+
+    [Fact]
     public void A_version_on_another_network_gets_its_virtual_IP_there()
     {
         Apply(On(Specs.Service("web", 2), "front"), "front", "default");
