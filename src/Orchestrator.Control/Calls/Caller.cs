@@ -118,6 +118,7 @@ internal sealed record Caller(Role? Role, string Id, bool IsForwarded, EndPoint 
         },
         Name = Login is null ? Id : Name,
         Login = Login?.Id ?? "",
+        Confined = Login is not null && !Rights.OwnsCluster,
     };
 
     public static Caller Of(HttpContext context) => (Caller)context.Items[typeof(Caller)]!;

@@ -52,8 +52,8 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
                 || !StackNeeds.IsOwnAuthHost(stack.Spec, need.Value)));
 
     /// <summary>A shell has the powers of its container, also if the cluster's owner has applied that.</summary>
-    public void CheckShell(Replica replica) => Demand(() => NodeNeeds.Of(replica.Stack, replica.Spec)
-        .Where(need => need.OpensNode).Concat(NodeNeeds.OfJoined(state, replica.Stack, replica.Spec))
+    public void CheckShell(Replica replica) => Demand(() =>
+        new StackNeeds(state, new StackSpec { Name = replica.Stack }).OfEntering(replica.Spec)
         .Select(need => need with { Field = $"access to service {replica.Service}, which has {need.Field}," }));
 
     /// <summary>Checks the name of an image that is built or read on a node.</summary>

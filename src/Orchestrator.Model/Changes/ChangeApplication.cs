@@ -54,6 +54,8 @@ public static class ChangeApplication
                 ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
+        foreach (var operation in change.Operations)
+            PolicyChanges.NoteConfined(draft, change, operation);
         foreach (var id in draft.UpdatedServices)
             DependencyRestart.Follow(draft, id);
         foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))

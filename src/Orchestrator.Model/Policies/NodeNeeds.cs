@@ -20,13 +20,16 @@ public static partial class NodeNeeds
 
     /// <summary>Returns the needs of the running replicas whose namespaces a sidecar joins, also through others. They
     /// may be of any version.</summary>
-    public static IEnumerable<Need> OfJoined(ClusterState state, string stack, ServiceSpec sidecar)
+    public static IEnumerable<Need> OfJoined(ClusterState state, string stack, ServiceSpec sidecar) =>
+        JoinedBy(state, stack, sidecar).SelectMany(owner => Of(stack, owner).Where(need => need.OpensNode)
+            .Select(need => need with { Field = $"{need.Field} of service {owner.Name}" }));
+
+    internal static IEnumerable<ServiceSpec> JoinedBy(ClusterState state, string stack, ServiceSpec sidecar)
     {
         List<ServiceSpec> joined = [sidecar];
         for (var i = 0; i < joined.Count; i++)
             joined.AddRange(OwnersOf(state, stack, joined[i]).Except(joined).ToList());
-        return joined.Skip(1).SelectMany(owner => Of(stack, owner).Where(need => need.OpensNode)
-            .Select(need => need with { Field = $"{need.Field} of service {owner.Name}" }));
+        return joined.Skip(1);
     }
 
     private static IEnumerable<ServiceSpec> OwnersOf(ClusterState state, string stack, ServiceSpec sidecar) =>
@@ -70,6 +73,7 @@ public static partial class NodeNeeds
     [
         .. container.CapAdd.Select(name => new Need("cap_add", "cap", name)),
         .. container.Devices.Select(device => new Need("devices", "device", device.Source)),
+        .. container.Dns.Where(server => !IsOnInternet(server)).Select(server => new Need("dns", "url", server)),
         .. container.DeviceRules.Select(rule => new Need("device_cgroup_rules", "device", rule)),
         .. (service.Reservations?.Generic.Keys ?? []).Select(name => new Need("reservations", "device", name)),
         .. service.Ports.Where(port => port.Published is > 0 and < FirstFreePort or ClusterPorts.Images)
@@ -93,6 +97,10 @@ public static partial class NodeNeeds
     public static Need OfPath(string path, bool isReadOnly) =>
         new("volumes", isReadOnly ? "read-path" : "path", DataPaths.Normalize(path));
 
+    // The agent asks these servers from the node's own network, which leads to all containers and to its loopback.
+    private static bool IsOnInternet(string server) =>
+        (PlainIpv4().IsMatch(server) && WorkerPaths.IsPublic(server)) || GlobalIpv6().IsMatch(server);
+
     private static bool IsOwn(string mode) =>
         mode is "" or "none" or SidecarLinks.Shareable || SidecarLinks.OwnerIn(mode) is not null;
 
@@ -107,6 +115,12 @@ public static partial class NodeNeeds
 
     [GeneratedRegex(@"^(?:(?:net|fs\.mqueue)(?:\.[\w-]+)+|kernel\.(?:shm|msg|sem)\w*)\z")]
     private static partial Regex NamespacedSysctl();
+
+    [GeneratedRegex(@"^[1-9][0-9]*(?:\.(?:0|[1-9][0-9]*)){3}\z")]
+    private static partial Regex PlainIpv4();
+
+    [GeneratedRegex(@"^[23][0-9a-fA-F]{3}:[0-9a-fA-F:]+\z")]
+    private static partial Regex GlobalIpv6();
 
     [GeneratedRegex("rtprio|nice", RegexOptions.IgnoreCase)]
     private static partial Regex SchedulingLimit();

@@ -33,6 +33,18 @@ internal static class PolicyChanges
         return use.FindExcess(quota, StackUse.Of(before, stack)) is { } excess ? Refuse.Forbidden(excess) : null;
     }
 
+    /// <summary>Notes the rollouts that a user with fewer rights than the cluster's owner has set up.</summary>
+    public static void NoteConfined(Draft draft, Change change, Operation operation)
+    {
+        if (draft.Level < FormatLevel.Fourth || change.Actor?.Confined != true
+            || operation is not ({ PutStack: not null } or { SteerRollout.Verb: RolloutVerb.RolloutRestart }))
+            return;
+        var stack = StackOf(operation);
+        foreach (var service in draft.Services.Where(s => s.Stack == stack && s.Revision == draft.Revision).ToList())
+            if (service.Rollout is { Confined: false })
+                draft.Put(new Service(service) { Rollout = new Rollout(service.Rollout) { Confined = true } });
+    }
+
     private static string? StackOf(Operation operation) => operation switch
     {
         { PutStack: { } put } => put.Spec.Name,

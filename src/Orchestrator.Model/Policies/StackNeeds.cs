@@ -31,6 +31,22 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
             new Need($"{KindOf(secret.Kind)} {secret.Name}: external", KindOf(secret.Kind), secret.ExternalName)),
     ];
 
+    /// <summary>Returns the needs of somebody who gets a process in a container of the service. That process has the
+    /// container's powers, and reads its volumes, secrets and networks.</summary>
+    public IEnumerable<Need> OfEntering(ServiceSpec service) =>
+    [
+        .. NodeNeeds.Of(spec.Name, service).Where(need => need.OpensNode || need.Kind == "mount"), .. OfData(service),
+        .. OfJoined(service),
+    ];
+
+    /// <summary>Returns a need of an earlier version that the present one lacks, and that no permit covers.</summary>
+    internal static Need? FindUnpermitted(ClusterState state, Service service, ServiceSpec earlier)
+    {
+        var needs = new StackNeeds(state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec());
+        return needs.Of(earlier).Except(needs.Of(service.Spec))
+            .FirstOrDefault(need => !Permits.Allow(state.Accounts.PolicyOf(service.Stack).Permits, need));
+    }
+
     /// <summary>A name with a dot is not enough, because nodes look it up in DNS when its service is gone.</summary>
     public static bool IsOwnAuthHost(StackSpec stack, string host) =>
         !host.Contains('.') && AuthServices.IsInStack(stack, host);
@@ -40,15 +56,29 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
 
     private IEnumerable<Need> Of(ServiceSpec service) =>
     [
-        .. NodeNeeds.Of(spec.Name, service), .. NodeNeeds.OfJoined(state, spec.Name, service),
-        .. (service.Container?.Mounts ?? [])
-            .SelectMany(mount => mount.KeptVolumes.Values.Append(VolumeNames.Of(spec.Name, mount))).OfType<string>()
-            .Where(name => !OwnsVolume(name)).Select(name => new Need("volumes", "volume", name)),
+        .. NodeNeeds.Of(spec.Name, service), .. OfJoined(service), .. OfVolumes(service),
         .. service.Networks.SelectMany(attachment => Of(service, attachment)),
         .. SecretUsers.VersionsIn(service).SelectMany(OfVersion),
         .. service.Http.Where(IsContested).Select(route => new Need("x-orc-http", "host", route.Host)),
         .. service.Http.Select(route => route.Options?.ForwardAuth).OfType<ForwardAuth>().SelectMany(Of),
     ];
+
+    private IEnumerable<Need> OfJoined(ServiceSpec sidecar) =>
+    [
+        .. NodeNeeds.OfJoined(state, spec.Name, sidecar),
+        .. NodeNeeds.JoinedBy(state, spec.Name, sidecar).SelectMany(
+            owner => OfData(owner).Select(need => need with { Field = $"{need.Field} of service {owner.Name}" })),
+    ];
+
+    private IEnumerable<Need> OfData(ServiceSpec service) =>
+    [
+        .. OfVolumes(service), .. (service.Container?.Secrets ?? []).SelectMany(mount => OfVersion(mount.Version)),
+        .. service.Networks.SelectMany(joined => OfNetwork("networks", NetworkNames.IdOf(spec.Name, joined))),
+    ];
+
+    private IEnumerable<Need> OfVolumes(ServiceSpec service) => (service.Container?.Mounts ?? [])
+        .SelectMany(mount => mount.KeptVolumes.Values.Append(VolumeNames.Of(spec.Name, mount))).OfType<string>()
+        .Where(name => !OwnsVolume(name)).Select(name => new Need("volumes", "volume", name));
 
     // Nodes get a route for each subnet, so a chosen one could attract their traffic to any address.
     private IEnumerable<Need> Of(NetworkSpec network) =>

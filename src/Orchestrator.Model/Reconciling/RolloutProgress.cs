@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -181,7 +182,14 @@ internal sealed class RolloutProgress
     private bool HasBegun(SlotView view) =>
         (view.Up.Count == 0 && view.Going.Count > 0) || (Newest(view) is { } newest && IsCurrent(newest));
 
-    private string? Obstacle(ServiceVersion good) => Rollouts.Obstacle(_service, good, id => _round.State.Networks.GetValueOrDefault(id), _round.State.Services.Values);
+    private string? Obstacle(ServiceVersion good) =>
+        Rollouts.Obstacle(_service, good, _round.State.Networks.GetValueOrDefault, _round.State.Services.Values)
+        ?? MissingPermit(good);
+
+    private string? MissingPermit(ServiceVersion good) =>
+        _service.Rollout is { Confined: true }
+        && StackNeeds.FindUnpermitted(_round.State, _service, good.Spec) is { } need
+            ? $"in version {good.Version}, {need.Explain(_service.Stack)}" : null;
 
     /// <summary>Returns whether the rollout is complete. Then every slot has exactly one replica, which serves and is
     /// stable (<see cref="IsProven"/>), or has done its work. Slots that are not in <paramref name="views"/> need no

@@ -17,7 +17,7 @@ public sealed class SpecFieldTests
         ServiceSpec: stable_identity fence_after_ms volume_overlap drain_ms autoscale min_available allow sticky
         ServiceSpec: min_available_percent dns_round_robin prefer_local
         ContainerSpec: entrypoint entrypoint_set command command_set environment working_dir user mounts healthcheck
-        ContainerSpec: stop_signal stop_grace_period_ms labels cap_drop read_only init ulimits devices group_add tty dns
+        ContainerSpec: stop_signal stop_grace_period_ms labels cap_drop read_only init ulimits devices group_add tty
         ContainerSpec: shm_size_bytes extra_hosts dns_search dns_options stdin_open domainname log annotations probes
         ContainerSpec: secrets unnamed_volumes volumes_from post_start pre_stop
         Hook: command user working_dir environment
@@ -86,6 +86,9 @@ public sealed class SpecFieldTests
         ContainerSpec.privileged privileged container 'privileged':true
         Hook.privileged privileged container 'postStart':[{'privileged':true}]
         Hook.privileged privileged container 'preStop':[{},{'privileged':true}]
+        ContainerSpec.dns url:10.160.16.2 container 'dns':['1.1.1.1','10.160.16.2']
+        ContainerSpec.dns url:0177.0.0.1 container 'dns':['0177.0.0.1']
+        ContainerSpec.dns url:::ffff:127.0.0.1 container 'dns':['::ffff:127.0.0.1']
         ContainerSpec.cap_add cap:SYS_ADMIN container 'capAdd':['SYS_ADMIN']
         ContainerSpec.sysctls privileged container 'sysctls':{'net./../kernel/core_pattern':'x'}
         ContainerSpec.security_options unconfined container 'securityOptions':['seccomp={}']
@@ -157,6 +160,7 @@ public sealed class SpecFieldTests
         "service", "'ports':[{'published':8080}],'http':[{'host':'a.example.com'}],'networks':[{'network':'a'}]")]
     [InlineData("container", "'securityOptions':['no-new-privileges:true'],'sysctls':{'net.core.somaxconn':'9'}")]
     [InlineData("container", "'pidMode':'service:db','ulimits':[{'name':'nofile'}],'capDrop':['ALL']")]
+    [InlineData("container", "'dns':['9.9.9.9','2620:fe::fe']")]
     [InlineData("mount", "'source':'data','driverOptions':{'type':'tmpfs','device':'tmpfs','o':'size=1m,uid=5'}")]
     public void Usual_values_need_no_permit(string place, string json) => Assert.Empty(NeedsOf(place, json));
 
