@@ -1,4 +1,5 @@
 using System.IdentityModel.Tokens.Jwt;
+using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -59,7 +60,7 @@ internal sealed class OidcClient(OidcProvider provider) : IDisposable
     }
 
     /// <summary>Redeems a code, and returns the verified claims of the user.</summary>
-    public async Task<ILookup<string, string>> FinishAsync(
+    public async Task<OidcClaims> FinishAsync(
         FinishOidcRequest request, string secret, CancellationToken cancellation)
     {
         var configuration = await DiscoverAsync(cancellation);
@@ -70,10 +71,12 @@ internal sealed class OidcClient(OidcProvider provider) : IDisposable
             ValidatedIdToken = await VerifyAsync(answer.IdToken, configuration),
         };
         s_protocol.ValidateTokenResponse(login);
-        var claims = login.ValidatedIdToken.Claims.ToList();
-        if (!claims.Exists(claim => claim.Type == provider.GroupsClaim) && IsSafe(configuration.UserInfoEndpoint))
-            claims.AddRange((await ReadUserAsync(configuration.UserInfoEndpoint, login, cancellation)).Claims);
-        return claims.ToLookup(claim => claim.Type, claim => claim.Value);
+        var claims = new OidcClaims(login.ValidatedIdToken.Claims);
+        if (claims.Has(provider.GroupsClaim) || claims.IsTooLong(provider.GroupsClaim)
+            || !IsSafe(configuration.UserInfoEndpoint))
+            return claims;
+        var user = await ReadUserAsync(configuration.UserInfoEndpoint, login, cancellation);
+        return new OidcClaims(login.ValidatedIdToken.Claims.Concat(user.Claims));
     }
 
     public void Dispose() => _http.Dispose();
@@ -84,17 +87,24 @@ internal sealed class OidcClient(OidcProvider provider) : IDisposable
     {
         var form = new OpenIdConnectMessage
         {
-            GrantType = OpenIdConnectGrantTypes.AuthorizationCode, ClientId = provider.ClientId, Code = request.Code,
+            GrantType = OpenIdConnectGrantTypes.AuthorizationCode, Code = request.Code,
             RedirectUri = request.RedirectUri, Parameters = { ["code_verifier"] = request.Verifier },
         };
         using var post = new HttpRequestMessage(HttpMethod.Post, configuration.TokenEndpoint);
+        // Okta refuses a client that names itself in both places.
+        if (secret.Length > 0 && TakesBasic(configuration.TokenEndpointAuthMethodsSupported))
+            post.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(
+                Encoding.UTF8.GetBytes($"{Uri.EscapeDataString(provider.ClientId)}:{Uri.EscapeDataString(secret)}")));
+        else
+            (form.ClientId, form.ClientSecret) = (provider.ClientId, secret.Length > 0 ? secret : null);
         post.Content = new FormUrlEncodedContent(form.Parameters);
-        var login = Encoding.UTF8.GetBytes($"{Uri.EscapeDataString(provider.ClientId)}:{Uri.EscapeDataString(secret)}");
-        post.Headers.Authorization = secret.Length > 0 ? new("Basic", Convert.ToBase64String(login)) : null;
         var answer = new OpenIdConnectMessage(await SendAsync(post, cancellation));
         return answer.Error is null ? answer
             : throw new OpenIdConnectProtocolException($"{answer.Error}: {answer.ErrorDescription}");
     }
+
+    private static bool TakesBasic(ICollection<string> methods) =>
+        methods.Contains("client_secret_basic") || !methods.Contains("client_secret_post");
 
     private async Task<JwtSecurityToken> VerifyAsync(string token, OpenIdConnectConfiguration configuration)
     {

@@ -4,7 +4,6 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Model.Policies;
 
 namespace Orchestrator.Control.Users;
 
@@ -45,25 +44,15 @@ internal sealed class OidcLogins(
         var secret = Encoding.UTF8.GetString(provider.SealedSecret is { } kept ? key().Open(kept) ?? [] : []);
         var claims = await AskAsync(provider, c =>
             c.FinishAsync(request, secret, cancellation), Refusals.Unauthenticated);
-        var groups = claims[provider.GroupsClaim].Distinct().Where(store.State.Accounts.Groups.ContainsKey);
-        var session = new Login { Kind = LoginKind.Oidc, Name = NameIn(claims), Groups = { groups } };
+        var groups = claims.GroupsIn(provider.GroupsClaim).Distinct().Where(store.State.Accounts.Groups.ContainsKey);
+        var session = new Login { Kind = LoginKind.Oidc, Name = claims.Name, Groups = { groups } };
         if (session.Groups.Count == 0)
-            throw Refusals.Denied(
-                $"{session.Name} is in no group with a role; the claim '{provider.GroupsClaim}' has: "
-                + string.Join(", ", claims[provider.GroupsClaim].Take(20).DefaultIfEmpty("nothing")));
+            throw Refusals.Denied($"{session.Name} is in no group with a role; {claims.Explain(provider.GroupsClaim)}");
         // The beginning of the login was counted, too.
         limits.NoteSuccess(caller);
         limits.NoteSuccess(caller);
         return await logins.BeginSessionAsync(session, caller, cancellation);
     }
-
-    // People can often choose their name and an unverified address, so these would let them pass for somebody else.
-    private static string NameIn(ILookup<string, string> claims) => ShortText.Line(
-        claims["email_verified"].Contains("true", StringComparer.OrdinalIgnoreCase) && claims.Contains("email")
-            ? claims["email"].First()
-            : string.Join('#', claims["preferred_username"].Concat(claims["email"]).Take(1)
-                .Select(name => ShortText.Line(name, 50)).Append(claims["sub"].First())),
-        AccountRules.NameMost);
 
     private static async Task CheckAsync(SetOidcRequest request, CancellationToken cancellation)
     {
