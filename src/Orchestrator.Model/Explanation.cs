@@ -29,6 +29,9 @@ internal sealed record Explanation
 
     public static Explanation NoNode(string refusals) => new(ReplicaReason.NoNode, $"no node: {refusals}");
 
+    public static Explanation NoneFits(string refusals) => new Explanation(
+        ReplicaReason.NoNode, $"no node fits: {refusals}");
+
     public static Explanation NoAddress(string networks) => new(ReplicaReason.NoAddress, $"no address: {networks}");
 
     public static Explanation RoomIsMade(Node node) =>

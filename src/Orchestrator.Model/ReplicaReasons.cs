@@ -8,6 +8,7 @@ public static class ReplicaReasons
     private static readonly (string Beginning, ReplicaReason Reason)[] s_messages =
     [
         ("no node: ", ReplicaReason.NoNode),
+        ("no node fits: ", ReplicaReason.NoNode),
         ("no address: ", ReplicaReason.NoAddress),
         ("waits for room on ", ReplicaReason.RoomIsMade),
         ("waits for ", ReplicaReason.Dependency),

@@ -4,8 +4,8 @@ using Orchestrator.Model.Specs;
 namespace Orchestrator.Model.Placement;
 
 /// <summary>A rule that a node must pass to get a replica.</summary>
-/// <param name="Explain">The text about refused nodes, such as "lacks 512 MiB". In messages, the number of these nodes
-/// comes before it.</param>
+/// <param name="Explain">The text about a refused node, such as "lacks 512 MiB to reserve". It begins with a verb,
+/// unless it is one of the states "not ready" and "drained".</param>
 /// <param name="Accepts">Returns whether the node passes.</param>
 internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 {
@@ -27,11 +27,25 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     /// <summary>Nodes must have a GPU, but the number does not matter, because containers that ask for all GPUs of a
     /// machine share them.</summary>
     public static Filter HasGpu { get; } = new(
-        "without GPUs (orcd agent --resource gpu=N)",
+        "has no GPU (orcd agent --resource gpu=N)",
         c => c.Node.Description?.GenericResources.GetValueOrDefault(Gpu) > 0);
 
     /// <summary>The name of GPUs among the generic resources of a node.</summary>
     public const string Gpu = "gpu";
+
+    /// <summary>The rest of a sentence whose subject is one refused node.</summary>
+    public string Predicate => this == Ready || this == NotDrained ? $"is {Explain}" : Explain;
+
+    /// <summary>Returns a sentence such as "2 nodes are drained".</summary>
+    public static string Count(int nodes, string predicate) => (nodes, predicate.Split(' ', 2)) switch
+    {
+        (1, _) => $"1 node {predicate}",
+        (_, ["is", var rest]) => Text($"{nodes} nodes are {rest}"),
+        (_, ["has", var rest]) => Text($"{nodes} nodes have {rest}"),
+        (_, ["does", var rest]) => Text($"{nodes} nodes do {rest}"),
+        (_, [var verb, var rest]) => Text($"{nodes} nodes {verb.TrimEnd('s')} {rest}"),
+        _ => Text($"{nodes} nodes {predicate}"),
+    };
 
     /// <summary>Returns the filters of a spec. The first failing filter explains the refusal, so the most helpful ones
     /// come first.</summary>
@@ -54,16 +68,19 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
         return filters;
     }
 
-    public static Filter OfPlatform(string platform) => new($"not {platform}", c => Platform.Fits(platform, c.Node.Description));
+    public static Filter OfPlatform(string platform) =>
+        new Filter($"does not have the platform {platform}", c => Platform.Fits(platform, c.Node.Description));
 
     public static Filter OfConstraint(string text) =>
         Constraint.Parse(text) is { } constraint
-            ? new($"not {constraint}", c => constraint.Allows(c.Node, c.Cluster))
+            ? new($"does not meet the constraint {constraint}", c => constraint.Allows(c.Node, c.Cluster))
             : new($"cannot be matched with '{text}'", _ => false);
 
-    public static Filter OfCpus(long nanoCpus) => new($"lacks {Amount.Cpus(nanoCpus)}", c => c.FreeNanoCpus >= nanoCpus);
+    public static Filter OfCpus(long nanoCpus) =>
+        new Filter($"lacks {Amount.Cpus(nanoCpus)} to reserve", c => c.FreeNanoCpus >= nanoCpus);
 
-    public static Filter OfMemory(long bytes) => new($"lacks {Amount.Bytes(bytes)}", c => c.FreeMemoryBytes >= bytes);
+    public static Filter OfMemory(long bytes) =>
+        new Filter($"lacks {Amount.Bytes(bytes)} to reserve", c => c.FreeMemoryBytes >= bytes);
 
     public static Filter OfGeneric(string name, long amount) => new(Text($"lacks {amount} {name}"), c => c.FreeGeneric(name) >= amount);
 

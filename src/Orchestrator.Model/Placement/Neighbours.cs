@@ -19,7 +19,9 @@ internal static class Neighbours
         foreach (var other in KeepingAway(scheduler, serviceId, spec))
         {
             var counts = scheduler.CountsOf(other.Id);
-            yield return new($"run {other.Name}, which keeps away from {spec.Name} (x-orc-anti-affinity)", c => counts.Live(c.Node.Id) == 0);
+            yield return new(
+                $"runs {other.Name}, which keeps away from {spec.Name} (x-orc-anti-affinity)",
+                c => counts.Live(c.Node.Id) == 0);
         }
         foreach (var other in spec.Affinity)
             yield return Beside(serviceId, spec, other, scheduler);
@@ -58,7 +60,9 @@ internal static class Neighbours
     private static Filter AtMost(string serviceId, ServiceSpec spec, Scheduler scheduler)
     {
         var (counts, most) = (scheduler.CountsOf(serviceId), spec.MaxReplicasPerNode);
-        return new(string.Create(CultureInfo.InvariantCulture, $"already run {spec.Name} (max_replicas_per_node {most})"), c => counts.Live(c.Node.Id) < most);
+        return new(
+            string.Create(CultureInfo.InvariantCulture, $"runs {spec.Name} already (max_replicas_per_node {most})"),
+            c => counts.Live(c.Node.Id) < most);
     }
 
     // A service may have an affinity for itself, so that all its replicas run on one node. Then its first replica may
@@ -66,7 +70,9 @@ internal static class Neighbours
     private static Filter Beside(string serviceId, ServiceSpec spec, string other, Scheduler scheduler)
     {
         var counts = scheduler.CountsOf(Id(scheduler.State, serviceId, other));
-        return new($"do not run {other} (x-orc-affinity)", c => counts.Staying(c.Node.Id) > 0 || (other == spec.Name && counts.IsEmpty));
+        return new(
+            $"does not run {other} (x-orc-affinity)",
+            c => counts.Staying(c.Node.Id) > 0 || (other == spec.Name && counts.IsEmpty));
     }
 
     private static IEnumerable<Service> KeepingAway(Scheduler scheduler, string serviceId, ServiceSpec spec)

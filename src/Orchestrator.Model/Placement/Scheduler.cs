@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Placement;
@@ -57,7 +56,7 @@ internal sealed class Scheduler(ClusterState state)
     {
         var placing = new Placing(this, serviceId, spec);
         if (placing.Refusal(CandidateOf(node)) is { } filter)
-            return ([], Explanation.NoNode($"{node.Hostname} {filter.Explain}"));
+            return ([], Explanation.NoneFits($"{node.Hostname} {filter.Predicate}"));
         placing.PlaceOn(CandidateOf(node));
         File();
         return ([node], null);
@@ -136,7 +135,7 @@ internal sealed class Scheduler(ClusterState state)
     /// updated after the current service is placed.</summary>
     public void Moved(Candidate candidate) => _moved.Add(candidate);
 
-    /// <summary>Returns the reason why replicas found no node, such as "no node: 2 drained, 1 lacks 512 MiB". If only
+    /// <summary>Returns the reason why replicas found no node, such as "no node fits: 2 nodes are drained". If only
     /// addresses are missing, it is "no address: network shop_default is full on a (253 of 253)".</summary>
     public Explanation Explain(Placing placing)
     {
@@ -145,10 +144,9 @@ internal sealed class Scheduler(ClusterState state)
         var refusals = state.Nodes.Values.Select(CandidateOf).Select(c => (Node: c, Filter: placing.Refusal(c))).Where(r => r.Filter is not null).ToList();
         if (refusals.Count > 0 && refusals.TrueForAll(r => r.Filter!.FullNetwork.Length > 0))
             return Networks.Explain(refusals.ConvertAll(r => (r.Node, r.Filter!.FullNetwork)));
-        var reasons = refusals.CountBy(r => r.Filter!.Explain)
+        var reasons = refusals.CountBy(r => r.Filter!.Predicate)
             .OrderByDescending(r => r.Value).ThenBy(r => r.Key, StringComparer.Ordinal);
-        return Explanation.NoNode(string.Join(
-            ", ", reasons.Select(r => string.Create(CultureInfo.InvariantCulture, $"{r.Value} {r.Key}"))));
+        return Explanation.NoneFits(string.Join("; ", reasons.Select(r => Filter.Count(r.Value, r.Key))));
     }
 
     /// <summary>Returns the nodes that have already pulled the image for a waiting replica of the service. The

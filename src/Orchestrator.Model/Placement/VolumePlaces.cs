@@ -55,9 +55,9 @@ internal sealed class VolumePlaces(ClusterState state)
         var bound = BoundTo(service, spec, slot, only);
         foreach (var (volume, copies) in bound)
         {
-            yield return new($"without volume {volume}", c => copies.Any(copy => copy.NodeId == c.Node.Id));
+            yield return new($"does not have volume {volume}", c => copies.Any(copy => copy.NodeId == c.Node.Id));
             if (copies.Find(copy => copy.Held.Length > 0) is { } held)
-                yield return new($"volume {volume} {held.Held}", c =>
+                yield return new($"must wait, because volume {volume} {held.Held}", c =>
                     copies.Any(copy => copy.NodeId == c.Node.Id && copy.Held.Length == 0));
             if (DoubtOf(new Bound(volume, copies)) is { } doubt)
                 yield return new(doubt.Problem, _ => false);
@@ -78,10 +78,10 @@ internal sealed class VolumePlaces(ClusterState state)
     private IEnumerable<Filter> Avoided(Service service, ServiceSpec spec, int slot, List<Bound> bound) =>
         Own(service, spec, slot)
             .Where(v => bound.TrueForAll(b => b.Volume != v) && Find(v)?.Copies.Any(c => c.LeftBehind) == true)
-            .Select(v => new Filter($"with old files of volume {v}", c => Find(v)?.On(c.Node.Id)?.LeftBehind != true))
+            .Select(v => new Filter($"has old files of volume {v}", c => Find(v)?.On(c.Node.Id)?.LeftBehind != true))
             .Concat(HeldPaths(service, spec, slot)
                 .Select(held => new Filter(
-                    $"volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)));
+                    $"must wait, because volume {held.Path} {held.Copy.Held}", c => c.Node.Id != held.Copy.NodeId)));
 
     // A move or a restore of a directory also concerns the replicas that mount a part or a parent of it.
     private IEnumerable<(string Path, VolumeCopy Copy)> HeldPaths(Service service, ServiceSpec spec, int slot) =>

@@ -13,7 +13,7 @@ public static class PlacementPreview
     private const int NodesShown = 10;
 
     /// <summary>Returns lines for each service that would get new replicas at once. Examples are "would go to worker-1
-    /// (2), worker-2" and "1 would wait: no node: 2 drained".</summary>
+    /// (2), worker-2" and "1 would wait: no node fits: 2 nodes are drained".</summary>
     public static IReadOnlyDictionary<string, IReadOnlyList<string>> Of(
         ClusterState state, StackSpec spec, IEnumerable<FoundPath>? found = null)
     {

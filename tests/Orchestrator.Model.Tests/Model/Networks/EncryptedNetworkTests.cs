@@ -16,7 +16,8 @@ public sealed class EncryptedNetworkTests
         _cluster.Do(Specs.Put(Stack(encrypted: true)));
         _cluster.Reconcile();
         Assert.Equal(
-            ["no node: 1 lacks WireGuard in its kernel, by which network shop_default is encrypted"], _cluster.State.ReplicasOf("shop/web").All.Select(r => r.Message).Distinct());
+            ["no node fits: 1 node lacks WireGuard in its kernel, by which network shop_default is encrypted"],
+                _cluster.State.ReplicasOf("shop/web").All.Select(r => r.Message).Distinct());
         AddNode("able", "key");
         _cluster.Settle();
         Assert.Equal(["able"], _cluster.State.ReplicasOf("shop/web").All.Where(r => r.IsLive()).Select(r => r.NodeId).Distinct());

@@ -44,7 +44,8 @@ public sealed class Ipv6SubnetTests
         _cluster.AddNode("old");
         _cluster.Do(Specs.Put(Stack("shop", ipv6: true)));
         _cluster.Reconcile();
-        Assert.Equal(["no node: 1 lacks IPv6 in its kernel, which network shop_default has"], _cluster.State.ReplicasOf("shop/web").All.Select(r => r.Message).Distinct());
+        Assert.Equal(["no node fits: 1 node lacks IPv6 in its kernel, which network shop_default has"],
+            _cluster.State.ReplicasOf("shop/web").All.Select(r => r.Message).Distinct());
     }
 
     private static StackSpec Stack(string name, bool ipv6, string subnet = "")

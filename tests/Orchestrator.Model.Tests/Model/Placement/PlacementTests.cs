@@ -83,7 +83,8 @@ public sealed class PlacementTests
             Assert.All(cluster.State.Nodes.Keys, n => Assert.InRange(cluster.State.ReplicasOn(n).Live, 0, most));
             var waiting = cluster.State.Replicas.Values.Where(r => !r.IsPlaced()).ToList();
             Assert.Equal(Math.Max(0, replicas - nodes * most), waiting.Count);
-            Assert.All(waiting, r => Assert.Equal($"no node: {nodes} already run web (max_replicas_per_node {most})", r.Message));
+            Assert.All(waiting, r => Assert.Equal(
+                $"no node fits: {Filter.Count(nodes, $"runs web already (max_replicas_per_node {most})")}", r.Message));
         }, iter: 60);
 
     [Fact]
@@ -117,7 +118,8 @@ public sealed class PlacementTests
             cluster.Reconcile();
             var homes = cluster.State.ReplicasOf("shop/zdb").All.Select(r => r.NodeId).ToHashSet();
             Assert.All(cluster.State.ReplicasOf("shop/web").All, r => Assert.Equal(dbs > 0, r.IsPlaced() && homes.Contains(r.NodeId)));
-            Assert.All(cluster.State.ReplicasOf("shop/web").All.Where(r => !r.IsPlaced()), r => Assert.Equal($"no node: {nodes} do not run zdb (x-orc-affinity)", r.Message));
+            Assert.All(cluster.State.ReplicasOf("shop/web").All.Where(r => !r.IsPlaced()), r =>
+                Assert.Equal($"no node fits: {Filter.Count(nodes, $"does not run zdb (x-orc-affinity)")}", r.Message));
         }, iter: 60);
 
     [Fact]
@@ -129,7 +131,8 @@ public sealed class PlacementTests
         var placed = cluster.State.Replicas.Values.Where(r => r.IsPlaced()).ToList();
         Assert.Equal(4, placed.Count);
         Assert.Single(placed.Select(r => r.NodeId).Distinct());
-        Assert.Equal("no node: 3 do not run web (x-orc-affinity), 1 lacks 1 cpus", Assert.Single(cluster.State.Replicas.Values, r => !r.IsPlaced()).Message);
+        Assert.Equal("no node fits: 3 nodes do not run web (x-orc-affinity); 1 node lacks 1 cpus to reserve",
+            Assert.Single(cluster.State.Replicas.Values, r => !r.IsPlaced()).Message);
     }
 
     [Fact]
@@ -148,7 +151,8 @@ public sealed class PlacementTests
             Assert.Equal(Math.Min(replicas, gpus.Sum(g => g / each)), cluster.State.Replicas.Values.Count(r => r.IsPlaced()));
             foreach (var (i, have) in gpus.Index())
                 Assert.True(cluster.State.ReplicasOn($"n{i}").Live * each <= have);
-            Assert.All(cluster.State.Replicas.Values.Where(r => !r.IsPlaced()), r => Assert.Equal($"no node: {gpus.Length} lacks {each} gpu", r.Message));
+            Assert.All(cluster.State.Replicas.Values.Where(r => !r.IsPlaced()),
+                r => Assert.Equal($"no node fits: {Filter.Count(gpus.Length, $"lacks {each} gpu")}", r.Message));
         }, iter: 60);
 
     [Fact]
@@ -175,7 +179,8 @@ public sealed class PlacementTests
             Specs.Service("web").Reserve(1, 0).With(s => { s.Priority = 10; s.Affinity.Add("db"); }))));
         cluster.Reconcile();
         Assert.Equal(["db", "web"], cluster.State.Replicas.Values.Where(r => r.IsPlaced()).Select(r => r.Service).Order());
-        Assert.Equal("no node: 1 lacks 1 cpus", Assert.Single(cluster.State.Replicas.Values, r => !r.IsPlaced()).Message);
+        Assert.Equal("no node fits: 1 node lacks 1 cpus to reserve",
+            Assert.Single(cluster.State.Replicas.Values, r => !r.IsPlaced()).Message);
     }
 
     [Fact]

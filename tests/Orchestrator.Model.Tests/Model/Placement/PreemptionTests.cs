@@ -51,9 +51,10 @@ public sealed class PreemptionTests
         cluster.Do(Specs.Put(api));
         cluster.Settle(2000);
         Assert.Equal(
-            ["stopped for pay/api.1, whose priority 50 is above 0", "no node: 2 lacks 1 cpus"],
+            ["stopped for pay/api.1, whose priority 50 is above 0", "no node fits: 2 nodes lack 1 cpus to reserve"],
             cluster.State.ReplicasOf("shop/batch").Slot(1).All.Select(r => r.Message));
-        Assert.Equal(["", "lacks 1 cpus; would stop shop/batch.2"], PlacementReview.Of(cluster.State, cluster.State.ReplicasOf("pay/api").Slot(1).Newest!).Select(n => n.Refusal));
+        Assert.Equal(["", "lacks 1 cpus to reserve; would stop shop/batch.2"], PlacementReview.Of(cluster.State,
+            cluster.State.ReplicasOf("pay/api").Slot(1).Newest!).Select(n => n.Refusal));
     }
 
     /// <summary>A moved replica and an updated one need the same room. The first one to get it must keep it. Otherwise

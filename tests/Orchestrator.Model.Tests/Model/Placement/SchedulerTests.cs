@@ -68,19 +68,22 @@ public sealed class SchedulerTests
         cluster.Reconcile();
         var replicas = cluster.State.Replicas.Values.ToList();
         Assert.Equal(["a", "b"], replicas.Where(r => r.IsPlaced()).Select(r => r.NodeId).Order());
-        Assert.Equal("no node: 2 has port 8080/tcp taken", replicas.Single(r => !r.IsPlaced()).Message);
+        Assert.Equal("no node fits: 2 nodes have port 8080/tcp taken", replicas.Single(r => !r.IsPlaced()).Message);
     }
 
     [Fact]
     public void Every_filter_explains_itself()
     {
         Explains("no node: the cluster has none yet", null, _ => { });
-        Explains("no node: 1 not ready", Node(n => n.Status = NodeStatus.NodeDown), _ => { });
-        Explains("no node: 1 drained", Node(n => n.Availability = Availability.Drain), _ => { });
-        Explains("no node: 1 not linux/arm64", Node(), s => s.Platform = "linux/arm64");
-        Explains("no node: 1 not node.labels.disk==ssd", Node(), s => s.Constraints.Add("node.labels.disk==ssd"));
-        Explains("no node: 1 lacks 8 cpus", Node(), s => s.Reserve(8, 0));
-        Explains("no node: 1 lacks 512 MiB", Node(n => n.Description.MemoryBytes = 1 << 20), s => s.Reserve(0, 512));
+        Explains("no node fits: 1 node is not ready", Node(n => n.Status = NodeStatus.NodeDown), _ => { });
+        Explains("no node fits: 1 node is drained", Node(n => n.Availability = Availability.Drain), _ => { });
+        Explains("no node fits: 1 node does not have the platform linux/arm64", Node(),
+            s => s.Platform = "linux/arm64");
+        Explains("no node fits: 1 node does not meet the constraint node.labels.disk==ssd", Node(),
+            s => s.Constraints.Add("node.labels.disk==ssd"));
+        Explains("no node fits: 1 node lacks 8 cpus to reserve", Node(), s => s.Reserve(8, 0));
+        Explains("no node fits: 1 node lacks 512 MiB to reserve", Node(n => n.Description.MemoryBytes = 1 << 20),
+            s => s.Reserve(0, 512));
     }
 
     [Theory]

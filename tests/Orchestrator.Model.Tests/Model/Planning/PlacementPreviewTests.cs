@@ -20,7 +20,8 @@ public sealed class PlacementPreviewTests
         var preview = PlacementPreview.Of(_cluster.State, spec);
         Assert.Equal(before, _cluster.State.Digest());
         Assert.Equal(["would go to c"], preview["db"]);
-        Assert.Equal(["would go to c (2), a, b", "1 would wait: no node: 3 lacks 1 cpus"], preview["web"]);
+        Assert.Equal(["would go to c (2), a, b", "1 would wait: no node fits: 3 nodes lack 1 cpus to reserve"],
+            preview["web"]);
 
         _cluster.Do(Specs.Put(spec));
         _cluster.Reconcile();

@@ -142,7 +142,7 @@ public sealed class PullsFirstTests
         Apply(Specs.Service("web").Reserve(1, 600));
         var old = Running();
         Apply(Specs.Service("web").Reserve(100, 600), steps: 50);
-        Assert.Equal((old.Id, "no node: 1 lacks 100 cpus"), (Running().Id, Preparing().Message));
+        Assert.Equal((old.Id, "no node fits: 1 node lacks 100 cpus to reserve"), (Running().Id, Preparing().Message));
         // The room of the old replica counts as free, because it stops before the new one starts.
         Apply(Specs.Service("web").Reserve(4, 600), steps: 1);
         Pull();
