@@ -18,6 +18,8 @@ public static class ImageChecks
         select new Finding
         {
             Subject = "image", Stack = ServiceIds.StackOf(uses.Key.Service), About = uses.Key.Service,
+            Cause = uses.First().Manifest.NodeIds.Select(id => state.Nodes[id]).FirstOrDefault(SlotCheck.IsLost)
+                ?.Hostname ?? "",
             Problem = $"image {uses.First().Image} of {uses.Key.Service}"
                 + (uses.Count() > 1 ? $" ({uses.Count()} versions)" : "")
                 + (uses.Key.Holder is { } node ? $" has a single copy, on node {node}" : " is on no active node"),

@@ -22,9 +22,9 @@ public static class RouteChecks
         let names = steps.Key["route:".Length..].Split(' ', 2)
         select new Finding
         {
-            Subject = "route", Stack = Subjects.StackOf(steps.Key), About = names[0],
+            Subject = "route", Stack = Subjects.StackOf(steps.Key), About = names[0], Outage = share >= 1,
             Problem =
                 $"service {names[0]}: {Math.Round(100 * share)}% of the requests for {names[1]} get a status of 5xx",
-            Remedy = $"orc logs {names[0]}; orc endpoint ls shows whether a replica serves",
+            Remedy = $"correct the cause, which `orc logs {names[0]}` shows; `orc endpoint ls` lists its replicas",
         };
 }

@@ -26,7 +26,8 @@ public sealed class WorkloadCheckTests
 
         _cluster.Apply(Specs.Service("web", replicas: 3).Reserve(1, 0), Specs.Service("db"));
 
-        Assert.Matches(@"^shop/web\.2 does not run: no node: .*cpus \(and 1 more", Assert.Single(Problems()));
+        Assert.Equal(
+            ["shop/web serves with 1 of 3 replicas: no node fits: 1 node lacks 1 cpus to reserve"], Problems());
     }
 
     [Theory]

@@ -1,0 +1,88 @@
+using Orchestrator.Model.History;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Doctor;
+
+/// <summary>Finds what is wrong with one service, and whether its users still reach it.</summary>
+internal sealed class ServiceCheck(ClusterState state, Service service, long nowMs)
+{
+    private const long SlowCrashMs = 900_000;
+
+    private readonly AskedSlots _asked = AskedSlots.Of(state, service);
+
+    private List<SlotCheck> Slots => field ??=
+    [
+        .. state.ReplicasOf(service.Id).Slots.Where(slot => _asked.Contains(slot.Key) && slot.Value.Newest is not null)
+            .Select(slot => new SlotCheck(state, slot.Value, nowMs)),
+    ];
+
+    private int Serving => Slots.Count(slot => slot.Serves(service));
+
+    // A global service has no slot on a node that is down.
+    private Node? LostHome => service.Spec.Mode != ServiceMode.Global || _asked.Count > 0 ? null
+        : state.Nodes.Values.FirstOrDefault(n => SlotCheck.IsLost(n) && AskedSlots.Suits(service, n, state.Cluster));
+
+    private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0
+        && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null);
+
+    public Finding? Find()
+    {
+        var isDown = IsDown;
+        if (Slots.Select(slot => slot.FindTrouble(service, isDown)).OfType<SlotTrouble>().FirstOrDefault() is { } one)
+            return Describe(one);
+        if (isDown && LostHome is not null)
+            return FindUnserved();
+        return (FindSlowCrashes().FirstOrDefault() ?? FindFailedRun()) is not { } text ? null : new Finding
+        {
+            Subject = "service", Stack = service.Stack, About = Subjects.JobOf(service.Id), Problem = text,
+            Remedy = $"correct the cause, which `orc logs --all {service.Id}` shows",
+        };
+    }
+
+    public Finding? FindUnserved()
+    {
+        if (!IsDown)
+            return null;
+        if (LostHome is { } home)
+            return Describe(new SlotTrouble($"{home.Hostname} does not answer", $"start {home.Hostname} again")
+            {
+                Lost = home,
+            });
+        return Describe(Slots.Find(slot => !slot.IsDone)?.DescribeStart(service)
+            ?? new SlotTrouble("it has no replica yet", $"`orc stack status {service.Stack}` says what it waits for"));
+    }
+
+    private Finding Describe(SlotTrouble trouble) => new Finding
+    {
+        Subject = "service", Stack = service.Stack, About = Subjects.JobOf(service.Id), Outage = IsDown,
+        Problem = $"{Headline()}{(trouble.Restarts > 1 ? $" after {trouble.Restarts} restarts" : "")}: {trouble.Cause}",
+        Remedy = trouble.Remedy, Cause = trouble.Lost?.Hostname ?? "",
+    };
+
+    private string Headline()
+    {
+        if (IsDown)
+            return $"{service.Id} is down";
+        if (SlotCheck.IsBatch(service))
+            return $"{service.Id} does not run";
+        return Serving < _asked.Count ? $"{service.Id} serves with {Serving} of {_asked.Count} replicas"
+            : $"{service.Id} has a replica in trouble";
+    }
+
+    // Such a replica runs most of the time. It counts as repaired when it has run twice as long as the last one.
+    private IEnumerable<string> FindSlowCrashes() =>
+        from slot in state.ReplicasOf(service.Id).Slots.Values
+        let newest = slot.Newest
+        where newest is { FailuresInRow: > 0 } && newest.IsLive()
+        let last = slot.All.SkipLast(1).LastOrDefault()
+        where last is { FailuresInRow: > 0, RunningMs: > 0 } && last.State() == ReplicaState.Failed
+        let ranMs = newest.CreatedMs - last.RunningMs
+        where ranMs is > SlotCheck.CrashMs and < SlowCrashMs
+        where nowMs - Math.Max(newest.CreatedMs, newest.RunningMs) < 2 * ranMs
+        select $"{service.Id}.{last.Slot} fails repeatedly, last after {ranMs / 1000} s: {SlotCheck.EndOf(last)}";
+
+    private string? FindFailedRun() =>
+        service.Runs.Select(id => state.Services.GetValueOrDefault(id)?.Run).LastOrDefault(run => run?.FinishedMs > 0)
+            is { State: RunState.RunFailed, ScheduledMs: > 0 } failed
+            ? $"the last scheduled run of {service.Id} has failed: {failed.Message}" : null;
+}

@@ -1,0 +1,10 @@
+namespace Orchestrator.Model.Doctor;
+
+/// <summary>Why a slot of a service has no replica that works, and the change that would help.</summary>
+internal sealed record SlotTrouble(string Cause, string Remedy)
+{
+    public int Restarts { get; init; }
+
+    /// <summary>The node whose loss explains the trouble.</summary>
+    public Node? Lost { get; init; }
+}
