@@ -14,7 +14,7 @@ internal static class ClusterSettings
         "rebalance=on, rebalance=off", "rebalance-after=DURATION such as 10m", "acme-directory=URL",
         "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "acme-dns=PROVIDER:FILE",
         "registry-copies=1 to 7", "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
-        "traefik-labels=warn|routes|ignore", "wireguard=on|off",
+        "traefik-labels=warn|routes|ignore", "wireguard=on|off", "name=NAME",
     ];
 
     private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";
@@ -30,7 +30,8 @@ internal static class ClusterSettings
                 + "whether nodes get the logins for all registries; "
                 + "where new networks get their subnets; "
                 + "whether Traefik's labels make HTTP routes; "
-                + "whether all traffic between workers goes through WireGuard",
+                + "whether all traffic between workers goes through WireGuard; "
+                + "what alerts call the cluster",
         };
         settings.Validators.Add(result =>
         {
@@ -59,6 +60,7 @@ internal static class ClusterSettings
         + (settings.NeededLoginsOnly ? " node-logins=needed" : "")
         + (settings.SubnetPool.Length > 0 ? $" subnet-pool={settings.SubnetPool}" : "")
         + (settings.TraefikLabels.Length > 0 ? $" traefik-labels={settings.TraefikLabels}" : "")
+        + (settings.Name.Length > 0 ? $" name={settings.Name}" : "")
         + (settings.Wireguard ? " wireguard=on" : "")
         + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
 
@@ -73,6 +75,9 @@ internal static class ClusterSettings
         {
             case ["rebalance", "on" or "off"]:
                 update.Rebalance = setting.EndsWith("on", StringComparison.Ordinal);
+                return true;
+            case ["name", var name]:
+                update.Name = name;
                 return true;
             case ["wireguard", "on" or "off"]:
                 update.Wireguard = setting.EndsWith("on", StringComparison.Ordinal);

@@ -149,5 +149,6 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         SubnetPool = cluster.SubnetPool,
         TraefikLabels = cluster.TraefikLabels,
         Wireguard = cluster.Wireguard,
+        Name = cluster.Name,
     };
 }

@@ -72,6 +72,11 @@ internal static class ServerChanges
         if (next.TraefikLabels.Length > 0 && !RouteFacts.LabelModes.Contains(next.TraefikLabels))
             return Refuse.Invalid(
                 $"cluster: traefik-labels is '{next.TraefikLabels}'; it must be warn, routes or ignore");
+        if (update.HasName && draft.Level >= FormatLevel.Fourth)
+            next.Name = update.Name;
+        if (next.Name.Length > 0 && !Names.IsGood(next.Name))
+            return Refuse.Invalid(
+                $"cluster: name is '{ShortText.Line(next.Name, 70)}'; it must be letters, digits, '-' or '_'");
         if (update.HasWireguard && draft.Level >= FormatLevel.Fourth)
             next.Wireguard = update.Wireguard;
         if (next.Wireguard != cluster.Wireguard && WireGuardSetting.Obstacle(draft.Nodes, next.Wireguard) is { } why)

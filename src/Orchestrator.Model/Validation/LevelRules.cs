@@ -14,6 +14,7 @@ public static class LevelRules
     /// can.</summary>
     public static string? Error(UpdateCluster update, int level) =>
         level < FormatLevel.Fourth && update.HasWireguard ? TooEarly("wireguard")
+        : level < FormatLevel.Fourth && update.HasName ? TooEarly("name")
         : level < FormatLevel.Third && update.HasSubnetPool ? TooEarly("subnet-pool")
         : level < FormatLevel.Third && update.HasTraefikLabels ? TooEarly("traefik-labels")
         : level >= FormatLevel.Second ? null
