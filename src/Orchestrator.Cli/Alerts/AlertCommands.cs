@@ -21,7 +21,8 @@ internal static class AlertCommands
     {
         var book = await session.Alerting.ListAlertsAsync(new(), cancellationToken: stop);
         var alerts = book.Alerts.Select(alert => $"{Text.OneLine(AlertRules.Describe(alert.Finding))}\n"
-            + $"  for {Text.Age(alert.SinceMs, session.Time)}{StateOf(alert)}\n"
+            + $"  {(alert.Finding.Outage ? "outage" : "warning")} for {Text.Age(alert.SinceMs, session.Time)}"
+            + $"{(alert.CausedBy.Length > 0 ? $", after the loss of {alert.CausedBy}" : "")}{StateOf(alert)}\n"
             + $"  remedy: {Text.OneLine(alert.Finding.Remedy)}");
         return session.Say(
             book, string.Join('\n', alerts.DefaultIfEmpty("no problems").Concat(book.Silences.Select(Describe))));
@@ -53,7 +54,6 @@ internal static class AlertCommands
     private static string StateOf(Alert alert) => alert switch
     {
         { Told.Count: > 0 } => $", sent to {string.Join(", ", alert.Told)}",
-        { CausedBy.Length: > 0 } => $", after the loss of {alert.CausedBy}",
         { Silenced: true } => ", silenced",
         _ => "",
     };

@@ -24,14 +24,16 @@ internal static class AlertChanges
 
     private static IEnumerable<Alert> Update(IReadOnlyList<Alert> known, ChangeAlerts change)
     {
-        var (told, delivery) = (known.ToDictionary(alert => alert.Id, alert => alert.Told), change.Delivery ?? new());
+        var (old, delivery) = (known.ToDictionary(alert => alert.Id), change.Delivery ?? new AlertDelivery());
         foreach (var alert in change.Put.Concat(known).ExceptBy(change.Remove, a => a.Id).OrderBy(a => a.SinceMs))
         {
-            var next = alert.Clone();
+            var (next, before) = (alert.Clone(), old.GetValueOrDefault(alert.Id) ?? new Alert());
             next.Told.Clear();
-            next.Told.Add((told.GetValueOrDefault(alert.Id) ?? [])
-                .Concat(delivery.Started.Contains(alert.Id) ? [delivery.Channel] : [])
+            next.Told.Add(before.Told.Concat(delivery.Started.Contains(alert.Id) ? [delivery.Channel] : [])
                 .Except([change.RemoveChannel, delivery.Ended.Contains(alert.Id) ? delivery.Channel : ""]));
+            next.ToldOutage.Clear();
+            next.ToldOutage.Add(before.ToldOutage.Concat(delivery.Outages.Contains(alert.Id) ? [delivery.Channel] : [])
+                .Intersect(alert.Finding?.Outage == true ? next.Told : []));
             yield return next;
         }
     }

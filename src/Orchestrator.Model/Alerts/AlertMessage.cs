@@ -3,48 +3,97 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Alerts;
 
 /// <summary>The plain text about all alerts that are due at once.</summary>
-public sealed record AlertMessage(string Cluster, string Title, string Text, IReadOnlyList<Alert> Alerts)
+/// <param name="Items">The alerts, with the heaviest first. A test message has none.</param>
+public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IReadOnlyList<AlertItem> Items)
 {
-    private const int ShownMost = 20, EffectsShown = 5, TitleMost = 120;
+    private const int PartsMost = 20, EffectsShown = 5, NamesShown = 40, TitleMost = 120;
 
     public static AlertMessage Test(ClusterState state) =>
-        Create(state, "Test message", "The cluster can reach you here. Nothing is wrong.", []);
+        Create(state.Cluster!, "Test message", "", "The cluster can reach you here. Nothing is wrong.", []);
 
     /// <param name="due">At least one alert.</param>
-    /// <param name="current">The present problems, among which are the effects of lost machines.</param>
-    public static AlertMessage Of(ClusterState state, IReadOnlyList<Alert> due, IReadOnlyList<Alert> current)
+    /// <param name="present">All problems of this moment that the channel may know.</param>
+    public static AlertMessage Of(ClusterState state, IReadOnlyList<Alert> due, IReadOnlyList<Alert> present)
     {
-        var shown = due.OrderBy(alert => alert.EndedMs > 0).Take(ShownMost).ToList();
-        var title = ShortText.Line(Heading(shown[0]), TitleMost)
-            + (due.Count > 1 ? $" (and {due.Count - 1} more)" : "");
-        var parts = shown.Select(alert => string.Join('\n', LinesOf(alert, current)))
-            .Concat(due.Count > ShownMost ? ["`orc alert ls` lists the others."] : []);
-        return Create(state, title, string.Join("\n\n", parts), due);
-    }
-
-    private static AlertMessage Create(ClusterState state, string title, string text, IReadOnlyList<Alert> alerts) =>
-        new(
-        state.Cluster!.Id, $"[orc] {title}",
-        $"{text}\n\nCluster {state.Cluster.Id} ({string.Join(", ", state.Cluster.Servers.Select(s => s.Hostname))})",
-        alerts);
-
-    private static string Heading(Alert alert) =>
-        $"{(alert.EndedMs > 0 ? "Resolved" : "Problem")}: {AlertRules.Describe(alert.Finding)}";
-
-    private static IEnumerable<string> LinesOf(Alert alert, IReadOnlyList<Alert> current)
-    {
-        if (alert.EndedMs > 0)
-            return [Heading(alert), $"It lasted from {Date(alert.SinceMs)} to {Date(alert.EndedMs)}."];
-        var effects = current.Where(a => AlertRules.IsLoss(alert.Finding) && a.CausedBy == alert.Finding.Machine)
-            .ToList();
-        return
+        var items = due.Select(alert => AlertItem.Of(state, alert))
+            .OrderBy(item => (item.Alert.EndedMs > 0, !item.IsOutage, !AlertRules.IsLoss(item.Alert.Finding))).ToList();
+        var losses = items.Where(item => item.Alert.EndedMs == 0 && AlertRules.IsLoss(item.Alert.Finding)).ToList();
+        var effects = items.Where(item => item.Alert.EndedMs == 0).ToLookup(item => item.Alert.CausedBy);
+        IEnumerable<AlertItem> EffectsOf(AlertItem loss) => effects[loss.Alert.Finding.Machine];
+        List<string> parts =
         [
-            Heading(alert), $"Since: {Date(alert.SinceMs)}", $"Remedy: {alert.Finding.Remedy}",
-            .. effects.Take(EffectsShown).Select(effect => $"Effect: {effect.Finding.Problem}"),
-            .. effects.Skip(EffectsShown).Take(1)
-            .Select(_ => $"There are {effects.Count - EffectsShown} more effects."),
+            .. losses.Select(loss => Join([.. LinesOf(loss), .. List("Effect", [.. EffectsOf(loss)])])),
+            .. items.Except(losses).Except(losses.SelectMany(EffectsOf)).GroupBy(item => (item.Label, item.Cause))
+                .Select(equal => Join(equal.Count() == 1 ? LinesOf(equal.First()) : LinesOf(state, [.. equal]))),
         ];
+        var remaining = items.Exists(item => item.Alert.EndedMs > 0)
+            ? present.Where(alert => due.All(other => other.Id != alert.Id)).OrderBy(alert => !alert.Finding.Outage)
+            : Enumerable.Empty<Alert>();
+        string[] all =
+        [
+            CountOf(items), .. parts.Take(PartsMost), parts.Count > PartsMost ? "`orc alert ls` lists the others." : "",
+            Join(List("Still open", [.. remaining.Select(alert => AlertItem.Of(state, alert))])),
+        ];
+        var summary = Cut(items[0].Summary) + (items.Count > 1 ? $" (and {items.Count - 1} more)" : "");
+        var text = string.Join("\n\n", all.Where(part => part.Length > 0));
+        return Create(state.Cluster!, items[0].Label, $": {summary}", text, items);
     }
+
+    /// <summary>Keeps the beginning of a text, where its subject and its cause stand.</summary>
+    public static string Cut(string text, int most = TitleMost) =>
+        text.Length <= most ? text : $"{text[..(char.IsHighSurrogate(text[most - 4]) ? most - 4 : most - 3)]}...";
+
+    private static AlertMessage Create(
+        Cluster cluster, string label, string summary, string text, IReadOnlyList<AlertItem> items)
+    {
+        var servers = string.Join(", ", cluster.Servers.Select(server => server.Hostname));
+        return cluster.Name.Length > 0
+            ? new AlertMessage(cluster, $"[orc] {label} in {cluster.Name}{summary}",
+                $"{text}\n\nCluster {cluster.Name} ({servers})", items)
+            : new AlertMessage(cluster, $"[orc] {label}{summary}",
+                $"{text}\n\nCluster {cluster.Id} ({servers}); `orc cluster set name=NAME` gives it a name", items);
+    }
+
+    private static string CountOf(List<AlertItem> items) =>
+        (items.Count(item => item.Alert.EndedMs == 0), items.Count(item => item.Alert.EndedMs > 0)) switch
+        {
+            _ when items.Count == 1 => "",
+            (var begun, 0) => $"{begun} problems have begun.",
+            (0, var ended) => $"{ended} problems have ended.",
+            var (begun, ended) => $"{items.Count} problems have changed: {begun} begun, {ended} ended.",
+        };
+
+    private static IEnumerable<string> LinesOf(AlertItem item) => item.Alert is { EndedMs: > 0 } ended
+        ?
+        [
+            $"{item.Label}: {item.Summary}", $"It lasted from {Date(ended.SinceMs)} to {Date(ended.EndedMs)}.",
+            item.Link,
+        ]
+        :
+        [
+            $"{item.Label}: {item.Summary}", $"Since: {Date(item.Alert.SinceMs)}",
+            $"Remedy: {item.Alert.Finding.Remedy}", item.Link,
+        ];
+
+    private static IEnumerable<string> LinesOf(ClusterState state, IReadOnlyList<AlertItem> equal) =>
+    [
+        $"{equal[0].Label} of {NamesOf(equal)}: {equal[0].Cause}",
+        equal[0].Alert is { EndedMs: 0, Finding: var first } ? $"Remedy for {first.About}: {first.Remedy}" : "",
+        AlertItem.LinkTo(state, ""),
+    ];
+
+    private static IEnumerable<string> List(string label, IReadOnlyList<AlertItem> items) =>
+    [
+        .. items.Take(EffectsShown).Select(item => $"{label}: {item.Summary}"),
+        items.Count > EffectsShown ? $"{label}: problems of {NamesOf([.. items.Skip(EffectsShown)])}" : "",
+    ];
+
+    private static string NamesOf(IReadOnlyList<AlertItem> items) =>
+        string.Join(", ", items.Take(NamesShown).Select(item => item.Alert.Finding)
+            .Select(finding => new[] { finding.About, finding.Machine, finding.Subject }.First(n => n.Length > 0)))
+        + (items.Count > NamesShown ? $" and {items.Count - NamesShown} more" : "");
+
+    private static string Join(IEnumerable<string> lines) => string.Join('\n', lines.Where(line => line.Length > 0));
 
     private static string Date(long ms) => $"{DateTimeOffset.FromUnixTimeMilliseconds(ms):u}";
 }

@@ -10,15 +10,24 @@ public static class AlertRules
 
     public static bool IsLoss(Finding finding) => finding is { Subject: "agent" or "server", Machine.Length: > 0 };
 
-    /// <summary>Returns the alerts whose start or end the channel does not know yet. A channel of one stack does not
-    /// learn of lost machines, so it gets their effects.</summary>
+    /// <summary>Returns the alerts whose start or end the channel does not know yet. A warning is sent again when it
+    /// has become an outage.</summary>
     public static IEnumerable<Alert> DueFor(AlertChannel channel, AlertBook book, long nowMs) =>
         from alert in book.Alerts
         where channel.Kind != ChannelKind.Ping
-        where alert.Told.Contains(channel.Name) ? alert.EndedMs > 0
-            : alert.EndedMs == 0 && !IsSilenced(alert, book, nowMs)
-                && (channel.Stack.Length > 0 ? channel.Stack == alert.Finding.Stack : alert.CausedBy.Length == 0)
+        where alert.EndedMs > 0 ? alert.Told.Contains(channel.Name)
+            : !(alert.Finding.Outage ? alert.ToldOutage : alert.Told).Contains(channel.Name)
+                && !IsSilenced(alert, book, nowMs)
+                && (channel.Stack.Length == 0 || channel.Stack == alert.Finding.Stack)
+        orderby alert.EndedMs > 0, !alert.Finding.Outage
         select alert;
+
+    public static AlertDelivery DeliveryOf(AlertChannel channel, IReadOnlyList<Alert> sent) => new AlertDelivery
+    {
+        Channel = channel.Name, Started = { sent.Where(alert => alert.EndedMs == 0).Select(alert => alert.Id) },
+        Outages = { sent.Where(alert => alert is { EndedMs: 0, Finding.Outage: true }).Select(alert => alert.Id) },
+        Ended = { sent.Where(alert => alert.EndedMs > 0).Select(alert => alert.Id) },
+    };
 
     public static bool IsSilenced(Alert alert, AlertBook book, long nowMs) => book.Silences.Any(silence =>
         silence.UntilMs > nowMs && (silence.Stack.Length == 0 || silence.Stack == alert.Finding.Stack)

@@ -6,8 +6,6 @@ public sealed class AlertTracker
 {
     public const long StartMs = 30_000, QuietMs = 60_000, ReturnMs = 10_000;
 
-    // Problems that begin within this time after the loss of a machine count as its effects.
-    private const long EffectMs = 300_000;
     private const long EndedKeptMs = 120_000, UnsentKeptMs = 86_400_000;
     private const int OfStackMost = 100, AlertsMost = 1000, TextMost = 600;
 
@@ -16,17 +14,21 @@ public sealed class AlertTracker
     /// <summary>The present problems with their newest words, including those that are no alerts yet.</summary>
     public IReadOnlyList<Alert> Current { get; private set; } = [];
 
+    /// <summary>Those of <see cref="Current"/> that the last round has found. The others may be about to end.</summary>
+    public IReadOnlyList<Alert> Present { get; private set; } = [];
+
     /// <returns>The change of the state, or null if it needs none.</returns>
     public ChangeAlerts? Next(AlertBook book, IEnumerable<Finding> findings, long nowMs)
     {
         var open = book.Alerts.Where(a => a.EndedMs == 0).DistinctBy(KeyOf).ToDictionary(KeyOf);
         Note(open, findings, nowMs);
         Current = [.. _seen.Select(seen => Judge(seen.Value, open.GetValueOrDefault(seen.Key), nowMs)).OfType<Alert>()];
+        Present = [.. Current.Where(alert => _seen[KeyOf(alert)].LastMs == nowMs)];
         var change = new ChangeAlerts
         {
             Put =
             {
-                Current.Where(a => a.Id.Length > 0 && a.CausedBy != open.GetValueOrDefault(KeyOf(a))?.CausedBy),
+                Current.Where(a => a.Id.Length > 0 && IsNews(a, open.GetValueOrDefault(KeyOf(a)))),
                 open.Where(a => !_seen.ContainsKey(a.Key)).Select(a => new Alert(a.Value) { EndedMs = nowMs }),
             },
             Remove = { book.Alerts.Where(alert => IsOver(alert, nowMs)).Select(alert => alert.Id) },
@@ -37,17 +39,39 @@ public sealed class AlertTracker
     private void Note(Dictionary<string, Alert> open, IEnumerable<Finding> findings, long nowMs)
     {
         foreach (var (key, alert) in open)
-            _seen.TryAdd(key, new(alert.Finding, alert.SinceMs, nowMs) { CauseSeenMs = nowMs });
-        var limited = findings.DistinctBy(AlertRules.KeyOf).GroupBy(f => f.Stack).SelectMany(g => g.Take(OfStackMost));
-        foreach (var (key, finding) in limited.Take(AlertsMost).Select(f => (AlertRules.KeyOf(f), Shorten(f))))
-            _seen[key] = _seen.TryGetValue(key, out var old) && old.LastMs <= nowMs
-                ? old with { Finding = finding, LastMs = nowMs } : new(finding, nowMs, nowMs);
+            _seen.TryAdd(key, new(alert.Finding, alert.SinceMs, nowMs)
+            {
+                CauseSeenMs = nowMs, OutageSeenMs = nowMs, Cause = alert.CausedBy,
+            });
+        var limited = findings.DistinctBy(AlertRules.KeyOf).OrderBy(f => !f.Outage).GroupBy(f => f.Stack)
+            .SelectMany(g => g.Take(OfStackMost)).OrderBy(f => (!AlertRules.IsLoss(f), !f.Outage));
+        foreach (var finding in limited.Take(AlertsMost))
+            _seen[AlertRules.KeyOf(finding)] = See(_seen.GetValueOrDefault(AlertRules.KeyOf(finding)), finding, nowMs);
         foreach (var (key, seen) in _seen.ToList())
             if (open.ContainsKey(key) && IsOnLostMachine(seen.Finding))
                 _seen[key] = seen with { LastMs = nowMs };
             else if (Math.Abs(nowMs - seen.LastMs) > (AlertRules.IsLoss(seen.Finding) ? ReturnMs : QuietMs))
                 _seen.Remove(key);
     }
+
+    // An effect keeps its cause for a while after the machine's return, because its replicas must start first.
+    private static Sighting See(Sighting? old, Finding finding, long nowMs)
+    {
+        var seen = old is not null && old.LastMs <= nowMs ? old : new Sighting(finding, nowMs, nowMs);
+        var keepsCause = finding.Cause.Length == 0 && nowMs - seen.CauseSeenMs <= QuietMs;
+        return seen with
+        {
+            Finding = Shorten(finding),
+            LastMs = nowMs,
+            Cause = keepsCause ? seen.Cause : finding.Cause,
+            CauseSeenMs = finding.Cause.Length > 0 ? nowMs : seen.CauseSeenMs,
+            OutageSeenMs = finding.Outage ? nowMs : seen.OutageSeenMs,
+            OutageSinceMs = finding.Outage && nowMs - seen.OutageSeenMs > QuietMs ? nowMs : seen.OutageSinceMs,
+        };
+    }
+
+    private static bool IsNews(Alert alert, Alert? open) =>
+        alert.CausedBy != open?.CausedBy || alert.Finding.Outage != open.Finding.Outage;
 
     // A lost machine reports nothing, so its problems only seem to have ended.
     private bool IsOnLostMachine(Finding finding) =>
@@ -56,27 +80,26 @@ public sealed class AlertTracker
     private Alert? Judge(Sighting seen, Alert? open, long nowMs)
     {
         if (open is not null)
-            return new(open) { Finding = seen.Finding, CausedBy = KeepCause(seen, open.CausedBy, nowMs) };
+            return new(open)
+            {
+                Finding = new Finding(seen.Finding) { Outage = IsOutage(seen, open, nowMs) }, CausedBy = seen.Cause,
+            };
         return seen.LastMs != nowMs ? null : new()
         {
-            Id = nowMs - seen.FirstMs >= StartMs ? $"{AlertRules.KeyOf(seen.Finding)} {seen.FirstMs}" : "",
-            Finding = seen.Finding, SinceMs = seen.FirstMs, CausedBy = FindCause(seen),
+            Id = IsDue(seen, nowMs) ? $"{AlertRules.KeyOf(seen.Finding)} {seen.FirstMs}" : "",
+            Finding = seen.Finding, SinceMs = seen.FirstMs, CausedBy = seen.Cause,
         };
     }
 
-    private string FindCause(Sighting effect) =>
-        effect.Finding is not { Subject: "service" or "route" or "image", Part: "" } ? ""
-        : _seen.Values.FirstOrDefault(loss =>
-            loss.Finding.Subject == "agent" && effect.FirstMs - loss.FirstMs is > -StartMs and < EffectMs)
-            ?.Finding.Machine ?? "";
+    // Effects go out together with the first message about their cause.
+    private bool IsDue(Sighting seen, long nowMs) => nowMs - seen.FirstMs >= StartMs
+        || (_seen.GetValueOrDefault($"lost {seen.Cause}") is { } loss
+            && nowMs - loss.FirstMs is >= StartMs and < StartMs + ReturnMs);
 
-    // An effect that outlasts its cause becomes an alert of its own.
-    private string KeepCause(Sighting effect, string machine, long nowMs)
-    {
-        if (_seen.ContainsKey($"lost {machine}") || effect.CauseSeenMs == 0)
-            effect.CauseSeenMs = nowMs;
-        return effect.LastMs - effect.CauseSeenMs > QuietMs ? "" : machine;
-    }
+    // The weight changes as slowly as an alert, so that a crash loop does not switch it back and forth.
+    private static bool IsOutage(Sighting seen, Alert open, long nowMs) => open.Finding.Outage
+        ? seen.Finding.Outage || seen.LastMs - seen.OutageSeenMs <= QuietMs
+        : seen.OutageSeenMs == nowMs && seen.Finding.Outage && nowMs - seen.OutageSinceMs >= StartMs;
 
     private static bool IsOver(Alert alert, long nowMs) =>
         alert.EndedMs > 0 && nowMs - alert.EndedMs > (alert.Told.Count > 0 ? UnsentKeptMs : EndedKeptMs);
@@ -86,10 +109,17 @@ public sealed class AlertTracker
     private static Finding Shorten(Finding finding) => new(finding)
     {
         Problem = ShortText.Line(finding.Problem, TextMost), Remedy = ShortText.Line(finding.Remedy, TextMost),
+        Cause = "",
     };
 
     private sealed record Sighting(Finding Finding, long FirstMs, long LastMs)
     {
-        public long CauseSeenMs { get; set; }
+        public string Cause { get; init; } = "";
+
+        public long CauseSeenMs { get; init; }
+
+        public long OutageSinceMs { get; init; }
+
+        public long OutageSeenMs { get; init; }
     }
 }

@@ -47,7 +47,8 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
         from alert in after.Alerts.Alerts.ExceptBy(before.Alerts.Alerts.Select(a => (a.Id, a.EndedMs)), a =>
             (a.Id, a.EndedMs))
         let text = Hide(alert.Finding.Stack, AlertRules.Describe(alert.Finding))
-        select alert.EndedMs > 0 ? Create(EventKind.Resolved, alert.Finding.Stack, text)
+        select alert.EndedMs > 0
+            ? Create(EventKind.Resolved, alert.Finding.Stack, AlertEnd.Of(after, alert.Finding).Text)
             : Create(EventKind.Alert, alert.Finding.Stack, text, alert.Finding.Remedy);
 
     private IEnumerable<ClusterEvent> Moves() =>

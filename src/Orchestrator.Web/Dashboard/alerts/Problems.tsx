@@ -79,7 +79,7 @@ function Problem({ alert, finding }: { alert: Omit<Message<"Alert">, "finding">;
       <div>
         <div class="row">
           <strong>{link ? <a href={link}>{name}</a> : name}</strong>
-          <Badge tone={alert.silenced ? "idle" : "bad"}>
+          <Badge tone={alert.silenced ? "idle" : toneOf(finding)}>
             {finding.part === "rollout" ? finding.part : finding.subject}
             {alert.silenced && ", silenced"}
           </Badge>
@@ -109,6 +109,10 @@ function Problem({ alert, finding }: { alert: Omit<Message<"Alert">, "finding">;
       )}
     </li>
   );
+}
+
+function toneOf(finding: Message<"Finding">): "bad" | "warn" {
+  return finding.outage ? "bad" : "warn";
 }
 
 function wordsOf({

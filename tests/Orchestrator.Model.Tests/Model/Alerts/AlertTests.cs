@@ -31,11 +31,11 @@ public sealed class AlertTests
     }
 
     [Fact]
-    public void A_lost_node_is_one_alert_whenever_the_leader_changes() =>
+    public void A_lost_node_and_its_effects_are_sent_once_whenever_the_leader_changes() =>
         Gen.Int[1, 200].Array[3].Seeded().Sample(times =>
     {
         var run = new AlertTests();
-        Finding[] effects = [.. Enumerable.Range(0, 50).Select(i => Crash($"s{i}"))];
+        Finding[] effects = [.. Enumerable.Range(0, 50).Select(i => Effect($"s{i}"))];
         foreach (var seconds in times.Append(60))
         {
             run.Pass(seconds, [s_lost, .. effects]);
@@ -44,17 +44,20 @@ public sealed class AlertTests
         run.Pass(20, effects);
         run.Pass(100);
 
-        Assert.Equal(["+lost", "-lost"], run._sent);
+        Assert.Equal((102, 102), (run._sent.Count, run._sent.Distinct().Count()));
     }, iter: 10);
 
     [Fact]
-    public void A_problem_long_after_the_loss_or_beyond_the_return_has_its_own_alert()
+    public void A_problem_is_an_effect_only_while_the_loss_explains_it_and_is_sent_in_any_case()
     {
-        Pass(400, s_lost, Crash("db"));
-        Pass(40, s_lost, Crash("db"), Crash("web"));
+        Pass(40, s_lost);
+        Pass(40, s_lost, Effect("db"), Crash("web"));
+        Assert.Equal(["", "", "n1"], _book.Alerts.Select(alert => alert.CausedBy).Order());
+
         Pass(100, Crash("db"), Crash("web"));
 
-        Assert.Equal(["+lost", "+web", "-lost", "+db"], _sent);
+        Assert.Equal(["+lost", "+db", "+web", "-lost"], _sent);
+        Assert.All(_book.Alerts, alert => Assert.Empty(alert.CausedBy));
     }
 
     [Fact]
@@ -91,6 +94,8 @@ public sealed class AlertTests
 
     private static Finding Crash(string service) =>
         new() { Subject = "service", Stack = "shop", About = $"shop/{service}", Problem = service };
+
+    private static Finding Effect(string service) => new Finding(Crash(service)) { Cause = s_lost.Machine };
 
     private void Pass(int seconds, params Finding[] findings)
     {

@@ -1,0 +1,36 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Alerts;
+
+/// <summary>The rounds of one leader. They add the problems that show only over time to those of <c>orc doctor</c>.
+/// </summary>
+public sealed class AlertRounds
+{
+    private const long SlowStartMs = 45_000;
+
+    private readonly RepeatedLosses _losses = new RepeatedLosses();
+    private Dictionary<string, long> _unservedSince = [];
+
+    public AlertTracker Tracker { get; } = new AlertTracker();
+
+    /// <param name="unserved">A finding for each service that serves nobody now, even during an ordinary start.</param>
+    /// <returns>The change of the state, or null if it needs none.</returns>
+    public ChangeAlerts? Next(
+        ClusterState state, IReadOnlyList<Finding> findings, IReadOnlyList<Finding> unserved, long nowMs)
+    {
+        _unservedSince = unserved.Select(AlertRules.KeyOf).Distinct()
+            .ToDictionary(key => key, key => Math.Min(nowMs, _unservedSince.GetValueOrDefault(key, nowMs)));
+        // An alert does not end while its service starts, because "resolved" means that the service works.
+        var open = state.Alerts.Alerts.Where(alert => alert.EndedMs == 0).Select(a => AlertRules.KeyOf(a.Finding))
+            .ToHashSet();
+        var late = unserved.Where(finding => open.Contains(AlertRules.KeyOf(finding))
+            || nowMs - _unservedSince[AlertRules.KeyOf(finding)] >= SlowStartMs);
+        var all = findings.Concat(late).Concat(_losses.Next(state, findings, nowMs));
+        // Servers of earlier releases would drop the weight.
+        var hasWeights = FormatLevel.Of(state.Cluster) >= FormatLevel.Fourth;
+        return Tracker.Next(
+            state.Alerts, hasWeights ? all : all.Select(WithoutWeight), nowMs);
+    }
+
+    private static Finding WithoutWeight(Finding finding) => new Finding(finding) { Outage = false };
+}

@@ -1,0 +1,128 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Doctor;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.Alerts;
+
+/// <summary>Lets things fail in a cluster, and reads the messages of one channel.</summary>
+public sealed class AlertStoryTests
+{
+    private readonly FakeCluster _cluster = new FakeCluster();
+    private readonly AlertChannel _channel = new AlertChannel { Name = "ops" };
+    private readonly AlertRounds _rounds = new AlertRounds();
+    private readonly List<AlertMessage> _sent = [];
+
+    public AlertStoryTests()
+    {
+        _cluster.Do(new Operation { PutCluster = new Cluster { Id = "test", FormatLevel = FormatLevel.Newest } });
+        _cluster.Do(new Operation { UpdateCluster = new UpdateCluster { Name = "prod" } });
+        _cluster.AddNode("a");
+        _cluster.AddNode("b");
+    }
+
+    private IEnumerable<string> Titles => _sent.Select(message => message.Title["[orc] ".Length..]);
+
+    [Fact]
+    public void A_warning_is_sent_again_when_it_has_become_an_outage()
+    {
+        _cluster.Apply(Specs.Service("web", 2));
+        Pass(3);
+        _cluster.SetReady(_cluster.Live("web")[0], false);
+        Pass(120);
+        _cluster.SetReady(_cluster.Live("web")[1], false);
+        Pass(60);
+        _cluster.Live("web").ForEach(replica => _cluster.SetReady(replica, true));
+        Pass(70);
+
+        Assert.Equal(
+            [
+                "Warning in prod: shop/web serves with 1 of 2 replicas: its readiness probe fails: HTTP 503",
+                "Outage in prod: shop/web is down: its readiness probe fails: HTTP 503",
+                "Resolved in prod: shop/web runs again",
+            ],
+            Titles);
+    }
+
+    [Fact]
+    public void The_drain_of_a_lost_machine_resolves_nothing_and_names_what_remains()
+    {
+        _cluster.Apply(Specs.Service("db").With(service => service.Constraints.Add("node.hostname==a")));
+        _cluster.PowerOff("a");
+        Pass(60);
+        _cluster.Drain("a");
+        Pass(120);
+
+        Assert.Equal(2, _sent.Count);
+        Assert.Matches("^2 problems have begun.\n\nWarning: a: .*\n.*\n.*\nEffect: shop/db is down: ", _sent[0].Text);
+        Assert.Equal("Closed in prod: a was drained, and still does not answer", Titles.Last());
+        Assert.Contains("Still open: shop/db is down", _sent[1].Text);
+    }
+
+    [Fact]
+    public void A_machine_that_is_lost_again_and_again_is_one_alert()
+    {
+        for (var losses = 0; losses < 8; losses++)
+        {
+            _cluster.Cut("a");
+            Pass(losses < 5 ? 12 : 60);
+            _cluster.Return("a");
+            Pass(losses < 5 ? 15 : 90);
+        }
+        Assert.Matches("^Warning in prod: a: ", Assert.Single(Titles));
+
+        Pass(300);
+
+        Assert.Equal("Resolved in prod: a answers again", Titles.Skip(1).Single());
+    }
+
+    [Fact]
+    public void Equal_problems_share_a_line_and_a_removal_is_no_repair()
+    {
+        var services = Enumerable.Range(10, 30).Select(number =>
+            Specs.Service($"s{number}").With(service => service.Constraints.Add("node.labels.gpu==yes")));
+        _cluster.Apply(services);
+        Pass(60);
+        _cluster.Apply(Specs.Service("other"));
+        Pass(70);
+
+        Assert.Equal(
+            [
+                "30 problems have begun.", "",
+                $"Outage of {string.Join(", ", services.Select(service => $"shop/{service.Name}"))}: "
+                    + "no node fits: 2 nodes do not meet the constraint node.labels.gpu==yes",
+                "Remedy for shop/s10: run `orc node label NODE gpu=yes`, or change the constraint",
+            ],
+            _sent[0].Text.Split('\n').Take(4));
+        Assert.Equal("Closed in prod: shop/s10 was removed (and 29 more)", Titles.Skip(1).Single());
+    }
+
+    [Fact]
+    public void A_crash_loop_names_its_cause_and_links_to_its_page()
+    {
+        _cluster.Do(new Operation { SetWeb = new WebListener { Port = 4603, Hosts = { "orc.example.com" } } });
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web", image: "bad"))));
+        Pass(200);
+
+        Assert.Matches(@"^Outage in prod: shop/web is down after \d+ restarts: exit code 1$", Assert.Single(Titles));
+        Assert.Contains("\nhttps://orc.example.com:4603/#/services/shop/web\n", _sent[0].Text);
+    }
+
+    private void Pass(int seconds)
+    {
+        for (var end = _cluster.NowMs + seconds * 1000; _cluster.NowMs < end; _cluster.Sleep(2500))
+        {
+            for (var step = 0; step < 5; step++)
+                _cluster.Step();
+            var (state, nowMs) = (_cluster.State, _cluster.NowMs);
+            List<Finding> findings = [.. ClusterChecks.OfLost(state, []), .. WorkloadChecks.Of(state, nowMs)];
+            if (_rounds.Next(state, findings, [.. WorkloadChecks.Unserved(state, nowMs)], nowMs) is { } change)
+                _cluster.Do(new Operation { ChangeAlerts = change });
+            if (AlertRules.DueFor(_channel, _cluster.State.Alerts, nowMs).ToList() is not [_, ..] due)
+                continue;
+            _sent.Add(AlertMessage.Of(_cluster.State, due, _rounds.Tracker.Present));
+            var delivered = new ChangeAlerts { Delivery = AlertRules.DeliveryOf(_channel, due) };
+            _cluster.Do(new Operation { ChangeAlerts = delivered });
+        }
+    }
+}
