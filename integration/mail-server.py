@@ -13,6 +13,12 @@ from aiosmtpd.smtp import AuthResult, Envelope
 
 
 class Printer:
+    async def handle_RCPT(self, _server: object, _session: object, envelope: Envelope, to: str, _: object) -> str:
+        if to.startswith("gone@"):
+            return "550 no such user"
+        envelope.rcpt_tos.append(to)
+        return "250 OK"
+
     async def handle_DATA(self, _server: object, _session: object, envelope: Envelope) -> str:
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
         print(json.dumps([mail["subject"], mail.get_content_type(), mail.get_content()]), flush=True)

@@ -9,7 +9,7 @@ public sealed class AlertMailTests(Lab lab) : LabTest
     [Fact]
     [Slow(Part.Shipped)]
     [DetectsFailures]
-    public async Task A_lost_node_is_one_mail_and_its_return_another_although_the_leader_changes()
+    public async Task A_lost_node_is_one_mail_and_its_return_is_told_although_the_leader_changes()
     {
         var script = Path.Combine(SourceTree.Root, "integration/mail-server.py");
         using var server = TestCommands.Start(
@@ -17,13 +17,13 @@ public sealed class AlertMailTests(Lab lab) : LabTest
         Task<string?> ReadAsync() => server.StandardOutput.ReadLineAsync().WaitAsync(2 * Wait.Limit);
         Assert.Equal("ready", await ReadAsync());
         await PlaceServicesAsync("agent2");
-        Assert.Contains("certificate", (await AddChannelAsync("letter box")).Refused());
+        Assert.Contains("add --ca", (await AddChannelAsync("letter box")).Refused());
         Assert.Contains("credentials invalid", (await AddChannelAsync("wrong", "--ca", "mail.pem")).Refused());
         (await AddChannelAsync("letter box", "--ca", "mail.pem")).Succeeded();
         Assert.Contains("Test message", await ReadAsync());
 
         (await lab.ScriptAsync("power-off", "agent2")).Succeeded();
-        Assert.Matches("Problem: agent2: .*text/plain.*Remedy: ", await ReadAsync());
+        Assert.Matches("Outage: .*text/plain.*agent2: .*Remedy: .*Effect: ", await ReadAsync());
         await AwaitAlertsAsync("sent to ops");
         await AwaitAlertsAsync("after the loss of agent2");
         await ReplaceLeaderAsync();
@@ -31,10 +31,14 @@ public sealed class AlertMailTests(Lab lab) : LabTest
         (await lab.ScriptAsync("heal", "agent2")).Succeeded();
         (await lab.ScriptAsync("start", "agent2")).Succeeded();
 
-        Assert.Contains("Resolved: agent2: ", await ReadAsync());
+        Assert.Contains("Resolved: agent2 answers again", await ReadAsync());
+        Assert.Contains("runs again", await ReadAsync());
         await AwaitAlertsAsync("no problems");
-        (await lab.OrcAsync("alert", "test", "ops")).Succeeded();
-        Assert.Contains("Test message", await ReadAsync());
+        var withGone = await AddChannelAsync("letter box", "--ca", "mail.pem", "--to", "gone@example.com");
+        Assert.Contains("it refuses gone@example.com", withGone.Refused());
+        // The address that still exists has got the mail.
+        while (!(await ReadAsync())!.Contains("Test message"))
+            continue;
         (await lab.OrcAsync("alert", "channel", "rm", "ops")).Succeeded();
     }
 

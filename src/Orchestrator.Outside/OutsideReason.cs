@@ -14,11 +14,11 @@ public static class OutsideReason
             ? $"TLS failed: {failure.GetBaseException().Message}"
             : failure.Message;
 
-    /// <summary>Returns the status of an answer, and the start of its body if that is plain text or JSON.</summary>
+    /// <summary>Returns the status of an answer, and the start of its body unless that is a page or a file.</summary>
     public static async Task<string> OfAsync(HttpResponseMessage answer, CancellationToken cancellation)
     {
         var status = $"{(int)answer.StatusCode} {answer.ReasonPhrase}";
-        if (answer.Content.Headers.ContentType?.MediaType is not ("text/plain" or "application/json"))
+        if (answer.Content.Headers.ContentType?.MediaType is not (null or "text/plain" or "application/json"))
             return status;
         var text = WithoutSecrets(await ReadStartAsync(answer, cancellation), answer.RequestMessage);
         var line = string.Concat(text.Take(CharactersMost).Select(c => char.IsControl(c) ? ' ' : c)).Trim();

@@ -11,11 +11,11 @@ namespace Orchestrator.Cli.Alerts;
 /// no secret.</summary>
 internal static class ChannelCommands
 {
+    private const string PagerDutyUrl = "https://events.pagerduty.com/v2/enqueue";
+
     public static Command Create(Shell shell) => new("channel", "Manage the receivers of alerts")
     {
-        List(shell), Email(shell), Remove(shell),
-        Set(shell, new("webhook", "Post alerts to a URL, which is read from standard input"),
-            _ => new() { Kind = ChannelKind.Webhook }),
+        List(shell), Email(shell), Remove(shell), Webhook(shell),
         Set(shell, new("ping", "Call a monitor each minute; its URL is read from standard input"),
             _ => new() { Kind = ChannelKind.Ping }),
     };
@@ -35,7 +35,7 @@ internal static class ChannelCommands
         var table = new Table("NAME", "KIND", "TO", "STACK", "PROBLEM");
         foreach (var channel in channels)
             table.Add(
-                channel.Name, $"{channel.Kind}".ToLowerInvariant(),
+                channel.Name, channel.Format.Length > 0 ? channel.Format : $"{channel.Kind}".ToLowerInvariant(),
                 string.Join(", ", channel.Mail?.To ?? [channel.Host]),
                 channel.Stack, channel.Problem);
         return session.Show(() => JsonOutput.List(channels, JsonOutput.Of), () => table);
@@ -48,6 +48,16 @@ internal static class ChannelCommands
             await session.Alerting.RemoveChannelAsync(
                 new() { Name = parse.GetRequiredValue(name) }, cancellationToken: stop),
             "the channel is removed"));
+    }
+
+    private static Command Webhook(Shell shell)
+    {
+        var format = Flag.Text(
+            "--format", "NAME", "json, slack, discord, teams, google-chat, telegram, ntfy or pagerduty [by the URL]");
+        var command = new Command("webhook", "Post alerts to a URL, which is read from standard input") { format };
+        return Set(
+            shell, command,
+            parse => new AlertChannel { Kind = ChannelKind.Webhook, Format = parse.GetValue(format) ?? "" });
     }
 
     private static Command Email(Shell shell)
@@ -76,6 +86,9 @@ internal static class ChannelCommands
         command.Add(name);
         command.Add(stack);
         command.Add(root);
+        var headers = Flag.Many("--header", "NAME", "a secret header; its value is a further line of standard input");
+        if (command.Name != "email")
+            command.Add(headers);
         return shell.On(command, async (session, parse, stop) =>
         {
             var channel = new AlertChannel(read(parse))
@@ -83,12 +96,41 @@ internal static class ChannelCommands
                 Name = parse.GetRequiredValue(name), Stack = parse.GetValue(stack) ?? "",
                 RootPem = parse.GetValue(root) is { } file ? File.ReadAllText(file) : "",
             };
-            var secret = channel.Mail is { User: "" } ? ""
-                : await HiddenLine.ReadAsync(session.Streams, channel.Mail is null ? "URL: " : "Password: ", stop);
-            await session.Alerting.SetChannelAsync(
-                new() { Channel = channel, Secret = secret }, cancellationToken: stop);
-            return session.Say(channel, $"channel {channel.Name} is set, and has accepted a test message");
+            var request = await ReadSecretsAsync(session.Streams, channel, parse.GetValue(headers) ?? [], stop);
+            await session.Alerting.SetChannelAsync(request, cancellationToken: stop);
+            await WarnOfUnknownStackAsync(session, channel.Stack, stop);
+            return session.Say(
+                channel, $"channel {channel.Name} is set, and has accepted a test message; check that it has arrived");
         });
+    }
+
+    private static async Task<SetChannelRequest> ReadSecretsAsync(
+        Streams streams, AlertChannel channel, string[] headers, CancellationToken cancellation)
+    {
+        Task<string> ReadAsync(string what) => HiddenLine.ReadAsync(streams, $"{what}: ", cancellation);
+        if (headers.Any(name => name.AsSpan().ContainsAny(":= ")))
+            throw new RefusedException("--header takes only a name; the value is read from standard input");
+        var request = new SetChannelRequest { Channel = channel };
+        if (channel.Format == "pagerduty")
+        {
+            var first = await ReadAsync("Integration key, or the URL of another region");
+            (request.Secret, request.RoutingKey) =
+                first.Contains('/') ? (first, await ReadAsync("Integration key")) : (PagerDutyUrl, first);
+        }
+        else if (channel.Mail is not { User: "" })
+            request.Secret = await ReadAsync(channel.Mail is null ? "URL" : "Password");
+        foreach (var name in headers)
+            request.Headers.Add($"{name}: {await ReadAsync(name)}");
+        return request;
+    }
+
+    private static async Task WarnOfUnknownStackAsync(Session session, string stack, CancellationToken cancellation)
+    {
+        if (stack.Length == 0)
+            return;
+        var all = await session.Api.ListStacksAsync(new ListStacksRequest(), cancellationToken: cancellation);
+        if (all.Stacks.All(known => known.Name != stack))
+            session.Warn([$"there is no stack '{stack}', so the channel gets no alerts until one is applied"]);
     }
 
     private static (string Host, int Port) ParseServer(string text) =>

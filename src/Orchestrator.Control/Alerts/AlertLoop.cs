@@ -6,6 +6,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 
@@ -39,11 +40,12 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
 
     public async Task RunAsync(LeaderWork work, Func<IEnumerable<Finding>> find, CancellationToken cancellation)
     {
-        var (tracker, sending) = (new AlertTracker(), new Dictionary<AlertChannel, Task>());
-        for (_tracker = null; ; _tracker = tracker)
+        var (rounds, sending) = (new AlertRounds(), new Dictionary<AlertChannel, Task>());
+        for (_tracker = null; ; _tracker = rounds.Tracker)
         {
             await Task.Delay(s_pause, cancellation);
-            if (tracker.Next(store.State.Alerts, find(), proposals.NowMs) is { } change)
+            var (state, nowMs) = (store.State, proposals.NowMs);
+            if (rounds.Next(state, [.. find()], [.. WorkloadChecks.Unserved(state, nowMs)], nowMs) is { } change)
                 await CommitAsync(change, work, cancellation);
             // Each channel has its own task, so that a dead mail server delays no other one.
             sending = store.State.Alerts.Channels.ToDictionary(channel => channel, channel =>
@@ -54,26 +56,31 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
 
     private async Task DeliverAsync(AlertChannel channel, LeaderWork work, CancellationToken cancellation)
     {
-        var due = AlertRules.DueFor(channel, store.State.Alerts, proposals.NowMs).ToList();
+        var due = AlertRules.DueFor(channel, store.State.Alerts, proposals.NowMs)
+            .Take(WebhookFormats.AlertsMost(channel.Format)).ToList();
         if (due.Count == 0 && channel.Kind != ChannelKind.Ping)
             return;
         // A leader that is cut off must neither repeat what its successor sends, nor claim that the cluster works.
         await store.ReadBarrierAsync(cancellation);
-        var problem = await SendAsync(channel, Word(channel, due, store.State), cancellation);
+        var (isSent, problem) = await SendAsync(channel, Word(channel, due, store.State), cancellation);
         if (problem is not null && problem != ProblemOf(channel))
             logger.LogWarning("channel {Channel} gets no alerts: {Reason}", channel.Name, problem);
         NoteResult(channel, problem);
-        await (problem is not null || due.Count == 0 ? Task.Delay(problem is null ? s_ping : s_retry, cancellation)
-            : CommitAsync(new() { Delivery = DeliveryOf(channel, due) }, work, cancellation));
+        await (!isSent || due.Count == 0 ? Task.Delay(isSent ? s_ping : s_retry, cancellation)
+            : CommitAsync(new() { Delivery = AlertRules.DeliveryOf(channel, due) }, work, cancellation));
     }
 
+    // Nobody knows who reads a mailbox or a chat, so a channel has the rights of a viewer.
     private AlertMessage Word(AlertChannel channel, List<Alert> due, ClusterState state)
     {
-        var mask = new AnswerMask(state, new([new() { Stack = channel.Stack, Role = UserRole.Owner }]));
-        return due.Count == 0 ? AlertMessage.Test(state) : AlertMessage.Of(state, due.ConvertAll(mask.Apply), Current);
+        var rights = new Rights([new Grant { Stack = channel.Stack, Role = UserRole.Viewer }]);
+        var mask = new AnswerMask(state, rights);
+        var present = (_tracker?.Present ?? []).Where(alert => rights.Has(Right.View, alert.Finding.Stack));
+        return due.Count == 0 ? AlertMessage.Test(state)
+            : AlertMessage.Of(state, due.ConvertAll(mask.Apply), [.. present.Select(mask.Apply)]);
     }
 
-    private async Task<string?> SendAsync(AlertChannel channel, AlertMessage message, CancellationToken cancellation)
+    private async Task<Sending> SendAsync(AlertChannel channel, AlertMessage message, CancellationToken cancellation)
     {
         try
         {
@@ -81,15 +88,9 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
         }
         catch (RpcException locked)
         {
-            return locked.Status.Detail;
+            return new Sending(false, locked.Status.Detail);
         }
     }
-
-    private static AlertDelivery DeliveryOf(AlertChannel channel, List<Alert> sent) => new()
-    {
-        Channel = channel.Name, Started = { sent.Where(alert => alert.EndedMs == 0).Select(alert => alert.Id) },
-        Ended = { sent.Where(alert => alert.EndedMs > 0).Select(alert => alert.Id) },
-    };
 
     // The change is repeated until it is stored, because a message would otherwise be sent again in each round.
     private async Task CommitAsync(ChangeAlerts alerts, LeaderWork work, CancellationToken cancellation)

@@ -26,7 +26,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         });
         return new()
         {
-            Alerts = { alerts.OrderBy(alert => (alert.CausedBy.Length > 0, alert.SinceMs)) },
+            Alerts = { alerts.OrderBy(alert => (alert.CausedBy.Length > 0, !alert.Finding.Outage, alert.SinceMs)) },
             Silences = { book.Silences.Where(s => s.UntilMs > nowMs && rights.Has(Right.View, s.Stack)) },
             Channels = { book.Channels.Where(_ => rights.OwnsCluster).Select(WithProblem) },
         };
@@ -38,9 +38,9 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         var channel = request.Channel ??= new();
         if (FindError(request) is { } error)
             throw Refusals.Invalid($"channel {channel.Name}: {error}");
-        channel.Host = channel.Kind == ChannelKind.Email ? channel.Host : new Uri(request.Secret).Host;
-        var secret = ChangeSecret(channel.Name, request.Secret);
-        await TestAsync(channel, new(channel, request.Secret), cancellation);
+        var content = channel.Kind == ChannelKind.Email ? request.Secret : Complete(channel, SecretOf(request));
+        var secret = ChangeSecret(channel.Name, content);
+        await TestAsync(channel, new(channel, content), cancellation);
         return await CommitAsync(new() { PutChannel = channel }, secret, caller, cancellation);
     }
 
@@ -67,6 +67,22 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         return silence;
     }
 
+    private static WebhookSecret SecretOf(SetChannelRequest request) =>
+        new WebhookSecret(request.Secret, request.Headers, request.RoutingKey);
+
+    // Fills in what follows from the URL, and returns the text of the secret.
+    private string Complete(AlertChannel channel, WebhookSecret given)
+    {
+        var (url, secret) = (new Uri(given.Url), given.WithoutUser());
+        if (channel.Format.Length > 0 || secret.Headers.Count > 0 || secret.RoutingKey.Length > 0)
+            proposals.NeedLevel(FormatLevel.Fourth, "formats and headers of channels");
+        if (channel is { Kind: ChannelKind.Webhook, Format: "" } && proposals.Level >= FormatLevel.Fourth)
+            channel.Format = WebhookFormats.Guess(url);
+        channel.Host = url.Host;
+        return WebhookFormats.FindError(channel.Format, secret) is { } error
+            ? throw Refusals.Invalid($"channel {channel.Name}: {error}") : secret.Serialize();
+    }
+
     private static bool Exists(AlertSilence silence, ClusterState state) => silence switch
     {
         { Machine.Length: > 0 } => silence is { Stack: "", Service: "" } && state.Nodes.Values.Select(n => n.Hostname)
@@ -79,7 +95,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
 
     private async Task<Nothing> TestAsync(AlertChannel channel, AlertSender sender, CancellationToken cancellation)
     {
-        if (await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation) is { } problem)
+        if (await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation) is { Problem: { } problem })
             throw Refusals.Precondition($"channel {channel.Name}: the test message has failed: {problem}");
         loop.NoteResult(channel, null);
         return new();
@@ -112,11 +128,9 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         _ when request.CalculateSize() > ChannelBytesMost =>
             $"it may have {Amount.Bytes(ChannelBytesMost)} of settings",
         { Stack: { Length: > 0 } stack } when !Names.IsGood(stack) => AccountRules.StackError(stack),
+        { Kind: not ChannelKind.Webhook, Format.Length: > 0 } => "only a webhook has a format",
         { Kind: ChannelKind.Email } channel => FindError(channel.Mail ?? new()),
-        { Kind: ChannelKind.Webhook or ChannelKind.Ping } =>
-            Uri.TryCreate(request.Secret, UriKind.Absolute, out var url)
-                && url is { Scheme: "http" or "https", UserInfo: "" }
-                ? null : "expected a URL with http or https, and without a user",
+        { Kind: ChannelKind.Webhook or ChannelKind.Ping } => SecretOf(request).FindError(),
         _ => "the kind must be email, webhook or ping",
     };
 

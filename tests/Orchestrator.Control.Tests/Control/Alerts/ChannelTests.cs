@@ -41,11 +41,11 @@ public sealed class ChannelTests : IDisposable
         var message = AlertMessage.Of(cluster.State, [alert], []);
         var received = ReceiveAsync();
 
-        Assert.Null(await new AlertSender(new() { Kind = ChannelKind.Webhook }, Url)
-            .TrySendAsync(message, CancellationToken.None));
+        Assert.Null((await new AlertSender(new() { Kind = ChannelKind.Webhook }, Url)
+            .TrySendAsync(message, CancellationToken.None)).Problem);
 
         var json = JsonNode.Parse(await received)!;
-        Assert.Matches("^```\n[^`<]*@\u200ball[^`<]*```$", $"{json["text"]}");
+        Assert.DoesNotMatch(@"```|<|@all|\]\(", $"{json["text"]}");
         Assert.Equal(alert.Finding.Problem, $"{json["alerts"]![0]!["problem"]}");
     }
 
