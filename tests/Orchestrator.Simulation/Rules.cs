@@ -3,6 +3,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;
@@ -33,6 +34,10 @@ internal class Rules
     /// than in the product, because a run has only minutes.</summary>
     public virtual IReadOnlyList<Operation> Copies(ClusterState state, long nowMs) =>
         CopyPlan.Next(state, nowMs, lostAfterMs: 8000);
+
+    public virtual ChangeAlerts? Alerts(
+        AlertRounds rounds, ClusterState state, IReadOnlyList<Finding> findings, IReadOnlyList<Finding> unserved,
+        long nowMs) => rounds.Next(state, findings, unserved, nowMs);
 
     /// <summary>Returns the facts by which the leader decides about standbys.</summary>
     public virtual StandbyFacts Seen(StandbyFacts facts) => facts;

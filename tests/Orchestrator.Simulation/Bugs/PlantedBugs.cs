@@ -47,6 +47,7 @@ internal static class PlantedBugs
         Plant<AskedCountsAsCopied, RegistryImages>("a node that shall fetch an image counts as having it", 1),
         Plant<DrainedImagesDropped, RegistryImages>("a drained node deletes images that no other node has yet", 3),
         Plant<OldReportSent, Services>("an old report overwrites a newer one", 2),
+        Plant<EffectsNotSent, Outages>("a lost machine hides later outages", 48),
         Plant<OldCopyPromoted, StandbyVolumes>("a copy that is too old is promoted", StandbyStory.FirstSeed + 52),
         Plant<LeaseNotAwaited, StandbyVolumes>("a standby is promoted during the lease", StandbyStory.FirstSeed + 11),
         Plant<RecallNotAwaited, StandbyVolumes>("the recall is not awaited", LeaseStory.FirstSeed + 2),

@@ -41,6 +41,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new SecretContents(cluster),
         new ImagesFirst(cluster),
         new RegistryImages(cluster),
+        new Outages(cluster),
     ];
 
     // The other invariants assume that the state never goes back.

@@ -23,6 +23,7 @@ internal sealed class SimulatedCluster
     public SimulatedCluster(ulong seed, Rules rules, bool traces)
     {
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
+        Seed = seed;
         HasStandbys = seed >= StandbyStory.FirstSeed;
         ExtendsLeases = seed >= LeaseStory.FirstSeed;
         KeepsData = seed >= DataStory.FirstSeed;
@@ -40,6 +41,7 @@ internal sealed class SimulatedCluster
             AddMachine();
     }
 
+    public ulong Seed { get; }
     public Timeline Time { get; } = new();
     public Dice Dice { get; }
     public Trace Trace { get; }

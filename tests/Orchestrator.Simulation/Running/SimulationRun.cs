@@ -26,6 +26,11 @@ internal static class SimulationRun
         try
         {
             calmMs = Play(cluster);
+            if (OutageStory.IsPlayedIn(cluster))
+            {
+                OutageStory.Begin(cluster);
+                Run(cluster, cluster.Time.NowMs + OutageStory.LastsMs);
+            }
         }
         catch (InvariantViolationException violation)
         {

@@ -1,0 +1,58 @@
+using Orchestrator.Engine.Containers;
+using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Specs;
+using Orchestrator.Simulation.Faults;
+using Orchestrator.Simulation.Machines;
+using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Servers;
+
+namespace Orchestrator.Simulation.Invariants;
+
+/// <summary>Each outage that lasts for more than two minutes under one leader is named in a sent message. No message
+/// calls it resolved while it lasts. The containers decide what an outage is, and not the cluster's state.</summary>
+internal sealed class Outages(SimulatedCluster cluster) : Invariant(cluster)
+{
+    private const long UntoldMsMax = 120_000, UnnoticedMsMax = 45_000;
+
+    private readonly SimulatedAlertLoop _loop = new SimulatedAlertLoop(cluster);
+    private readonly HashSet<string> _named = [];
+    private Dictionary<string, long> _since = [];
+
+    public override void Check()
+    {
+        if (!OutageStory.IsPlayedIn(Cluster))
+            return;
+        var nowMs = Cluster.Time.NowMs;
+        _since = Cluster.Log.Newest.Services.Values.Where(IsDown).ToDictionary(service => service.Id, service =>
+            Math.Max(_since.GetValueOrDefault(service.Id, nowMs), Cluster.Log.SteadySinceMs ?? nowMs));
+        if (_loop.Next() is { } message)
+            Read(message);
+        foreach (var (id, sinceMs) in _since)
+            if (nowMs - sinceMs > UntoldMsMax && !_named.Contains(id))
+                throw Violation($"{id} has served nobody since {sinceMs} ms, and no message has said so");
+    }
+
+    private static bool Serves(SimulatedContainer container) => container.State == ContainerState.Running
+        && SimulatedProgram.KindOf(container.Image) != SimulatedProgram.Crashing
+        && !(container.IsBusy && container.Assignment.Spec.Container.Probes?.Readiness is not null)
+        && (SimulatedProgram.IsHealthy(container.Image) || container.Assignment.Spec.Container.Healthcheck is null);
+
+    private void Read(AlertMessage message)
+    {
+        Cluster.Trace.Write("alerts", $"{message.Text}");
+        foreach (var (item, id) in message.Items.Select(item => (item, item.Alert.Finding.About)))
+            if (item.IsOutage && message.Text.Contains(id, StringComparison.Ordinal))
+                _named.Add(id);
+            else if (item.Alert is { EndedMs: > 0, Finding: { Subject: "service", Part: "" } } && _named.Remove(id)
+                && Cluster.Time.NowMs - _since.GetValueOrDefault(id, Cluster.Time.NowMs) > UnnoticedMsMax)
+                throw Violation($"a message says '{item.Summary}', but it serves nobody");
+    }
+
+    // A program that ends successfully may be meant to rest.
+    private bool IsDown(Service service) =>
+        service is { Removing: false, Run: null, Spec: { Mode: ServiceMode.Replicated, Replicas: > 0, Job: null } }
+        && Cluster.Log.Newest.ReplicasOf(service.Id).All.All(replica => replica.State() != ReplicaState.Complete)
+        && !Cluster.Machines.Where(machine => machine.IsOn).SelectMany(machine => machine.Containers.Values)
+            .Any(container => container.Assignment.ServiceId == service.Id && Serves(container));
+}
