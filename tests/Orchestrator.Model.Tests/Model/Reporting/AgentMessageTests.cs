@@ -28,8 +28,8 @@ public sealed class AgentMessageTests
     {
         var checkedReport = Checked("a", On("a"), new() { State = ReplicaState.Failed, ExitCode = 3, Message = $"why{new string('x', 5_000_000)}end" });
         Assert.Equal((ReplicaState.Failed, 3, ShortText.MessageMost), (checkedReport!.State, checkedReport.ExitCode, checkedReport.Message.Length));
-        Assert.StartsWith("why", checkedReport.Message, StringComparison.Ordinal);
-        Assert.EndsWith("end", checkedReport.Message, StringComparison.Ordinal);
+        Assert.StartsWith("why", PrivateText.Show(checkedReport.Message), StringComparison.Ordinal);
+        Assert.EndsWith("end", PrivateText.Show(checkedReport.Message), StringComparison.Ordinal);
         Assert.Single(_remarks.Texts);
     }
 
