@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
 
@@ -41,7 +42,7 @@ internal static class PreStartReader
         var before = owner.DependsOn.Select(known => new Dependency(known) { Restart = false }).ToList();
         foreach (var (index, step) in steps.Index())
         {
-            var spec = SpecOf(step, owner, FormattableString.Invariant($"{owner.Name}-pre-start-{index + 1}"));
+            var spec = SpecOf(step, owner, StartSteps.NameOf(owner.Name, index + 1));
             if (stack.HasService(spec.Name))
             {
                 step.Field.Refuse($"runs as the service {spec.Name}, which exists; rename that one");
@@ -91,6 +92,7 @@ internal static class PreStartReader
     {
         Name = name, Replicas = 1, Container = ContainerOf(step, owner.Container), Platform = owner.Platform,
         Restart = new RestartPolicy { Condition = RestartCondition.OnFailure }, NetworkMode = owner.NetworkMode,
+        Affinity = { new[] { SidecarLinks.OwnerIn(owner.NetworkMode) }.OfType<string>() },
         Constraints = { owner.Constraints }, Limits = owner.Limits?.Clone(),
         Networks =
         {

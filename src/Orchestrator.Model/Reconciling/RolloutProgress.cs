@@ -20,6 +20,7 @@ internal sealed class RolloutProgress
     private readonly HashSet<SlotView> _troubled;
     private readonly int _slots;
     private readonly AskedSlots _asked;
+    private readonly string? _failingJob;
     private int _canariesLeft;
 
     /// <param name="round">The reconciliation that collects the operations.</param>
@@ -34,6 +35,8 @@ internal sealed class RolloutProgress
         _troubled = views.FindAll(IsTroubled).ToHashSet();
         IsHalted = AreTooMany(_troubled);
         _canariesLeft = IsCanary ? _policy.Canary - views.Count(HasBegun) : int.MaxValue;
+        AwaitsJob = IsJudged && !service.IsRollback() && StartCondition.AwaitsJob(round.State, service);
+        _failingJob = AwaitsJob ? StartCondition.FindFailingJob(round.State, service) : null;
         IsLate = IsLateWith(views);
     }
 
@@ -41,13 +44,16 @@ internal sealed class RolloutProgress
 
     /// <summary>Returns whether the slot must not get a replica of the current spec now. If its replica is missing, it
     /// gets one of the earlier version.</summary>
-    public bool HoldsBack(SlotView view) => IsStopped || (_canariesLeft <= 0 && !HasBegun(view));
+    public bool HoldsBack(SlotView view) => IsStopped || ((_canariesLeft <= 0 || AwaitsJob) && !HasBegun(view));
 
     /// <summary>Counts the slot as a canary when it gets its first replica of the current spec. Canaries are the slots
     /// that run the new version before all others.</summary>
     public void Begin(SlotView view) => _canariesLeft -= HasBegun(view) ? 0 : 1;
 
     private bool IsStopped => IsHalted || (IsLate && _policy.FailureAction != FailureAction.Continue) || _service.Rollout?.Held == true;
+
+    // The new version cannot start before a job such as a migration has succeeded, and that may never happen.
+    private bool AwaitsJob { get; }
 
     /// <summary>True if more slots have failed than the update policy allows (max_failure_ratio), so that the rollout
     /// stops.</summary>
@@ -228,6 +234,9 @@ internal sealed class RolloutProgress
     private bool IsOverdue(List<SlotView> views)
     {
         var progressMs = ProgressMs(views);
+        // A job that has not failed may take as long as it needs.
+        if (_failingJob is not null && _round.IsPast(progressMs + Deadline))
+            return true;
         return views.Exists(v => IsUnfinished(v) && _round.IsPast(Math.Max(progressMs, AwaitedSinceMs(v)) + Deadline));
     }
 
@@ -285,7 +294,8 @@ internal sealed class RolloutProgress
     private string Reason(IReadOnlyCollection<SlotView> troubled)
     {
         if (troubled.Count == 0)
-            return $"no replica became ready within {Amount.Seconds(Deadline)}";
+            return $"no replica became ready within {Amount.Seconds(Deadline)}"
+                + (_failingJob is null ? "" : $", because {_failingJob}");
         var (view, more) = (troubled.MinBy(v => v.Number)!, troubled.Count - 1);
         var ended = view.Ended.LastOrDefault(r => IsCurrent(r) && RestartRule.IsFailure(r, _service.Spec.Restart));
         return string.Create(CultureInfo.InvariantCulture, $"{_service.Name}.{view.Number} failed: {(ended is null ? "its node was lost" : RestartRule.Reason(ended))}")

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Model.State;
 
@@ -22,6 +23,22 @@ internal static class StartCondition
                     dependency.Service, Name(dependency.Condition) + Obstacle(state, service.Stack, dependency));
         return null;
     }
+
+    public static bool AwaitsJob(ClusterState state, Service service) => service.Spec.DependsOn.Any(dependency =>
+        dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully
+        && !IsMet(state, service.Stack, dependency, ImmutableHashSet<string>.Empty));
+
+    /// <summary>Returns how a job has failed whose success the service waits for, or null if none has.</summary>
+    public static string? FindFailingJob(ClusterState state, Service service) =>
+        (from dependency in service.Spec.DependsOn
+         where dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully
+         let job = state.Services.GetValueOrDefault(ServiceIds.Of(service.Stack, dependency.Service))
+         where job is not null
+         from slot in state.ReplicasOf(job.Id).Slots.Values
+         where !HasCompleted(slot, job)
+         from run in slot.All.Reverse()
+         where run.SpecRevision == job.SpecRevision && run.State() is ReplicaState.Failed or ReplicaState.Rejected
+         select $"{job.Name}.{run.Slot} failed: {RestartRule.Reason(run)}").FirstOrDefault();
 
     private static string Obstacle(ClusterState state, string stack, Dependency dependency)
     {

@@ -137,6 +137,8 @@ internal static class Rollouts
     {
         if (Obstacle(service, to, draft.Network, draft.Services) is { } obstacle)
             return Refuse.Conflict($"service {service.Id}: {obstacle}");
+        if (draft.Level >= FormatLevel.Fourth)
+            StopFailingSteps(draft, service);
         Return(service, to, message, draft.NowMs, draft.Level);
         OrderedCertificates.Give(draft, service);
         return ServiceChanges.GiveVirtualIps(draft, service);
@@ -159,6 +161,18 @@ internal static class Rollouts
         if (refusal is null)
             draft.Put(next);
         return refusal;
+    }
+
+    // A migration of the rejected version must not succeed later. A first attempt goes on, because it may be half done.
+    private static void StopFailingSteps(Draft draft, Service service)
+    {
+        var steps = StartSteps.Of(service.Spec).Select(name => draft.Service(ServiceIds.Of(service.Stack, name)));
+        var open = steps.OfType<Service>()
+            .Select(step => (Step: step, Newest: draft.ReplicasOf(step.Id).Slot(1).Newest))
+            .Where(run => run.Newest?.State() != ReplicaState.Complete).ToList();
+        if (open.Exists(run => run.Newest is { FailuresInRow: > 0 } or { Observed.State: ReplicaState.Failed }))
+            foreach (var (step, _) in open)
+                draft.Put(new Service(step) { Spec = new ServiceSpec(step.Spec) { Replicas = 0 } });
     }
 
     private static void Advance(Service service, SetRollout set, Draft draft)

@@ -23,7 +23,11 @@ internal static class ServiceChanges
         };
         spec = Autoscaler.Keep(known?.Spec, spec);
         if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec))
+        {
+            if (known is not null && IsFirstVersionUp(draft, known))
+                next.Rollout.Good = true;
             Rollouts.Begin(next, spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
+        }
         else
             next.Spec = spec.Clone();
         next.Removing = false;
@@ -118,4 +122,9 @@ internal static class ServiceChanges
         }
         return null;
     }
+
+    // `orc apply` ends when a first version is up, which is a moment before its rollout is complete.
+    private static bool IsFirstVersionUp(Draft draft, Service service) =>
+        draft.Level >= FormatLevel.Fourth && service is { History.Count: 0, Rollout: not null } && service.IsUnderWay()
+        && draft.ReplicasOf(service.Id).All.ToList() is [_, ..] all && all.TrueForAll(replica => replica.IsServing());
 }
