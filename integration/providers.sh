@@ -203,6 +203,17 @@ change_more() {
   await "route to the other home" eval 'for _ in $(seq 8); do visit 4 who; done | grep machine3'
 }
 
+close_path() {
+  step "a router drops WireGuard, but not the connection to the server"
+  within "$(router 4)" nft 'add table ip cut
+    add chain ip cut out { type filter hook forward priority -1; }
+    add rule ip cut out udp dport 4788 drop'
+  await "the alert" eval 'orc alert ls | grep "machine1: WireGuard carries nothing to machine4"'
+  for _ in $(seq 8); do visit 1 who >/dev/null || fail "a request goes to the silent worker"; done
+  within "$(router 4)" nft delete table ip cut
+  all_reach 1 4
+}
+
 read_capture() {
   step "the capture has only WireGuard, and TLS to the server"
   stop_jobs
@@ -220,6 +231,7 @@ lab push busybox:1 "$root/.cache/images/busybox.tar" >/dev/null
 begin_with_public_machines
 turn_wireguard_on
 use_all
+close_path
 lose_relay
 change_more
 read_capture

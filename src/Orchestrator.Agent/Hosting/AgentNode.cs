@@ -244,6 +244,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Data = data,
             Process = new AgentProcess(membership.Directory),
             Surroundings = _surroundings, Relays = new RelayWatch(dataPlane, options.Time, logger),
+            Peers = new PeerWatch(dataPlane, options.Time, logger),
             Authority = new(
                 membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
         };
@@ -257,6 +258,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
             Mending.RunAsync(dataPlane, logger, cancellationToken), node.Relays.RunAsync(cancellationToken),
+            node.Peers.RunAsync(cancellationToken),
             disks.RunAsync(cancellationToken), data.RunAsync(cancellationToken),
             _standby.RunAsync(
                 Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),

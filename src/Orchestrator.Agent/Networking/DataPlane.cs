@@ -70,6 +70,14 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     public IReadOnlyList<int>? RelayCandidates =>
         _assigned.AllInTunnel ? RelayChoice.CandidatesAmong(_assigned.Peers) : null;
 
+    /// <summary>The other nodes that have backends, if all traffic to them goes through WireGuard.</summary>
+    public IReadOnlyList<Peer> ServingPeersInTunnel => !_assigned.AllInTunnel ? [] :
+    [
+        .. _assigned.Peers.Where(peer => peer.Number != NodeNumber).IntersectBy(
+            _assigned.Endpoints.SelectMany(e => e.Networks).SelectMany(n => n.Backends).Select(b => b.NodeId),
+            peer => peer.NodeId),
+    ];
+
     /// <summary>Returns the addresses of the servers.</summary>
     public Func<IReadOnlyList<IPAddress>> Servers { get; init; } = () => [];
 

@@ -16,6 +16,7 @@ internal sealed class EndpointPublisher(
 {
     private readonly SemaphoreSlim _one = new(1, 1);
     private readonly PublishedPorts _ports = new(table, ipv6, () => networks.Networks.Select(n => n.Gateway));
+    private volatile IReadOnlySet<string> _avoided = new HashSet<string>();
 
     /// <summary>Messages about the published ports and routes that do not work on this node, with the reason.</summary>
     public IReadOnlyList<string> Troubles => [.. http.Troubles, .. _ports.Troubles];
@@ -34,7 +35,7 @@ internal sealed class EndpointPublisher(
         {
             var change = new EndpointChange { Whole = whole, ClusterPorts = assigned.ClusterPorts };
             foreach (var id in whole ? assigned.Endpoints.Select(e => e.ServiceId) : services)
-                change.Services[id] = assigned.Find(id) is { } endpoint ? containers.WithoutEnded(endpoint) : null;
+                change.Services[id] = assigned.Find(id) is { } endpoint ? WithUsable(endpoint) : null;
             foreach (var id in whole ? containers.All.Select(c => c.Key) : changed)
                 change.Containers[id] = containers.Find(id);
             await ApplyAsync(change);
@@ -43,6 +44,13 @@ internal sealed class EndpointPublisher(
         {
             _one.Release();
         }
+    }
+
+    /// <inheritdoc cref="SilentPeers.Avoid"/>
+    public Task AvoidAsync(IReadOnlySet<string> nodeIds)
+    {
+        _avoided = nodeIds;
+        return PublishAsync(whole: false, [.. assigned.Endpoints.Select(endpoint => endpoint.ServiceId)], []);
     }
 
     /// <summary>Checks whether programs of this machine have begun or ended to listen on a published port.</summary>
@@ -80,6 +88,9 @@ internal sealed class EndpointPublisher(
 
     public void Dispose() => _one.Dispose();
 
+    private ServiceEndpoint WithUsable(ServiceEndpoint endpoint) =>
+        SilentPeers.Avoid(containers.WithoutEnded(endpoint), _avoided);
+
     private async Task ApplyAsync(EndpointChange change)
     {
         try
@@ -109,7 +120,7 @@ internal sealed class EndpointPublisher(
         var published = containers.All.SelectMany(c => c.Value.Ports)
             .Where(p => p.Protocol == Protocol.Tcp).Select(p => p.Published);
         return http.UpdateAsync(
-            [.. AuthServices.WithRouted(assigned.Endpoints).Select(containers.WithoutEnded)],
+            [.. AuthServices.WithRouted(assigned.Endpoints).Select(WithUsable)],
             [.. networks.Networks.OrderBy(n => n.Network.Internal).Select(n => n.Network.Id)], published,
             IsPublished(Protocol.Udp, "", HttpRoutes.TlsPort, ""));
     }

@@ -1,12 +1,10 @@
-using System.Net.NetworkInformation;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Agent.Networking;
 
 /// <summary>Pings the possible relays of an outbound-only node through the tunnel, and replaces a silent relay.
-/// Their kernels answer, so a relay stays in use while its agent restarts.</summary>
+/// </summary>
 internal sealed class RelayWatch(DataPlane dataPlane, TimeProvider time, ILogger logger)
 {
     private const long TroubleMs = 30_000;
@@ -25,30 +23,14 @@ internal sealed class RelayWatch(DataPlane dataPlane, TimeProvider time, ILogger
         while (true)
         {
             var (candidates, pause) = (dataPlane.RelayCandidates, Task.Delay(s_pause, time, cancellation));
-            var answers = await Task.WhenAll(
-                choice.ToAsk(candidates ?? [], time.NowMs()).Select(number => AskAsync(number, cancellation)));
-            foreach (var number in answers.OfType<int>())
+            var asked = choice.ToAsk(candidates ?? [], time.NowMs());
+            foreach (var number in await TunnelPing.AskAsync(asked, cancellation))
                 choice.Hear(number, time.NowMs());
             var relay = choice.Choose(candidates ?? [], time.NowMs());
             if (relay is { } chosen && chosen != dataPlane.Networks.Relay)
                 await UseAsync(chosen, cancellation);
             Report(isMissing: relay is null && candidates is not null);
             await pause;
-        }
-    }
-
-    private static async Task<int?> AskAsync(int number, CancellationToken cancellation)
-    {
-        using var ping = new Ping();
-        try
-        {
-            var reply = await ping.SendPingAsync(
-                NodeNumber.TunnelAddress(number), s_pause, cancellationToken: cancellation);
-            return reply.Status == IPStatus.Success ? number : null;
-        }
-        catch (PingException)
-        {
-            return null;
         }
     }
 

@@ -39,11 +39,14 @@ internal sealed class SessionNode(
 
     public required RelayWatch Relays { get; init; }
 
+    public required PeerWatch Peers { get; init; }
+
     public string TunnelKey => dataPlane.Networks.TunnelKey ?? "";
 
     public IEnumerable<string> Troubles =>
     [
         .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles, .. Relays.Troubles,
+        .. Peers.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];

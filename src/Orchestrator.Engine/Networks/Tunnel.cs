@@ -24,10 +24,17 @@ internal static class Tunnel
         if (route.FindLink(Device) is null && !route.AddWireGuard(Device))
             return null;
         using var wireguard = Open(route.FindLink(Device)!);
-        if (wireguard.Read(Device).Key is { } known)
-            return known;
-        wireguard.SetKey(Device, RandomNumberGenerator.GetBytes(32), Port);
-        return wireguard.Read(Device).Key;
+        try
+        {
+            if (wireguard.Read(Device).Key is null)
+                wireguard.SetKey(Device, RandomNumberGenerator.GetBytes(32), Port);
+            return wireguard.Read(Device).Key;
+        }
+        catch (IOException) when (wireguard is WireGuardProgram)
+        {
+            // A broken program must not keep the agent from looking after its containers.
+            return null;
+        }
     }
 
     /// <summary>Returns the address from which WireGuard has last heard each peer, by its address inside.</summary>
@@ -47,7 +54,8 @@ internal static class Tunnel
             return;
         if (isUsed)
             SetUp(route, link, new LinkAddress(link.Index, NodeNumber.TunnelAddress(plan.Number), PrefixOf(plan)), mtu);
-        EnsurePeers(link, isUsed ? TunnelPeers.Of(plan) : []);
+        if (link.Kind != "tun" || EnsureKey(route) is not null)
+            EnsurePeers(link, isUsed ? TunnelPeers.Of(plan) : []);
     }
 
     /// <summary>Returns the prefix length of the device's address. The subnet must contain the addresses of all other

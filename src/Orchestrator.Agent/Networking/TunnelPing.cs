@@ -1,0 +1,29 @@
+using System.Net.NetworkInformation;
+using Orchestrator.Engine.Networks;
+
+namespace Orchestrator.Agent.Networking;
+
+/// <summary>Pings another node through WireGuard. Its kernel answers, also while its agent restarts.</summary>
+internal static class TunnelPing
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+
+    /// <returns>The numbers of the nodes that have answered.</returns>
+    public static async Task<HashSet<int>> AskAsync(IEnumerable<int> numbers, CancellationToken cancellation) =>
+        [.. (await Task.WhenAll(numbers.Select(number => AskAsync(number, cancellation)))).OfType<int>()];
+
+    private static async Task<int?> AskAsync(int number, CancellationToken cancellation)
+    {
+        using var ping = new Ping();
+        try
+        {
+            var reply = await ping.SendPingAsync(
+                NodeNumber.TunnelAddress(number), s_patience, cancellationToken: cancellation);
+            return reply.Status == IPStatus.Success ? number : null;
+        }
+        catch (PingException)
+        {
+            return null;
+        }
+    }
+}
