@@ -44,6 +44,9 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
         await _server.CheckInstalledAsync();
         await _agent.CheckInstalledAsync();
         CheckCluster(token);
+        if (token?.Role == Role.Server && request.Advertise.Length == 0 && _agent.HasSwitch(WorkerSetup.OutboundOnly))
+            throw new SetupException(
+                "this worker is outbound-only, but other machines must reach a server; if they can, add --advertise");
     }
 
     /// <exception cref="SetupException">A step has failed. Repeating the setup continues it.</exception>

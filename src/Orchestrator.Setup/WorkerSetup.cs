@@ -8,7 +8,7 @@ namespace Orchestrator.Setup;
 /// <summary>Makes this machine a worker of a cluster.</summary>
 internal sealed class WorkerSetup(DaemonUnit agent, IReadOnlyList<string> servers)
 {
-    private const string OutboundOnly = "--outbound-only";
+    public const string OutboundOnly = "--outbound-only";
 
     /// <summary>Gets a certificate, unless the cluster accepts the one that the machine has.</summary>
     public async Task JoinAsync(JoinToken token, CancellationToken cancellation)

@@ -8,6 +8,8 @@ namespace Orchestrator.Cli.Setup;
 /// <summary>Tries the paths between a new machine and the others, and says how to open those that are closed.</summary>
 internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult machine, bool isServer)
 {
+    private const int TriesInTunnel = 4;
+
     private static readonly string[] s_subjects = ["vxlan", "wireguard", "nat", "mtu", "images", "ports"];
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(2);
 
@@ -23,15 +25,16 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
         var isExposed = !isInTunnel && node is not null && CrossesInternet(nodes);
         if (isExposed)
             session.Warn([$"traffic between workers uses public addresses unencrypted; run `{WorkerPaths.TurnOn}`"]);
-        if (await FindAsync(name, server?.ApiAddress, cancellation) is [])
+        var findings = await FindSettledAsync(name, server?.ApiAddress, isInTunnel, cancellation);
+        if (findings.Count == 0)
             return true;
-        // The other nodes may not have heard of the new one yet.
-        await Task.Delay(s_settling, session.Time, cancellation);
-        if (await FindAsync(name, server?.ApiAddress, cancellation) is not [_, ..] findings)
-            return true;
+        // In the tunnel, images cannot be copied whenever anything else is wrong.
+        if (isInTunnel && findings.Exists(finding => finding.Subject != "images"))
+            findings.RemoveAll(finding => finding.Subject == "images");
         foreach (var finding in findings)
             session.Error.WriteLine(Text.OneLine($"{finding.Machine}: {finding.Problem}; {finding.Remedy}"));
-        if (findings.Exists(finding => finding.Subject == "nat") || findings.TrueForAll(each => each.Subject == "mtu"))
+        if (findings.Exists(finding => finding.Subject == "nat") || findings.TrueForAll(each => each.Subject == "mtu")
+            || (isInTunnel && node?.Description.WireguardKey.Length == 0))
             return false;
         var peers = nodes.Where(each => each != node && each.Description is { OutboundOnly: false })
             .SelectMany(each => new[] { each.Description.Address, each.Description.DataAddress })
@@ -57,6 +60,15 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
     }
 
     private static string HostOf(string address) => address.Split(':')[0];
+
+    // The other nodes may not have heard of the new one yet. WireGuard needs longer.
+    private async Task<List<Finding>> FindSettledAsync(
+        string hostname, string? serverAddress, bool isInTunnel, CancellationToken stop)
+    {
+        for (var tries = isInTunnel ? TriesInTunnel : 2; ; await Task.Delay(s_settling, session.Time, stop))
+            if (await FindAsync(hostname, serverAddress, stop) is var findings && (findings.Count == 0 || --tries == 0))
+                return findings;
+    }
 
     private async Task<List<Finding>> FindAsync(string hostname, string? serverAddress, CancellationToken stop) =>
     [

@@ -150,7 +150,9 @@ internal sealed class SetupCommands
         request.Token = token.Token.ToString();
         request.Servers.Add(token.Servers);
         var result = await remote.RunAsync(request, cancellation);
-        await AwaitNodeAsync(session.Api, result.NodeId, session.Time, cancellation);
+        // A worker that has joined before is still ready with its old settings for a moment.
+        await AwaitNodeAsync(session.Api, result.NodeId, session.Time, cancellation, node =>
+            request is { OutboundOnly: false, Advertise: "" } || node.Description.OutboundOnly == request.OutboundOnly);
         if (isServer)
             await NoteServersAsync(session, token.Servers, remote, cancellation);
         var name = Text.OneLine(parse.GetRequiredValue(_machine));
@@ -189,12 +191,14 @@ internal sealed class SetupCommands
     }
 
     private static async Task AwaitNodeAsync(
-        Api.ApiClient api, string id, TimeProvider time, CancellationToken cancellation)
+        Api.ApiClient api, string id, TimeProvider time, CancellationToken cancellation,
+        Func<Node, bool>? isCurrent = null)
     {
         for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < s_ready;)
         {
             var nodes = (await api.ListNodesAsync(new(), cancellationToken: cancellation)).Nodes;
-            if (id.Length == 0 || nodes.Any(node => node.Id == id && node.Status == NodeStatus.NodeReady))
+            if (id.Length == 0 || nodes.Any(node =>
+                node.Id == id && node.Status == NodeStatus.NodeReady && isCurrent?.Invoke(node) != false))
                 return;
             await Task.Delay(s_pause, time, cancellation);
         }
