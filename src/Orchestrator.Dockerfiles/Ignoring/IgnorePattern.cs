@@ -24,6 +24,8 @@ internal sealed class IgnorePattern
 
     public bool IsException { get; }
 
+    public string Line => IsException ? $"!{_text}" : _text;
+
     public bool Matches(string path) => _matches(path);
 
     /// <summary>Tells whether a file in this directory could match.</summary>

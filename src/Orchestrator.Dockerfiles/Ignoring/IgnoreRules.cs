@@ -14,6 +14,9 @@ public sealed class IgnoreRules
 
     public bool IsEmpty => _patterns.Count == 0;
 
+    /// <summary>The patterns without comments, "." and slashes at their ends.</summary>
+    public IEnumerable<string> Lines => _patterns.Select(pattern => pattern.Line);
+
     /// <exception cref="DockerfileException">A pattern is malformed.</exception>
     public static IgnoreRules Parse(string text, string name)
     {

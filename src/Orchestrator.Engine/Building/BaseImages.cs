@@ -44,7 +44,7 @@ internal sealed class BaseImages(ImageStore images, BuildRequest request, BuildH
     private async Task<StoredImage> PullAsync(
         ImageReference reference, Platform platform, IProgress<PullProgress> progress, CancellationToken cancellation)
     {
-        var registry = request.FindRegistry(reference);
+        var registry = await request.FindRegistryAsync(reference, cancellation);
         var image = platform == Platform.Current
             ? await images.PullAsync(reference, null, progress, cancellation, registry)
             : await images.PullForAsync(reference, platform, registry, progress, cancellation);

@@ -77,7 +77,16 @@ public sealed record BuildRequest
 
     /// <summary>Returns a client with the user's login for the registry of an image; null: that of the
     /// machine.</summary>
-    public Func<ImageReference, RegistryClient?> FindRegistry { get; init; } = _ => null;
+    public Func<ImageReference, CancellationToken, Task<RegistryClient?>> FindRegistryAsync { get; init; } =
+        (_, _) => Task.FromResult<RegistryClient?>(null);
+
+    /// <summary>Asks the caller for a secret that a step mounts, and that <see cref="Secrets"/> lacks.</summary>
+    public Func<string, CancellationToken, Task<ReadOnlyMemory<byte>?>> FindSecretAsync { get; init; } =
+        (_, _) => Task.FromResult<ReadOnlyMemory<byte>?>(null);
+
+    /// <summary>Asks the caller whether it has an SSH agent that <see cref="SshIds"/> lacks.</summary>
+    public Func<string, CancellationToken, Task<bool>> HasSshAgentAsync { get; init; } =
+        (_, _) => Task.FromResult(false);
 
     /// <summary>Null for a user with all rights.</summary>
     public BuildScope? Scope { get; init; }

@@ -78,7 +78,7 @@ internal sealed class CacheImages(BuildSession session)
             return new Source(reference, stored.Config, stored, null);
         try
         {
-            var registry = request.FindRegistry(reference);
+            var registry = await request.FindRegistryAsync(reference, session.Stop);
             var (config, pinned) = await images.ReadConfigAsync(reference, request.Platform, registry, session.Stop);
             return new Source(pinned, config, null, registry);
         }

@@ -55,8 +55,13 @@ public sealed class ImageBuilder : IDisposable
     public BuildContext MakeContext(IEnumerable<ContextFile> files) =>
         new(new ContextTree(files.Select(f => f.ToSource()), _machine.Contents));
 
-    /// <summary>Begins to receive the content of a file.</summary>
-    public FileArrival Receive(Digest content) => _machine.Contents.Receive(content);
+    /// <summary>Begins to receive the content of a file. Its digest is null if the caller does not know it.</summary>
+    public FileArrival Receive(Digest? content) => _machine.Contents.Receive(content);
+
+    /// <inheritdoc cref="FileContents.Has"/>
+    public bool Has(Digest content) => _machine.Contents.Has(content);
+
+    public Microsoft.Win32.SafeHandles.SafeFileHandle Open(Digest content) => _machine.Contents.Open(content);
 
     /// <summary>Builds an image. It gets its names when all steps have succeeded, and is then on the disk.</summary>
     /// <exception cref="BuildException">The Dockerfile is malformed, or a step failed; the message names the

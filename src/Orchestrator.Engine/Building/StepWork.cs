@@ -128,8 +128,8 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
             Network = session.Request.Network,
             Hosts = session.Request.Hosts,
             Limits = session.Request.Limits,
-            Secrets = session.Request.Secrets,
-            SshIds = session.Request.SshIds,
+            Secrets = await MountedLogins.FindSecretsAsync(step, session.Request, session.Stop),
+            SshIds = await MountedLogins.FindSshIdsAsync(step, session.Request, session.Stop),
             ConnectSsh = session.Caller.ConnectSshAsync,
         };
         return new PreparedStep(

@@ -47,7 +47,7 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             LocalContexts = options.LocalContexts,
             CacheImages = [.. options.CacheFrom.Select(Source)],
             WritesCache = options.InlineCache,
-            FindRegistry = FindRegistry,
+            FindRegistryAsync = (image, _) => Task.FromResult(FindRegistry(image)),
             Scope = options.Scope is null ? null : new(options.Scope.Stack, FindRefusal),
         };
     }

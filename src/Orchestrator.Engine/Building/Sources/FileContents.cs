@@ -39,8 +39,7 @@ internal sealed class FileContents : IDisposable
     }
 
     /// <summary>Begins to receive the content with this digest.</summary>
-    public FileArrival Receive(Digest content) =>
-        new(content, _images.NewTemporary(), PathOf(content), _mark);
+    public FileArrival Receive(Digest? content) => new FileArrival(content, _images.NewTemporary(), PathOf, _mark);
 
     /// <summary>Creates a file with the content in a directory.</summary>
     /// <returns>False if the name is taken.</returns>
