@@ -22,7 +22,7 @@ answers 400 "invalid JSON" /containers/create -d '{"Image":'
 answers 400 "HostConfig.Memory" /containers/create -d "{\"Image\":\"$image\",\"HostConfig\":{\"Memory\":\"much\"}}"
 head -c 5000000 /dev/zero | answers 413 "too large" /containers/create --data-binary @-
 answers 400 "" /images/load -d "no archive"
-answers 501 "DOCKER_BUILDKIT=0" /session -X POST
+answers 400 "h2c" /session -X POST
 
 descriptors=$(count_of fd) threads=$(count_of task)
 python3 "$root/integration/docker/broken-attach.py" "$socket" 10000 runs waits missing

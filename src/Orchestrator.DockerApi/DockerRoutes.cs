@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Orchestrator.DockerApi.BuildKit;
 using Orchestrator.DockerApi.Containers;
 using Orchestrator.DockerApi.Images;
 using Orchestrator.DockerApi.Swarm;
@@ -13,7 +14,7 @@ namespace Orchestrator.DockerApi;
 internal static class DockerRoutes
 {
     public static IEnumerable<ApiRoute> Create(
-        MachineUseCases machine, ImageBuilder builder, SwarmAccess swarm, HostFacts facts) =>
+        MachineUseCases machine, ImageBuilder builder, BuildKitServer buildKit, SwarmAccess swarm, HostFacts facts) =>
     [
         .. new SystemRoutes(machine, swarm, facts).All, .. new EventRoutes(machine, swarm.Watch).All,
         .. new ContainerRoutes(machine, facts.Clock).All, .. new LifecycleRoutes(machine).All,
@@ -21,7 +22,7 @@ internal static class DockerRoutes
         .. new ArchiveRoutes(machine).All, .. new StatsRoutes(machine, facts.Clock).All,
         .. new ImageRoutes(machine).All, .. new TransferRoutes(machine).All, .. new BuildRoutes(machine, builder).All,
         .. new VolumeRoutes(machine, swarm).All, .. new NetworkRoutes(machine, swarm).All,
-        .. new CheckpointRoutes(machine).All,
+        .. new CheckpointRoutes(machine).All, .. buildKit.Routes,
         .. new NodeRoutes(swarm).All, .. new TaskRoutes(swarm).All, .. new ServiceRoutes(swarm, machine.Networks).All,
         .. new SecretRoutes(swarm, SecretKind.Secret).All, .. new SecretRoutes(swarm, SecretKind.Config).All,
         ApiRoute.Unsupported("GET /images/search", "searching is not supported; use the registry's web page"),

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Trust;
 using Orchestrator.DockerApi;
+using Orchestrator.DockerApi.BuildKit;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Engine.Building;
@@ -20,6 +21,7 @@ internal sealed class DockerFront(
     private readonly SocketToken _token = new(TokenFileOf(options), membership);
     private IDisposable? _root;
     private DockerServer? _server;
+    private BuildKitServer? _buildKit;
     private ClusterWatch? _watch;
 
     public ServiceSockets Sockets =>
@@ -31,8 +33,9 @@ internal sealed class DockerFront(
         _ = _watch.EnsureAsync();
         var swarm = new SwarmAccess(membership.Identity.Current.Id, TokenFileOf(options), _token.Connect, _watch);
         var facts = new HostFacts(options.Hostname, options.DataDirectory, options.Time);
-        _server =
-            await DockerServer.StartAsync(_listeners, DockerRoutes.Create(machine, builder, swarm, facts), logger);
+        _buildKit = new BuildKitServer(machine, builder);
+        _server = await DockerServer.StartAsync(
+            _listeners, DockerRoutes.Create(machine, builder, _buildKit, swarm, facts), logger);
         var path = Path.Combine(options.RunDirectory, ServiceSockets.RootFileName);
         _root = _listeners.Listen(path, OwnerOnly, ClientsMost, () => Task.FromResult(SocketRights.Root));
         if (options.DockerSocket is { Length: > 0 } link && link != path && new FileInfo(link).LinkTarget != path)
@@ -43,6 +46,8 @@ internal sealed class DockerFront(
     {
         _root?.Dispose();
         Sockets.Dispose();
+        if (_buildKit is not null)
+            await _buildKit.DisposeAsync();
         if (_server is not null)
             await _server.DisposeAsync();
         await _listeners.DisposeAsync();

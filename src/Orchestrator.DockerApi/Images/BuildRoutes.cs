@@ -15,7 +15,6 @@ namespace Orchestrator.DockerApi.Images;
 
 internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder builder)
 {
-    public const string NoBuildKit = "BuildKit's protocol is not served; set DOCKER_BUILDKIT=0, or use `orc build`";
     private const int DockerfileBytesMost = (4 << 20) + 1;
     private static readonly string[] s_ignored =
         ["squash", "cpushares", "cpusetcpus", "cpusetmems", "memswap", "cgroupparent", "ulimits", "outputs"];
@@ -23,7 +22,6 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
     public IEnumerable<ApiRoute> All =>
     [
         new("POST /build", BuildAsync), new("POST /build/prune", PruneAsync),
-        ApiRoute.Unsupported("POST /session", NoBuildKit), ApiRoute.Unsupported("POST /grpc", NoBuildKit),
     ];
 
     private async Task BuildAsync(DockerCall call)
@@ -65,7 +63,7 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
     private static BuildOptions ReadOptions(DockerCall call, RequestQuery query)
     {
         if (query["version"] == "2")
-            throw DockerException.Unsupported(NoBuildKit);
+            throw DockerException.Unsupported("version=2 is not supported; leave it out, or use `docker buildx build`");
         if (query["remote"].Length > 0)
             throw DockerException.Unsupported("remote is not supported; send the context as the body");
         var arguments = query.Parse("buildargs").Entries.Where(argument => argument.Value.Exists)

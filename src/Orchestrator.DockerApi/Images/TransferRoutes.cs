@@ -28,9 +28,6 @@ internal sealed class TransferRoutes(MachineUseCases machine)
     {
         var name = call.Query.ImageName("fromImage");
         var image = ImageReference.Parse(name);
-        // Buildx hides the refusal of BuildKit's protocol, and pulls this image instead.
-        if (image.Repository == "moby/buildkit")
-            await SendStatusAsync(call, "Set DOCKER_BUILDKIT=0 to build with Orchestrator instead of a container");
         using var registry = Connect(image, RequestLogins.ForImage(call));
         var images = IsRepository(name) ? (await registry.ListTagsAsync(image, call.Left)).Select(image.WithTag)
             : [image];

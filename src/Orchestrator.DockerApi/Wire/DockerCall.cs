@@ -107,6 +107,17 @@ internal sealed class DockerCall(HttpContext http)
         return new(stream, hasTerminal, Left);
     }
 
+    /// <summary>Takes the connection away from Kestrel, for HTTP/2 without TLS.</summary>
+    public async Task<Stream> UpgradeToHttp2Async()
+    {
+        if (Request.Headers.Upgrade != "h2c")
+            throw DockerException.Invalid("expected the header \"Upgrade: h2c\"");
+        var stream = Connection.Hijack();
+        await stream.WriteAsync(
+            "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"u8.ToArray(), Left);
+        return stream;
+    }
+
     private static ReadOnlyMemory<byte> Encode(JsonNode node)
     {
         var buffer = new ArrayBufferWriter<byte>();

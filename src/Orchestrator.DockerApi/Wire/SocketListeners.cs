@@ -37,6 +37,9 @@ internal sealed class SocketListeners : IConnectionListenerFactory, IConnectionL
         return socket;
     }
 
+    /// <summary>Gives Kestrel a connection that was accepted elsewhere.</summary>
+    public bool TryAdd(ConnectionContext connection) => _accepted.Writer.TryWrite(connection);
+
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new(this);
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.DockerApi;
+using Orchestrator.DockerApi.BuildKit;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Xunit;
@@ -17,12 +18,14 @@ internal sealed class DockerLab : IAsyncDisposable
     private readonly SocketListeners _listeners = new SocketListeners();
     private readonly List<IDisposable> _sockets = [];
     private readonly ClusterWatch _watch;
+    private readonly BuildKitServer _buildKit;
     private DockerServer? _server;
 
     private DockerLab(MachineLab machine)
     {
         _machine = machine;
         _watch = new ClusterWatch(() => null, () => { }, machine.UseCases.Events);
+        _buildKit = new BuildKitServer(machine.UseCases, machine.Builder);
         Root = Connect(SocketRights.Root);
     }
 
@@ -34,7 +37,8 @@ internal sealed class DockerLab : IAsyncDisposable
         var machine = await MachineLab.OpenAsync();
         var lab = new DockerLab(machine);
         var routes = DockerRoutes.Create(
-            machine.UseCases, machine.Builder, new SwarmAccess("node", "docker.token", () => null, lab._watch),
+            machine.UseCases, machine.Builder, lab._buildKit,
+            new SwarmAccess("node", "docker.token", () => null, lab._watch),
             new HostFacts("host", machine.Directory, TimeProvider.System));
         lab._server = await DockerServer.StartAsync(lab._listeners, routes, NullLogger.Instance);
         return lab;
@@ -75,6 +79,7 @@ internal sealed class DockerLab : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _sockets.ForEach(socket => socket.Dispose());
+        await _buildKit.DisposeAsync();
         if (_server is not null)
             await _server.DisposeAsync();
         await _listeners.DisposeAsync();

@@ -13,7 +13,7 @@ public sealed class DockerServerTests
     [InlineData("POST /containers/create", """{"Image":""", 400, "invalid JSON")]
     [InlineData("POST /containers/create", """{"Image":"busybox:1","HostConfig":{"Memory":"much"}}""", 400, "Memory")]
     [InlineData("POST /images/load", "no archive", 400, "")]
-    [InlineData("POST /session", null, 501, "DOCKER_BUILDKIT=0")]
+    [InlineData("POST /session", null, 400, "Upgrade: h2c")]
     [InlineData("GET /containers/missing/json", null, 404, "No such container")]
     [InlineData("GET /services", null, 503, "orc token create")]
     public async Task A_bad_request_is_refused_with_its_reason(string call, string? body, int status, string reason)
