@@ -211,7 +211,7 @@ close_path() {
   await "the alert" eval 'orc alert ls | grep "machine1: WireGuard carries nothing to machine4"'
   for _ in $(seq 8); do visit 1 who >/dev/null || fail "a request goes to the silent worker"; done
   within "$(router 4)" nft delete table ip cut
-  all_reach 1 4
+  all_reach 1 2 3 4
 }
 
 read_capture() {

@@ -16,3 +16,4 @@ install_peer docker-compose 5.5.1 docker-compose
 install_peer traefik 3.7.1 traefik
 install_peer act 0.2.87 act
 install_peer docker-cli 29.5.2 docker
+install_peer docker-buildx 0.34.1 docker-buildx

@@ -21,6 +21,9 @@ public sealed class DockerApiTests
     public Task Compose_Testcontainers_act_Traefik_and_Prometheus_work_unchanged() => RunAsync("clients");
 
     [Fact, Slow(Part.Peers)]
+    public Task The_default_builder_bake_Compose_and_devcontainer_build_images() => RunAsync("buildkit");
+
+    [Fact, Slow(Part.Peers)]
     public Task Links_health_logs_events_and_inspections_are_as_in_Docker() => RunAsync("course");
 
     [Fact, Slow(Part.Peers)]

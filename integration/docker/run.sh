@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Runs tests of this directory on a new machine, and removes it.
-#   run.sh NAME...    short, course, faults, checkpoint or clients
+#   run.sh NAME...    short, course, faults, checkpoint, clients or buildkit
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/sdk.sh
-[[ $* != *clients* ]] || scripts/conda.sh
+[[ $* != *clients* && $* != *buildkit* ]] || scripts/conda.sh
+[[ $* != *buildkit* ]] || scripts/npm.sh
 [[ $* != *faults* && $* != *checkpoint* ]] || PATH=$(scripts/criu.sh)/bin:$PATH
 dir=$(mktemp -d /tmp/orc-docker-XXXX)
 chmod a+rx "$dir"
