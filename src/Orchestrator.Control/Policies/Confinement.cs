@@ -51,6 +51,12 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
             .Where(need => need.Kind != "url" || state.Stacks.GetValueOrDefault(caller.Stack) is not { } stack
                 || !StackNeeds.IsOwnAuthHost(stack.Spec, need.Value)));
 
+    /// <summary>Checks a request for more containers of a service as it is. If a deployer has applied the service, its
+    /// permits must still hold. What the cluster's owner has applied needs none.</summary>
+    public void CheckStart(string serviceId) => Demand(() =>
+        state.Services.GetValueOrDefault(serviceId) is { Rollout.Confined: true } service
+            ? StackNeeds.OfVersion(state, service) : []);
+
     /// <summary>A shell has the powers of its container, also if the cluster's owner has applied that.</summary>
     public void CheckShell(Replica replica) => Demand(() =>
         new StackNeeds(state, new StackSpec { Name = replica.Stack }).OfEntering(replica.Spec)

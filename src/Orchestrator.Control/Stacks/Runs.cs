@@ -32,7 +32,10 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         var start = new StartRun { Suffix = "r" + (request.RequestId.Length >= 6 ? request.RequestId : Guid.NewGuid().ToString("N"))[..6], Remove = request.Remove };
         IReadOnlyList<string> warnings = [];
         if (request.Spec is null)
+        {
             start.ServiceId = service?.Id ?? throw Refusals.Invalid("run: neither a service nor an image is named");
+            confinement.CheckStart(start.ServiceId);
+        }
         else
         {
             (start.Stack, start.Spec) =

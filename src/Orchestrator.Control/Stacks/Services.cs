@@ -30,6 +30,14 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         if (request.Replicas is < 0 or > ReplicasMax)
             throw Refusals.Invalid($"service {request.Service}: {request.Replicas} replicas; expected 0 to {ReplicasMax}");
         var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
+        if (service is { Spec.Update.Canary: > 0 and var canaries, Rollout: { Promoted: false, RolledBack: 0 } }
+            && service.IsUnderWay() && service.History.Count > 0 && request.Replicas <= canaries
+            && request.Replicas < service.Spec.Replicas)
+            throw Refusals.Precondition(
+                $"service {service.Id}: only canaries of version {service.Version} would remain; first run "
+                + $"`orc rollout promote {service.Id}` or `orc rollout abort {service.Id}`");
+        if (request.Replicas > service.Spec.Replicas)
+            new Confinement(caller, store.State, null).CheckStart(service.Id);
         var scale = new Operation { ScaleService = new ScaleService { ServiceId = service.Id, Replicas = request.Replicas } };
         var result = await proposals.ProposeAsync(scale, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null ? new ScaleServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
@@ -53,6 +61,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
         if (request.Verb == RolloutVerb.RolloutUndo)
             CheckUndo(steer, store.State, caller);
+        else if (request.Verb is not RolloutVerb.RolloutPause)
+            new Confinement(caller, store.State, null).CheckStart(id);
         var result = await proposals.ProposeAsync(steer, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null
             ? new SteerRolloutResponse { Revision = result.Revision, Service = store.State.Services.GetValueOrDefault(id) }

@@ -36,8 +36,7 @@ internal static class PolicyChanges
     /// <summary>Notes the rollouts that a user with fewer rights than the cluster's owner has set up.</summary>
     public static void NoteConfined(Draft draft, Change change, Operation operation)
     {
-        if (draft.Level < FormatLevel.Fourth || change.Actor?.Confined != true
-            || operation is not ({ PutStack: not null } or { SteerRollout.Verb: RolloutVerb.RolloutRestart }))
+        if (draft.Level < FormatLevel.Fourth || change.Actor?.Confined != true || operation.PutStack is null)
             return;
         var stack = StackOf(operation);
         foreach (var service in draft.Services.Where(s => s.Stack == stack && s.Revision == draft.Revision).ToList())

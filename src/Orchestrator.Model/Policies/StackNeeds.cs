@@ -39,6 +39,11 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
         .. OfJoined(service),
     ];
 
+    /// <summary>Returns the needs of the present version of a service.</summary>
+    public static IEnumerable<Need> OfVersion(ClusterState state, Service service) =>
+        new StackNeeds(state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec()).Of(service.Spec)
+            .Select(need => need with { Field = $"service {service.Name}: {need.Field}" });
+
     /// <summary>Returns a need of an earlier version that the present one lacks, and that no permit covers.</summary>
     internal static Need? FindUnpermitted(ClusterState state, Service service, ServiceSpec earlier)
     {

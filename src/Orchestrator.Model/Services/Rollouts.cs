@@ -24,12 +24,14 @@ internal static class Rollouts
         Service service, ServiceSpec spec, ulong revision, long nowMs, int level)
     {
         var isBeside = MayRunBeside(service, spec, level);
+        var isConfined = service.Rollout?.Confined == true && spec.Equals(service.Spec);
         if (service.Version > 0)
             Retire(service, nowMs, "");
         service.Spec = spec;
         service.SpecRevision = revision;
         service.Version = ++service.LastVersion;
         service.Rollout = new() { StartedMs = nowMs, WithoutTraffic = { service.Rollout?.WithoutTraffic ?? [] } };
+        service.Rollout.Confined = isConfined;
         if (spec.Update?.BlueGreen == true && isBeside && service.History.Count > 0)
             service.Rollout.WithoutTraffic.Add(revision);
     }

@@ -13,9 +13,9 @@ public sealed class PermitPathTests
 {
     private const string Automatic = "automatic rollback";
 
-    // These methods start nothing new, or only what runs already. Builds and images have their own tests.
+    // These methods start nothing. Builds and images have their own tests.
     private const string Harmless = """
-        Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/ScaleService Api/StopRun
+        Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun
         ProjectUploads/Upload Api/MoveVolume Api/BackupVolume Api/VerifyVolumeBackup Alerting/SetSilence
         LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage
         """;
@@ -33,13 +33,20 @@ public sealed class PermitPathTests
         ("Api/RevertStack", "'stack':'shop'"), ("Api/SteerRollout", "'service':'web','verb':'ROLLOUT_UNDO'"),
     ];
 
+    private static readonly (string Method, string Request)[] s_starts =
+    [
+        ("Api/ScaleService", "'service':'web','replicas':2"), ("Api/StartRun", "'service':'web'"),
+        ("Api/SteerRollout", "'service':'web','verb':'ROLLOUT_RESTART'"),
+        ("Api/SteerRollout", "'service':'web','verb':'ROLLOUT_PROMOTE'"),
+    ];
+
     private static readonly string[] s_applies = ["Api/ApplyCompose", "Api/ApplyStack", "Api/ApplyStackPart"];
 
     [Fact]
     public void Each_method_that_acts_on_a_stack_is_listed() => Assert.Equal(
         MethodTable.Rows.Where(row => row is { StackOf: not null, Right: Right.Operate or Right.Deploy or Right.Shell })
             .Select(row => row.Name).Order(),
-        s_entries.Concat(s_returns).Select(path => path.Method).Concat(s_applies)
+        s_entries.Concat(s_returns).Concat(s_starts).Select(path => path.Method).Union(s_applies)
             .Concat(Harmless.Split([' ', '\n'])).Order());
 
     [Theory]
@@ -51,6 +58,23 @@ public sealed class PermitPathTests
     [InlineData("dns: [127.0.0.1]", "")]
     public async Task No_path_leads_to_a_setting_without_its_permit(string keys, string rest) =>
         Assert.Empty(await FindOpenPathsAsync(keys, rest, forgetsCaller: false));
+
+    [Fact]
+    public async Task A_withdrawn_permit_starts_no_more_containers_unless_the_owner_has_applied_them()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var user = await cluster.AsAsync("shop=deployer");
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','allow':['privileged']");
+        await user.AskAsync("Api/ApplyCompose", cluster.Shop("privileged: true"));
+        await user.AskAsync(s_starts[2].Method, s_starts[2].Request);
+
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','deny':['privileged']");
+
+        Assert.Empty(await TryAsync(user, s_starts));
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop("privileged: true, command: other"));
+        foreach (var (method, request) in new[] { s_starts[2], s_starts[2], s_starts[0] })
+            await user.AskAsync(method, request);
+    }
 
     [Fact]
     public async Task The_search_finds_a_planted_server_that_forgets_who_has_applied() =>
