@@ -178,7 +178,8 @@ internal sealed class RolloutProgress
 
     // Returns whether only some slots, the canaries, may run the new version for now. This ends with the rollout, so
     // slots that are added later run the current version, too.
-    private bool IsCanary => _policy.Canary > 0 && _service.IsUnderWay() && _service.Rollout is { Promoted: false, RolledBack: 0 } && _service.History.Count > 0;
+    public bool IsCanary => _policy.Canary > 0 && _service.IsUnderWay()
+        && _service.Rollout is { Promoted: false, RolledBack: 0 } && _service.History.Count > 0;
 
     private bool HasCanaries(List<SlotView> views) =>
         views.Count(v => v.Up.Exists(IsCurrent)) >= _policy.Canary && views.TrueForAll(v => !v.Up.Exists(IsCurrent) || v.Up.Exists(r => IsCurrent(r) && r.IsServing() && IsProven(r)));

@@ -269,7 +269,8 @@ internal sealed partial class ServiceRound(
             return;
         var last = view.Ended.LastOrDefault(e => (leaving is null || e.CreatedRevision > leaving.CreatedRevision)
             && !IsGivenUp(e) && (IsCurrent(e) || !e.LacksImage()));
-        var restored = Restored(view, leaving is not null && _moves.MustLeave(leaving) ? leaving : last);
+        var restored = Restored(view, leaving is not null && _moves.MustLeave(leaving) ? leaving : last)
+            ?? (last is null && leaving is null ? BesideCanaries(view) : null);
         var decision = last is null || (!IsCurrent(last) && restored is null) ? RestartDecision.AtOnce(Unproven(view, leaving))
             : RestartRule.After(last, service.Spec.Restart);
         if (!decision.Restart)
@@ -297,6 +298,11 @@ internal sealed partial class ServiceRound(
     private Replica? Restored(SlotView view, Replica? source) =>
         source is not null && !IsCurrent(source) && source.Spec.Mode == service.Spec.Mode
         && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) ? source : null;
+
+    // A slot that scaling adds must not run a version that nobody has promoted.
+    private Replica? BesideCanaries(SlotView view) =>
+        service.Spec.Mode == ServiceMode.Replicated && _rollout.IsCanary
+            ? Restored(view, replicas.All.Where(r => r.IsServing() && !IsCurrent(r)).MaxBy(r => r.SpecRevision)) : null;
 
     // A replica may have to move before it has run long enough to count as stable. Then its successor keeps the slot's
     // failure count, so that the rollout does not forget the failures.

@@ -31,10 +31,16 @@ public static class EarlierApplies
         var spec = apply.Spec.Clone();
         foreach (var (index, service) in spec.Services.Index().ToList())
             if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name)) is { } current)
-                spec.Services[index] = HttpRoutes.KeepCertificates(current.Spec, service);
+                spec.Services[index] = HttpRoutes.KeepCertificates(current.Spec, KeepScale(state, current, service));
         KeptVolumes.Resolve(state, spec);
         return spec;
     }
+
+    // A number that no apply has set comes from scaling, which the rollback must not undo.
+    private static ServiceSpec KeepScale(ClusterState state, Service current, ServiceSpec earlier) =>
+        state.Stacks.GetValueOrDefault(current.Stack) is { } stack && Of(state, stack) is [.., var last]
+        && last.Spec.Services.Any(applied => applied.Name == current.Name && applied.Replicas != current.Spec.Replicas)
+            ? Services.Rollouts.KeepReplicas(current.Spec, earlier, state.FormatLevel) : earlier;
 
     private static IEnumerable<string> Compare(StackSpec before, StackSpec after)
     {
