@@ -29,6 +29,9 @@ public static class OutsideReason
     private static string WithoutSecrets(string text, HttpRequestMessage? request)
     {
         var parts = (request?.RequestUri?.PathAndQuery ?? "").Split('/', '?', '&', '=', ':', '.');
+        // A short value is hidden only together with its name, because it could be an ordinary word.
+        foreach (var pair in (request?.RequestUri?.Query ?? "").Split('?', '&').Where(pair => pair.Contains('=')))
+            text = text.Replace(pair, $"{pair.Split('=')[0]}=...", StringComparison.Ordinal);
         return parts.Concat(parts.Select(Uri.UnescapeDataString)).Append(request?.Headers.Authorization?.Parameter)
             .OfType<string>().Where(part => part.Length >= SecretLeast).OrderByDescending(part => part.Length)
             .Aggregate(text, (rest, part) => rest.Replace(part, "...", StringComparison.Ordinal));

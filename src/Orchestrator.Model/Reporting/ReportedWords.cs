@@ -12,12 +12,17 @@ public static partial class ReportedWords
     {
         var text = ShortText.Of(PrivateText.Show(observed.Message), ShortText.MessageMost - Marks);
         if (observed.State is < ReplicaState.Starting or ReplicaState.Rejected or ReplicaState.Orphaned)
-            return Command().Replace(text, found => new PrivateText(found.Value).ToString());
+            return Command().IsMatch(text) ? Command().Replace(text, Mark, 1) : Device().Replace(text, Mark, 1);
         if (Command().Match(text) is { Success: true } command && text.StartsWith("exec: ", StringComparison.Ordinal))
             return $"{text[..command.Index]}{new PrivateText(command.Value)}{text[(command.Index + command.Length)..]}";
         var head = Head().Match(text).Value;
         return Plain().IsMatch(text[head.Length..]) ? text : $"{head}{new PrivateText(text[head.Length..])}";
     }
+
+    private static string Mark(Match found) => new PrivateText(found.Value).ToString();
+
+    [GeneratedRegex(@"(?<=\bmount (?!target )[\w.]+ ).+(?=: )", RegexOptions.Singleline)]
+    private static partial Regex Device();
 
     [GeneratedRegex("""
         (?<=exec: ").*(?=": (?:executable file not found in \$PATH|no such file or directory|permission denied)\z)

@@ -95,7 +95,7 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
             case Run run: run.Message = _names.Hide(run.Message); break;
             case Finding finding: finding.Problem = _names.Hide(finding.Problem); break;
             case ClusterEvent happened: happened.Text = _names.Hide(happened.Text); break;
-            case NodeVerdict verdict: verdict.Refusal = _names.Hide(verdict.Refusal); break;
+            case NodeVerdict verdict: Hide(verdict); break;
             case VolumeProgress progress: progress.Step = _names.Hide(progress.Step); break;
             case PlannedAction action: Hide(action.Placement); break;
             case PlanStackResponse plan: Hide(plan.Warnings); break;
@@ -105,6 +105,10 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
             case LocalImage image: image.UsedBy.Clear(); image.References.Clear(); break;
         }
     }
+
+    // The failure may be that of another stack.
+    private void Hide(NodeVerdict verdict) => (verdict.Refusal, verdict.StartFailure) =
+        (_names.Hide(verdict.Refusal), verdict.StartFailure.Length > 0 ? PrivateText.Hidden : "");
 
     // The other service may be gone, so its name cannot be looked up.
     private string Explain(Replica replica) => replica.Reason switch

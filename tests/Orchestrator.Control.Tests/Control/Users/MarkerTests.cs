@@ -1,3 +1,6 @@
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Users;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
@@ -78,6 +81,14 @@ public sealed class MarkerTests
                 (await user.TryAsync(method, guess), await user.TryAsync(method, guess.Replace(Marker, "yyy")));
             Assert.Equal($"{method} {miss}", $"{method} {hit}".Replace(Marker, "yyy"));
         }
+    }
+
+    [Fact]
+    public void The_failed_start_of_another_stack_is_hidden_in_the_verdict_about_a_node()
+    {
+        var mask = new AnswerMask(ClusterState.Empty, new Rights([GrantText.Parse("shop=owner")]));
+
+        Assert.DoesNotContain(Marker, $"{mask.Apply(new NodeVerdict { StartFailure = $"user {Marker} is missing" })}");
     }
 
     private static async Task<TeamCluster> StartAsync()

@@ -27,6 +27,7 @@ public sealed class PrivateWordTests
     [Theory]
     [InlineData(ReplicaState.Failed, "unhealthy: wget: http://u:zqx@db failed")]
     [InlineData(ReplicaState.Rejected, "exec: \"zqx --password\": executable file not found in $PATH")]
+    [InlineData(ReplicaState.Rejected, "mount none /srv/zqx: there is no such directory")]
     [InlineData(ReplicaState.Failed, "a message of a later version: zqx")]
     public async Task Only_callers_with_logs_or_values_read_the_words_of_a_failure(ReplicaState state, string message)
     {
