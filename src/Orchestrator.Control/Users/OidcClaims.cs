@@ -30,7 +30,8 @@ internal sealed class OidcClaims(IEnumerable<Claim> claims)
     /// <summary>True if the provider has left the claim out because of its length, as Entra ID does.</summary>
     public bool IsTooLong(string claim) => Has($"_claim_names.{claim}") || (claim == "groups" && Has("hasgroups"));
 
-    public IEnumerable<string> GroupsIn(string claim) => claim == Email && !IsVerified ? [] : ValuesOf(claim);
+    public IEnumerable<string> GroupsIn(string claim) => claim != Email ? ValuesOf(claim)
+        : ValuesOf(claim).Where(_ => IsVerified).SelectMany(address => new[] { address, InLowerCase(address) });
 
     /// <summary>Says why the claim gives no group.</summary>
     public string Explain(string claim)
@@ -44,6 +45,11 @@ internal sealed class OidcClaims(IEnumerable<Claim> claims)
             : $"the claim '{claim}' has: nothing; the provider may need --scope groups, and Google needs "
                 + "--groups-claim hd or email";
     }
+
+    // Other letters stay, because some of them would become those of another person's address.
+    private static string InLowerCase(string address) =>
+        string.Concat(
+            address.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
 
     private static IEnumerable<string> Follow(string json, IEnumerable<string> path)
     {

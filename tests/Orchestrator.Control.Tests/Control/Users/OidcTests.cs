@@ -13,7 +13,7 @@ public sealed class OidcTests
     [InlineData(Basic, "realm_access.roles", "'realm_access':{'roles':['x','ops']}", null)]
     [InlineData(Basic, "https://a.example/roles", "'https://a.example/roles':['ops']", null)]
     [InlineData(Basic, "hd", "'hd':'ops'", null)]
-    [InlineData(Basic, "email", "'email':'a@b.example','email_verified':true", null)]
+    [InlineData(Basic, "email", "'email':'A@b.example','email_verified':true", null)]
     [InlineData(Basic, "email", "'email':'a@b.example','email_verified':false", "has verified it")]
     [InlineData(Basic, "email", "'email':'a@b.example'", "has verified it")]
     [InlineData(Basic, "groups", "'hd':'ops'", "--groups-claim hd")]
