@@ -19,7 +19,7 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(3), s_retry = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_ping = TimeSpan.FromSeconds(57);
 
-    private readonly ConcurrentDictionary<string, string?> _problems = [];
+    private readonly ConcurrentDictionary<string, Sending> _results = [];
     private AlertTracker? _tracker;
 
     public IReadOnlyList<Alert> Current =>
@@ -31,12 +31,13 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
         select new Finding
         {
             Subject = "alerts", About = channel.Name, Remedy = $"correct it, and run orc alert test {channel.Name}",
-            Problem = $"channel {channel.Name} gets no messages: {ProblemOf(channel)}",
+            Problem = $"channel {channel.Name} {(HasMissed(channel) ? "gets no messages" : "misses a receiver")}: "
+                + ProblemOf(channel),
         };
 
-    public string ProblemOf(AlertChannel channel) => _problems.GetValueOrDefault(channel.Name) ?? "";
+    public string ProblemOf(AlertChannel channel) => _results.GetValueOrDefault(channel.Name)?.Problem ?? "";
 
-    public void NoteResult(AlertChannel channel, string? problem) => _problems[channel.Name] = problem;
+    public void NoteResult(AlertChannel channel, Sending result) => _results[channel.Name] = result;
 
     public async Task RunAsync(LeaderWork work, Func<IEnumerable<Finding>> find, CancellationToken cancellation)
     {
@@ -54,18 +55,22 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
         }
     }
 
+    private bool HasMissed(AlertChannel channel) => _results.GetValueOrDefault(channel.Name) is { IsSent: false };
+
     private async Task DeliverAsync(AlertChannel channel, LeaderWork work, CancellationToken cancellation)
     {
         var due = AlertRules.DueFor(channel, store.State.Alerts, proposals.NowMs)
             .Take(WebhookFormats.AlertsMost(channel.Format)).ToList();
-        if (due.Count == 0 && channel.Kind != ChannelKind.Ping)
+        if (due.Count == 0 && channel.Kind != ChannelKind.Ping && !HasMissed(channel))
             return;
         // A leader that is cut off must neither repeat what its successor sends, nor claim that the cluster works.
         await store.ReadBarrierAsync(cancellation);
         var (isSent, problem) = await SendAsync(channel, Word(channel, due, store.State), cancellation);
         if (problem is not null && problem != ProblemOf(channel))
             logger.LogWarning("channel {Channel} gets no alerts: {Reason}", channel.Name, problem);
-        NoteResult(channel, problem);
+        NoteResult(channel, new Sending(isSent, problem));
+        if (isSent && due.Count == 0 && channel.Kind != ChannelKind.Ping)
+            return;
         await (!isSent || due.Count == 0 ? Task.Delay(isSent ? s_ping : s_retry, cancellation)
             : CommitAsync(new() { Delivery = AlertRules.DeliveryOf(channel, due) }, work, cancellation));
     }
@@ -76,7 +81,7 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
         var rights = new Rights([new Grant { Stack = channel.Stack, Role = UserRole.Viewer }]);
         var mask = new AnswerMask(state, rights);
         var present = (_tracker?.Present ?? []).Where(alert => rights.Has(Right.View, alert.Finding.Stack));
-        return due.Count == 0 ? AlertMessage.Test(state)
+        return due.Count == 0 ? AlertMessage.Missed(state)
             : AlertMessage.Of(state, due.ConvertAll(mask.Apply), [.. present.Select(mask.Apply)]);
     }
 

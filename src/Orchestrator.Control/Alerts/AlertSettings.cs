@@ -97,7 +97,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
     {
         if (await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation) is { Problem: { } problem })
             throw Refusals.Precondition($"channel {channel.Name}: the test message has failed: {problem}");
-        loop.NoteResult(channel, null);
+        loop.NoteResult(channel, new Sending(true, null));
         return new();
     }
 

@@ -1,12 +1,13 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using System.Web;
 using Orchestrator.Model.Alerts;
 
 namespace Orchestrator.Control.Alerts;
 
 /// <summary>Puts a message into the format that its receiver accepts. An empty name means "json".</summary>
-internal static class WebhookFormats
+internal static partial class WebhookFormats
 {
     public const string PagerDuty = "pagerduty";
 
@@ -123,10 +124,13 @@ internal static class WebhookFormats
 
     // Chats read markup, links and mentions, and a deployer can choose some of these words.
     private static string ForChat(AlertMessage message, int most) => AlertMessage.Cut(
-        $"{message.Title}\n\n{message.Text}".Replace('<', '‹').Replace('>', '›')
-            .Replace("```", "'''", StringComparison.Ordinal).Replace("](", "] (", StringComparison.Ordinal)
-            .Replace("@", "@\u200b", StringComparison.Ordinal),
+        Mention().Replace($"{message.Title}\n\n{message.Text}", "@\u200b").Replace('<', '‹').Replace('>', '›')
+            .Replace("```", "'''", StringComparison.Ordinal).Replace("](", "] (", StringComparison.Ordinal),
         most);
+
+    // Discord takes its two words for a mention even in the middle of another word.
+    [GeneratedRegex(@"(?<![A-Za-z0-9])@|@(?=everyone|here)")]
+    private static partial Regex Mention();
 
     private static string? QueryOf(Uri url, params string[] names) =>
         names.Select(name => HttpUtility.ParseQueryString(url.Query)[name]).FirstOrDefault(value => value?.Length > 0);

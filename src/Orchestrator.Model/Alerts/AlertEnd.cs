@@ -11,7 +11,9 @@ public sealed record AlertEnd(string Text, bool Works)
         if (AlertRules.IsLoss(finding))
             return OfMachine(state, finding.Machine);
         if (finding.Subject is "service" or "rollout" or "route" or "image")
-            return OfService(state.Services.GetValueOrDefault(finding.About), finding);
+            return OfService(state, state.Services.GetValueOrDefault(finding.About), finding);
+        if (finding.Subject == "alerts")
+            return new AlertEnd($"channel {finding.About} has no problem any more", true);
         var whose = new[] { finding.About, finding.Part, finding.Machine }.FirstOrDefault(name => name.Length > 0);
         return new AlertEnd($"{whose ?? "the cluster"} no longer has its {finding.Subject} problem", true);
     }
@@ -27,15 +29,20 @@ public sealed record AlertEnd(string Text, bool Works)
             : new AlertEnd($"{machine} answers again", true);
     }
 
-    private static AlertEnd OfService(Service? service, Finding finding) => (service, finding) switch
-    {
-        (null or { Removing: true }, _) => new AlertEnd($"{finding.About} was removed", false),
-        ({ Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } }, _) =>
-            new AlertEnd($"{finding.About} was stopped", false),
-        (_, { Subject: "image" }) => new AlertEnd($"the images of {finding.About} have enough copies", true),
-        (_, { Subject: "route" }) => new AlertEnd($"requests for {finding.About} no longer fail", true),
-        (_, { Subject: "rollout" }) => new AlertEnd($"the rollback of {finding.About} is over", false),
-        (_, { Part: "rollout" }) => new AlertEnd($"the update of {finding.About} is no longer stopped", true),
-        _ => new AlertEnd($"{finding.About} {(service.Spec.IsJob() ? "no longer fails" : "runs again")}", true),
-    };
+    private static AlertEnd OfService(ClusterState state, Service? service, Finding finding) =>
+        (service, finding) switch
+        {
+            (null or { Removing: true }, _) => new AlertEnd($"{finding.About} was removed", false),
+            ({ Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } }, _) =>
+                new AlertEnd($"{finding.About} was stopped", false),
+            ({ Spec: { Mode: ServiceMode.Global, Job: null } }, _) when AskedSlots.Of(state, service).Count == 0 =>
+                new AlertEnd($"{finding.About} has no node to run on", false),
+            ({ Spec.Http.Count: 0 }, { Subject: "route" }) =>
+                new AlertEnd($"{finding.About} has no route any more", false),
+            (_, { Subject: "image" }) => new AlertEnd($"the images of {finding.About} have enough copies", true),
+            (_, { Subject: "route" }) => new AlertEnd($"requests for {finding.About} no longer fail", true),
+            (_, { Subject: "rollout" }) => new AlertEnd($"the rollback of {finding.About} is over", false),
+            (_, { Part: "rollout" }) => new AlertEnd($"the update of {finding.About} is no longer stopped", true),
+            _ => new AlertEnd($"{finding.About} {(service.Spec.IsJob() ? "no longer fails" : "runs again")}", true),
+        };
 }

@@ -11,6 +11,10 @@ public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IR
     public static AlertMessage Test(ClusterState state) =>
         Create(state.Cluster!, "Test message", "", "The cluster can reach you here. Nothing is wrong.", []);
 
+    public static AlertMessage Missed(ClusterState state) => Create(
+        state.Cluster!, "Messages were lost", "",
+        "This channel works again, but has missed problems that have ended. The dashboard's timeline has them.", []);
+
     /// <param name="due">At least one alert.</param>
     /// <param name="present">All problems of this moment that the channel may know.</param>
     public static AlertMessage Of(ClusterState state, IReadOnlyList<Alert> due, IReadOnlyList<Alert> present)
@@ -27,7 +31,8 @@ public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IR
                 .Select(equal => Join(equal.Count() == 1 ? LinesOf(equal.First()) : LinesOf(state, [.. equal]))),
         ];
         var remaining = items.Exists(item => item.Alert.EndedMs > 0)
-            ? present.Where(alert => due.All(other => other.Id != alert.Id)).OrderBy(alert => !alert.Finding.Outage)
+            ? present.Where(alert => alert.Id.Length > 0 && due.All(other => other.Id != alert.Id))
+                .OrderBy(alert => !alert.Finding.Outage)
             : Enumerable.Empty<Alert>();
         string[] all =
         [
@@ -77,7 +82,7 @@ public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IR
 
     private static IEnumerable<string> LinesOf(ClusterState state, IReadOnlyList<AlertItem> equal) =>
     [
-        $"{equal[0].Label} of {NamesOf(equal)}: {equal[0].Cause}",
+        $"{equal[0].Label} for {NamesOf(equal)}: {equal[0].Cause}",
         equal[0].Alert is { EndedMs: 0, Finding: var first } ? $"Remedy for {first.About}: {first.Remedy}" : "",
         AlertItem.LinkTo(state, ""),
     ];

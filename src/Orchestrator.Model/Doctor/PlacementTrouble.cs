@@ -21,16 +21,18 @@ internal static class PlacementTrouble
             .FirstOrDefault(node => SlotCheck.IsLost(node) && AskedSlots.Suits(service, node!, state.Cluster));
         if (lost is not null)
             return new SlotTrouble(waiting.Message, $"start {lost.Hostname} again") { Lost = lost };
-        return new SlotTrouble(waiting.Message, RemedyFor(state, waiting, homes.Count > 0));
+        return new SlotTrouble(waiting.Message, RemedyFor(state, waiting, homes));
     }
 
-    private static string RemedyFor(ClusterState state, Replica waiting, bool hasVolume)
+    private static string RemedyFor(ClusterState state, Replica waiting, List<string> homes)
     {
         var usable = state.Nodes.Values
             .Where(node => node is { Status: NodeStatus.NodeReady, Availability: Availability.Active }).ToList();
         var why = $"`orc why {waiting.ServiceId}.{waiting.Slot}` lists the nodes";
         if (usable.Count == 0)
             return "start, activate or add a worker";
+        if (homes.Count > 0 && !usable.Exists(node => homes.Contains(node.Id)))
+            return "start and activate the node that has its volume, or move or restore the volume";
         if (waiting.Spec.Constraints.Select(Constraint.Parse)
             .FirstOrDefault(rule => usable.TrueForAll(n => rule?.Allows(n, state.Cluster) == false)) is { } unmet)
             return $"{unmet}".Split("==", 2) is [var name, var value]
@@ -39,7 +41,7 @@ internal static class PlacementTrouble
                 : $"change the constraint {unmet}, or add a worker that meets it";
         if (waiting.WhyWaiting() == ReplicaReason.NoAddress)
             return "give the network a larger subnet, or run fewer replicas on it";
-        if (hasVolume)
+        if (homes.Count > 0)
             return $"bring its volume to a node that can run it, or make room on the volume's node; {why}";
         return waiting.Spec.Reservations is { NanoCpus: > 0 } or { MemoryBytes: > 0 }
             ? $"lower deploy.resources.reservations, or add a worker; {why}"

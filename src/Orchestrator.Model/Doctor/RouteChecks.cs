@@ -1,4 +1,5 @@
 using Orchestrator.Model.History;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Doctor;
 
@@ -12,6 +13,19 @@ public static class RouteChecks
 
     public static bool IsUsedRoute(Usage usage) =>
         usage.Subject.StartsWith("route:", StringComparison.Ordinal) && usage.Values[(int)Metric.Requests] > 0;
+
+    /// <summary>Returns the open alerts about routes that no request has disproved. A route without requests may still
+    /// be broken.</summary>
+    /// <param name="used">The steps in which routes had requests, oldest first.</param>
+    public static IEnumerable<Finding> Unrepaired(ClusterState state, IEnumerable<Usage> used) =>
+        from alert in state.Alerts.Alerts
+        where alert is { EndedMs: 0, Finding.Subject: "route" }
+        where state.Services.GetValueOrDefault(alert.Finding.About) is { Spec: { Http.Count: > 0 } spec }
+            && spec is not { Mode: ServiceMode.Replicated, Replicas: 0 }
+        let last = used.LastOrDefault(step =>
+            step.Subject.StartsWith($"route:{alert.Finding.About} ", StringComparison.Ordinal))?.Values
+        where last is null || last[(int)Metric.Errors] / last[(int)Metric.Requests] >= ShareMost
+        select alert.Finding;
 
     /// <param name="used">The steps in which routes had requests, oldest first.</param>
     public static IEnumerable<Finding> Of(IEnumerable<Usage> used) =>

@@ -1,5 +1,6 @@
 using Orchestrator.Model.History;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Model.Doctor;
 
@@ -23,14 +24,19 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         : state.Nodes.Values.FirstOrDefault(n => SlotCheck.IsLost(n) && AskedSlots.Suits(service, n, state.Cluster));
 
     private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0
-        && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null);
+        && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null || IsReachedInVain);
+
+    // Clients come to its port or route, although it has ended or no node suits it.
+    private bool IsReachedInVain => service.Spec.Ports.Count + service.Spec.Http.Count > 0
+        && (_asked.Count > 0 || service.Spec.Mode == ServiceMode.Global)
+        && !JobProgress.IsAwaited(service, state.Services.Values.Where(other => other.Stack == service.Stack));
 
     public Finding? Find()
     {
         var isDown = IsDown;
         if (Slots.Select(slot => slot.FindTrouble(service, isDown)).OfType<SlotTrouble>().FirstOrDefault() is { } one)
             return Describe(one);
-        if (isDown && LostHome is not null)
+        if (isDown && Slots.Count(slot => slot.IsDone) == _asked.Count)
             return FindUnserved();
         return (FindSlowCrashes().FirstOrDefault() ?? FindFailedRun()) is not { } text ? null : new Finding
         {
@@ -48,16 +54,29 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
             {
                 Lost = home,
             });
+        if (_asked.Count == 0)
+            return Describe(new SlotTrouble(
+                "no active node meets its constraints", "label or activate a node for it, or change its constraints"));
+        if (Slots.Count(slot => slot.IsDone) == _asked.Count)
+            return Describe(new SlotTrouble(
+                "its program has ended with exit code 0, and its restart policy does not start it again",
+                $"run `orc rollout restart {service.Id}`, and set `restart: always`"));
         return Describe(Slots.Find(slot => !slot.IsDone)?.DescribeStart(service)
             ?? new SlotTrouble("it has no replica yet", $"`orc stack status {service.Stack}` says what it waits for"));
     }
 
     private Finding Describe(SlotTrouble trouble) => new Finding
     {
-        Subject = "service", Stack = service.Stack, About = Subjects.JobOf(service.Id), Outage = IsDown,
-        Problem = $"{Headline()}{(trouble.Restarts > 1 ? $" after {trouble.Restarts} restarts" : "")}: {trouble.Cause}",
+        Subject = "service", Stack = service.Stack, About = Subjects.JobOf(service.Id),
+        Outage = IsDown && !IsFirstStart(trouble),
+        Problem = (IsFirstStart(trouble) ? $"{service.Id} is still starting" : Headline())
+            + $"{(trouble.Restarts > 1 ? $" after {trouble.Restarts} restarts" : "")}: {trouble.Cause}",
         Remedy = trouble.Remedy, Cause = trouble.Lost?.Hostname ?? "",
     };
+
+    // Nobody relies on a service that has never served, and its start may take as long as its own limits allow.
+    private bool IsFirstStart(SlotTrouble trouble) =>
+        trouble.IsStart && IsDown && service.History.Count == 0 && service.IsUnderWay();
 
     private string Headline()
     {
@@ -82,7 +101,8 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         select $"{service.Id}.{last.Slot} fails repeatedly, last after {ranMs / 1000} s: {SlotCheck.EndOf(last)}";
 
     private string? FindFailedRun() =>
-        service.Runs.Select(id => state.Services.GetValueOrDefault(id)?.Run).LastOrDefault(run => run?.FinishedMs > 0)
+        service.Spec is not { Mode: ServiceMode.Replicated, Replicas: 0 } && service.Runs.Select(id =>
+            state.Services.GetValueOrDefault(id)?.Run).LastOrDefault(run => run?.FinishedMs > 0)
             is { State: RunState.RunFailed, ScheduledMs: > 0 } failed
             ? $"the last scheduled run of {service.Id} has failed: {failed.Message}" : null;
 }

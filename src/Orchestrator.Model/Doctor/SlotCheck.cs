@@ -54,16 +54,22 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
             {
                 Lost = IsLost(node) ? node : null,
             };
-        if (Newest.IsHealthy() && Newest.Observed.NotReady)
+        if (Newest.State() == ReplicaState.Running && Newest.Observed.NotReady)
             return new SlotTrouble(
                 $"its readiness probe fails{(Newest.Observed.Message is { Length: > 0 } said ? $": {said}" : "")}",
                 $"correct what the program lacks, or the probe in x-orc-probes; `orc logs {service.Id}` may say which");
         if (Newest.WhyWaiting() == ReplicaReason.Dependency)
-            return new SlotTrouble($"it {Newest.Message}", "repair that service, or change depends_on");
+            return new SlotTrouble($"it {Newest.Message}", "wait for that service, or repair it if it fails")
+            {
+                IsStart = true,
+            };
         return ReplicaText.Reason(Newest) is { Length: > 0 } reason ? new SlotTrouble(reason, why)
             : new SlotTrouble(
                 $"its replica is still {ReplicaText.State(Newest)}",
-                $"wait for its image and its health check, or correct them; `orc logs {service.Id}` shows its output");
+                $"wait for its image and its health check, or correct them; `orc logs {service.Id}` shows its output")
+            {
+                IsStart = true,
+            };
     }
 
     private Node? NodeOf(Replica replica) => state.Nodes.GetValueOrDefault(replica.NodeId);
@@ -95,6 +101,8 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
             "its machine lacks memory; set deploy.resources.reservations.memory, so that it gets a node with room",
         { Observed.Health: Health.Unhealthy } =>
             $"correct the program or its healthcheck; `orc ps {service.Stack} --all` shows the output of the check",
+        { Observed.State: ReplicaState.Complete } =>
+            "keep the program in the foreground, or set `restart: on-failure` if it is meant to end",
         { Observed.StartedMs: 0 } => "correct the setting that the cause names, and apply the file",
         _ => ReadLog(service),
     };

@@ -5,6 +5,9 @@ internal sealed record SlotTrouble(string Cause, string Remedy)
 {
     public int Restarts { get; init; }
 
+    /// <summary>True if nothing has failed, and the replica only needs more time.</summary>
+    public bool IsStart { get; init; }
+
     /// <summary>The node whose loss explains the trouble.</summary>
     public Node? Lost { get; init; }
 }

@@ -38,11 +38,16 @@ internal sealed class Outages(SimulatedCluster cluster) : Invariant(cluster)
         && !(container.IsBusy && container.Assignment.Spec.Container.Probes?.Readiness is not null)
         && (SimulatedProgram.IsHealthy(container.Image) || container.Assignment.Spec.Container.Healthcheck is null);
 
+    // A first start is only a warning.
+    private static bool IsAboutOutage(AlertItem item) =>
+        item.IsOutage || (
+            item.Alert.EndedMs == 0 && item.Summary.Contains(" is still starting", StringComparison.Ordinal));
+
     private void Read(AlertMessage message)
     {
         Cluster.Trace.Write("alerts", $"{message.Text}");
         foreach (var (item, id) in message.Items.Select(item => (item, item.Alert.Finding.About)))
-            if (item.IsOutage && message.Text.Contains(id, StringComparison.Ordinal))
+            if (IsAboutOutage(item) && message.Text.Contains(id, StringComparison.Ordinal))
                 _named.Add(id);
             else if (item.Alert is { EndedMs: > 0, Finding: { Subject: "service", Part: "" } } && _named.Remove(id)
                 && Cluster.Time.NowMs - _since.GetValueOrDefault(id, Cluster.Time.NowMs) > UnnoticedMsMax)

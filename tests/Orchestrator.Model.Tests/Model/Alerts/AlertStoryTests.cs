@@ -89,7 +89,7 @@ public sealed class AlertStoryTests
         Assert.Equal(
             [
                 "30 problems have begun.", "",
-                $"Outage of {string.Join(", ", services.Select(service => $"shop/{service.Name}"))}: "
+                $"Outage for {string.Join(", ", services.Select(service => $"shop/{service.Name}"))}: "
                     + "no node fits: 2 nodes do not meet the constraint node.labels.gpu==yes",
                 "Remedy for shop/s10: run `orc node label NODE gpu=yes`, or change the constraint",
             ],

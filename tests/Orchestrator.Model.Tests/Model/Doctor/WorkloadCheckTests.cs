@@ -48,6 +48,43 @@ public sealed class WorkloadCheckTests
         }
     }
 
+    [Theory]
+    [InlineData("once", ServiceMode.Replicated, "its program has ended with exit code 0")]
+    [InlineData("web", ServiceMode.Global, "no active node meets its constraints")]
+    public void A_port_without_any_replica_is_an_outage(string image, ServiceMode mode, string cause)
+    {
+        _cluster.AddNode("a");
+        var web = Specs.Service("web", image: image);
+        (web.Mode, web.Restart) = (mode, new RestartPolicy { Condition = RestartCondition.OnFailure });
+        web.Constraints.Add(mode == ServiceMode.Global ? ["node.hostname==b"] : Array.Empty<string>());
+        _cluster.Apply(web);
+        _cluster.Settle(5000);
+        Assert.Empty(Problems());
+
+        _cluster.Apply(web.With(spec => spec.Ports.Add(new PortSpec { Target = 80, Published = 8080 })));
+        _cluster.Settle(5000);
+
+        Assert.StartsWith($"shop/web is down: {cause}", Assert.Single(Problems()));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1, 1f)]
+    [InlineData(0, 1f, 0f)]
+    public void The_alert_of_a_route_stays_until_requests_succeed(int findings, params float[] shares)
+    {
+        _cluster.Do(new Operation { PutCluster = new Cluster { Id = "test", FormatLevel = FormatLevel.Newest } });
+        var route = new HttpRoute { Host = "a.example", Path = "/", Port = 80 };
+        _cluster.Apply(Specs.Service("web").With(web => web.Http.Add(route)));
+        var alert = new Alert { Id = "a", Finding = new Finding { Subject = "route", About = "shop/web" } };
+        _cluster.Do(new Operation { ChangeAlerts = new ChangeAlerts { Put = { alert } } });
+
+        var steps = shares.Select(share =>
+            new Usage { Subject = "route:shop/web a.example/", Values = { new float[7], 0.06f, 0.06f * share } });
+
+        Assert.Equal(findings, RouteChecks.Unrepaired(_cluster.State, steps).Count());
+    }
+
     [Fact]
     public void A_replica_that_crashes_every_few_minutes_is_named_until_it_stays_up()
     {
