@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine.Stats;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
@@ -31,34 +32,48 @@ internal sealed class StatsRoutes(MachineUseCases machine, TimeProvider clock)
 
     private JsonObject Measure(LocalContainer container, JsonObject? last)
     {
-        var stats = machine.Stats.Read(container.Id);
+        var (stats, details) = (machine.Stats.Read(container.Id), machine.Stats.ReadDetails(container.Id));
         return new()
         {
             ["id"] = container.Id, ["name"] = "/" + container.Name, ["os_type"] = "linux",
             ["read"] = DockerJson.Time(clock.GetUtcNow().ToUnixTimeMilliseconds()),
             ["preread"] = last?["read"]!.DeepClone() ?? DockerJson.Time(0),
-            ["cpu_stats"] = ShowCpu(stats.CpuNs, clock.GetElapsedTime(0)),
-            ["precpu_stats"] = last?["cpu_stats"]!.DeepClone() ?? ShowCpu(0, TimeSpan.Zero),
+            ["cpu_stats"] = ShowCpu(stats.CpuNs, details, clock.GetElapsedTime(0)),
+            ["precpu_stats"] = last?["cpu_stats"]!.DeepClone() ?? ShowCpu(0, UsageDetails.None, TimeSpan.Zero),
             ["pids_stats"] = Json.One("current", stats.Pids),
             ["memory_stats"] = new JsonObject
             {
-                // The usage already excludes the file cache, so clients have nothing to subtract.
-                ["usage"] = stats.MemoryBytes, ["limit"] = stats.MemoryLimitBytes,
-                ["stats"] = Json.One("inactive_file", 0),
+                // Clients subtract the inactive file cache themselves.
+                ["usage"] = details.MemoryBytes, ["limit"] = stats.MemoryLimitBytes,
+                ["stats"] = Json.Map(details.Memory, part => part.Key, part => part.Value),
             },
-            ["networks"] = Json.One("eth0", new JsonObject
-            {
-                ["rx_bytes"] = stats.NetworkReceivedBytes, ["tx_bytes"] = stats.NetworkSentBytes,
-            }),
+            ["networks"] = Json.Map(details.Interfaces, device => device.Key, device => ShowTraffic(device.Value)),
             ["blkio_stats"] = Json.One("io_service_bytes_recursive", new JsonArray(
                 new JsonObject { ["op"] = "read", ["value"] = stats.ReadBytes },
                 new JsonObject { ["op"] = "write", ["value"] = stats.WrittenBytes })),
         };
     }
 
-    private static JsonObject ShowCpu(long usedNs, TimeSpan uptime) => new()
+    private static JsonObject ShowTraffic(long[] counters) => new JsonObject
     {
-        ["cpu_usage"] = Json.One("total_usage", usedNs), ["online_cpus"] = Environment.ProcessorCount,
+        ["rx_bytes"] = counters[0], ["rx_packets"] = counters[1], ["rx_errors"] = counters[2],
+        ["rx_dropped"] = counters[3], ["tx_bytes"] = counters[8], ["tx_packets"] = counters[9],
+        ["tx_errors"] = counters[10], ["tx_dropped"] = counters[11],
+    };
+
+    private static JsonObject ShowCpu(long usedNs, UsageDetails details, TimeSpan uptime) => new JsonObject
+    {
+        ["cpu_usage"] = new JsonObject
+        {
+            ["total_usage"] = usedNs, ["usage_in_usermode"] = details.UserNs,
+            ["usage_in_kernelmode"] = details.KernelNs,
+        },
+        ["throttling_data"] = new JsonObject
+        {
+            ["periods"] = details.Periods, ["throttled_periods"] = details.ThrottledPeriods,
+            ["throttled_time"] = details.ThrottledNs,
+        },
+        ["online_cpus"] = Environment.ProcessorCount,
         ["system_cpu_usage"] = (ulong)uptime.TotalNanoseconds * (ulong)Environment.ProcessorCount,
     };
 }

@@ -47,6 +47,22 @@ public sealed class ContainerCgroup
         return new ContainerUsage(CpuNs(), Memory(), Limit(), received, sent, read, written, Processes.Count);
     }
 
+    public UsageDetails Details(int pid)
+    {
+        var (cpu, isSplit) = (_group.FilePath("cpu", "cpu.stat"), _layout.Find("cpuacct") is { IsUnified: false });
+        var memory = Lines(_group.FilePath("memory", "memory.stat")).Select(line => line.Split(' '))
+            .Where(pair => pair.Length == 2 && long.TryParse(pair[1], out _))
+            .ToDictionary(pair => pair[0], pair => long.Parse(pair[1], CultureInfo.InvariantCulture));
+        var used = ReadLong("memory", IsUnifiedMemory ? "memory.current" : "memory.usage_in_bytes");
+        return new UsageDetails(memory, used, Interfaces(pid))
+        {
+            UserNs = isSplit ? ReadLong("cpuacct", "cpuacct.usage_user") : Field(cpu, "user_usec") * 1000,
+            KernelNs = isSplit ? ReadLong("cpuacct", "cpuacct.usage_sys") : Field(cpu, "system_usec") * 1000,
+            Periods = Field(cpu, "nr_periods"), ThrottledPeriods = Field(cpu, "nr_throttled"),
+            ThrottledNs = Field(cpu, "throttled_time") + (Field(cpu, "throttled_usec") * 1000),
+        };
+    }
+
     /// <summary>Returns only the CPU time since the start and the used memory, which can be read fast.</summary>
     public (long CpuNs, long MemoryBytes) Load() => (CpuNs(), Memory());
 
@@ -88,10 +104,16 @@ public sealed class ContainerCgroup
 
     private static (long Received, long Sent) Traffic(int pid)
     {
-        var devices = Lines($"/proc/{pid}/net/dev").Where(l => l.Contains(':', StringComparison.Ordinal)).Select(l => l.Split(':'))
-            .Where(l => l[0].Trim() != "lo").Select(l => l[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToList();
-        return (devices.Sum(d => long.Parse(d[0], CultureInfo.InvariantCulture)), devices.Sum(d => long.Parse(d[8], CultureInfo.InvariantCulture)));
+        var devices = Interfaces(pid).Values;
+        return (devices.Sum(device => device[0]), devices.Sum(device => device[8]));
     }
+
+    private static Dictionary<string, long[]> Interfaces(int pid) => Lines($"/proc/{pid}/net/dev")
+        .Select(line => line.Split([' ', ':'], StringSplitOptions.RemoveEmptyEntries))
+        .Where(fields => fields is [not "lo", [>= '0' and <= '9', ..], ..])
+        .ToDictionary(
+            fields => fields[0],
+                fields => Array.ConvertAll(fields[1..], n => long.Parse(n, CultureInfo.InvariantCulture)));
 
     private long ReadLong(string controller, string file) =>
         Lines(_group.FilePath(controller, file)).FirstOrDefault() is { } text && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : 0;

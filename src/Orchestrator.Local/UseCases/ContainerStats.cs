@@ -50,6 +50,15 @@ internal sealed class ContainerStats(LocalTable table, ContainerNames known, Tim
     /// <summary>Reads the counters once, so the result has no percentage.</summary>
     public LocalStats Read(string name) => Measure(known.Find(name), new CpuMeter(clock));
 
+    public UsageDetails ReadDetails(string name)
+    {
+        var named = known.Find(name);
+        if (named.FindRunning() is not { Record.Process: { } process } container)
+            return UsageDetails.None;
+        var details = table.Around.Engine.CgroupOf(container).Details(process.Pid);
+        return named.HasOwnNetwork ? details : details with { Interfaces = UsageDetails.None.Interfaces };
+    }
+
     private StatsResponse Measure(List<NamedContainer> named, bool all, CpuMeter meter)
     {
         var chosen = named.Count > 0 ? named : table.All.Where(r => all || r.IsRunning).Select(NamedContainer.Of);
