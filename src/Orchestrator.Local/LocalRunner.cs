@@ -49,6 +49,9 @@ internal sealed class LocalRunner : IDisposable
     /// compares it with the earlier number.</summary>
     public int Exits => Volatile.Read(ref _exits);
 
+    /// <summary>The end of the last of these runs. It stays when the container restarts.</summary>
+    public WaitLocalResponse? LastExit { get; private set; }
+
     public ContainerEvents Announce => new(_around.Events, _record);
 
     public Task Removed => _removed.Task;
@@ -383,7 +386,7 @@ internal sealed class LocalRunner : IDisposable
         {
             var attachment = await AttachAsync();
             var options = LocalSetup.Of(_record, image, attachment, _table.Shared(_record));
-            options = options with { Checkpoint = checkpoint };
+            options = _around.ProvideSockets(options) with { Checkpoint = checkpoint };
             var container = Container is { } before
                 ? await _around.Engine.RenewAsync(before, options)
                 : await Task.Run(() => _around.Engine.Create(options));
@@ -451,6 +454,7 @@ internal sealed class LocalRunner : IDisposable
         _waitsToRestart = restarts;
         if (!restarts)
             Note(r => r.Wanted = false);
+        LastExit = new WaitLocalResponse { ExitCode = LocalView.ExitCode(run.Container), Error = exit.Error ?? "" };
         Interlocked.Increment(ref _exits);
         if (exit.OomKilled)
             Tell("oom");

@@ -21,6 +21,10 @@ internal sealed class LocalSurroundings(
     public ContainerEngine Engine { get; } = engine;
     public ImageStore Images { get; } = images;
     public IDataPlane DataPlane { get; } = dataPlane;
+
+    /// <summary>Replaces mounts of the agent's sockets by ones that work again after its restart.</summary>
+    public Func<ContainerOptions, ContainerOptions> ProvideSockets { get; init; } = options => options;
+
     public LocalEvents Events { get; } = new();
     public ILogger Logger { get; } = logger;
 

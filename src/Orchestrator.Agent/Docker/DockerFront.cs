@@ -36,6 +36,7 @@ internal sealed class DockerFront(
         _buildKit = new BuildKitServer(machine, builder);
         _server = await DockerServer.StartAsync(
             _listeners, DockerRoutes.Create(machine, builder, _buildKit, swarm, facts), logger);
+        Sockets.RecoverLocal();
         var path = Path.Combine(options.RunDirectory, ServiceSockets.RootFileName);
         _root = _listeners.Listen(path, OwnerOnly, ClientsMost, () => Task.FromResult(SocketRights.Root));
         if (options.DockerSocket is { Length: > 0 } link && link != path && new FileInfo(link).LinkTarget != path)

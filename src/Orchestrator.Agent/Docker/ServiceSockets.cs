@@ -16,10 +16,11 @@ internal sealed class ServiceSockets(
     string runDirectory, SocketListeners listeners, Func<Assignment, ReplicaRights> rightsOf) : IDisposable
 {
     public const string RootFileName = "docker.sock";
-    private const string First = "0";
-    private const uint EveryUser = 0x1B6;
+    private const string First = "0", Local = "local containers";
+    private const uint EveryUser = 0x1B6, OwnerOnly = 0x180;
     private const int ClientsMost = 256;
     private readonly ConcurrentDictionary<string, IDisposable> _open = [];
+    private readonly Lock _local = new Lock();
 
     /// <summary>Returns the options with the replica's own socket in the place of Docker's.</summary>
     public ContainerOptions Provide(Assignment replica, ContainerOptions options)
@@ -31,6 +32,28 @@ internal sealed class ServiceSockets(
         ContainerMount Replace(ContainerMount mount) => mount is BindMount bind && replaced.Contains(bind)
             ? bind with { Source = path, Propagation = "rslave" } : mount;
         return options with { Mounts = [.. options.Mounts.Select(Replace)] };
+    }
+
+    /// <summary>Does the same for a container of this machine. All of them share one socket with root's rights.
+    /// </summary>
+    public ContainerOptions ProvideToLocal(ContainerOptions options)
+    {
+        // After a reboot, containers start before the agent's socket exists.
+        bool IsOwn(BindMount bind) => IsReplaced(bind) || (Path.GetFileName(bind.Source) == RootFileName
+            && Path.GetDirectoryName(bind.Source) is { } directory && Directory.Exists(directory)
+            && FileSystem.RealPath(directory) == FileSystem.RealPath(runDirectory));
+        if (!options.Mounts.OfType<BindMount>().Any(IsOwn))
+            return options;
+        var path = ListenForLocal();
+        ContainerMount Replace(ContainerMount mount) =>
+            mount is BindMount bind && IsOwn(bind) ? bind with { Source = path, Propagation = "rslave" } : mount;
+        return options with { Mounts = [.. options.Mounts.Select(Replace)] };
+    }
+
+    public void RecoverLocal()
+    {
+        if (Directory.Exists(DirectoryOf(Local)))
+            ListenForLocal();
     }
 
     public void Recover(Assignment replica)
@@ -61,14 +84,23 @@ internal sealed class ServiceSockets(
         FileSystem.RealPath(Path.GetDirectoryName(link.ResolveLinkTarget(true)!.FullName)!) == FileSystem.RealPath(
             runDirectory);
 
-    private string Listen(Assignment replica)
+    private string ListenForLocal()
     {
-        var directory = DirectoryOf(replica.ReplicaId);
+        lock (_local)
+            return _open.ContainsKey(Local) ? Path.Combine(DirectoryOf(Local), First)
+                : Listen(Local, OwnerOnly, () => Task.FromResult(SocketRights.Root));
+    }
+
+    private string Listen(Assignment replica) => Listen(replica.ReplicaId, EveryUser, rightsOf(replica).FindAsync);
+
+    private string Listen(string owner, uint mode, Func<Task<SocketRights>> rights)
+    {
+        var directory = DirectoryOf(owner);
         var first = Path.Combine(directory, First);
         if (!File.Exists(first))
             CreatePrivate(directory);
         var path = Path.Combine(directory, $"{Directory.GetFiles(directory).Count(file => !Path.HasExtension(file))}");
-        _open[replica.ReplicaId] = listeners.Listen(path, EveryUser, ClientsMost, rightsOf(replica).FindAsync);
+        _open[owner] = listeners.Listen(path, mode, ClientsMost, rights);
         Mounts.Bind(path, first);
         Mounts.Mount("none", first, null, MountFlags.Shared);
         return first;

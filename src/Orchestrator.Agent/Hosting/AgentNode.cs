@@ -107,7 +107,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var replicas = new ReplicaTable(around, options.Time, cancellationToken);
         around.Owners.Replicas = () => replicas.All;
         using var local = new LocalTable(new LocalSurroundings(
-            Path.Combine(options.DataDirectory, "local"), engine, images, dataPlane, host, loggers.CreateLogger<LocalTable>(), cancellationToken));
+            Path.Combine(options.DataDirectory, "local"), engine, images, dataPlane, host,
+            loggers.CreateLogger<LocalTable>(), cancellationToken)
+        { ProvideSockets = docker.Sockets.ProvideToLocal });
         local.Load();
         await RecoverAsync(around, replicas, local, dataPlane, logger);
         var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);

@@ -93,7 +93,7 @@ internal sealed class LifecycleRoutes(MachineUseCases machine)
             var other => throw DockerException.Invalid(
                 $"invalid condition \"{other}\": expected not-running, next-exit or removed"),
         };
-        var waiting = _lifecycle.WaitAsync(machine.FindLocal(call.Name).Id, condition, call.Left);
+        var waiting = _lifecycle.WaitAsync(machine.FindLocal(call.Name).Id, condition, call.Left, endsAtRestart: true);
         await call.BeginAsync();
         await call.SendAsync(Json.One("StatusCode", (await waiting).ExitCode));
     }
@@ -114,7 +114,7 @@ internal sealed class LifecycleRoutes(MachineUseCases machine)
             throw DockerException.Unsupported("a link cannot be removed; create the container again without it");
         return !force && (ContainerWords.HasProcess(container) || container.State == LocalState.LocalRestarting)
             ? throw DockerException.Conflict($"cannot remove container \"/{container.Name}\": container is "
-                + $"{ContainerWords.State(container.State)}; stop it first, or use --force")
+                + $"{ContainerWords.State(container.State)}: stop the container before removing or force remove")
             : call.AnswerAfterAsync(_lifecycle.RemoveAsync(container.Id, force, call.Query.IsOn("v")));
     }
 

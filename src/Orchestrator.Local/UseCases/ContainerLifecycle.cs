@@ -59,8 +59,9 @@ internal sealed class ContainerLifecycle(LocalTable table)
     }
 
     /// <summary>Waits until a container has ended or is removed.</summary>
+    /// <param name="endsAtRestart">True if the end of a run counts although the container is started again.</param>
     public async Task<WaitLocalResponse> WaitAsync(
-        string name, WaitCondition condition, CancellationToken cancellation)
+        string name, WaitCondition condition, CancellationToken cancellation, bool endsAtRestart = false)
     {
         var runner = table.Find(name);
         var exits = runner.Exits;
@@ -68,8 +69,10 @@ internal sealed class ContainerLifecycle(LocalTable table)
         {
             WaitCondition.NextExit => r.Exits > exits,
             WaitCondition.Removed => r.Removed.IsCompleted,
-            _ => r is { IsRunning: false, WaitsToRestart: false },
+            _ => r is { IsRunning: false, WaitsToRestart: false } || (endsAtRestart && r.Exits > exits),
         }, cancellation);
+        if (runner.Exits > exits && runner.LastExit is { } last)
+            return last;
         return (runner.Run?.Container ?? runner.Container) is not { } container ? new WaitLocalResponse()
             : new() { ExitCode = LocalView.ExitCode(container), Error = container.Record.Exit?.Error ?? "" };
     }
