@@ -233,6 +233,14 @@ public static unsafe class FileDescriptors
         return one[0].Events;
     }
 
+    /// <summary>Returns a number above 0 while the other end of a Unix socket has not read all that was sent.</summary>
+    public static int UnreadByPeer(System.Runtime.InteropServices.SafeHandle socket)
+    {
+        const nuint outputQueue = 0x5411;
+        var bytes = 0;
+        return Libc.ioctl((int)socket.DangerousGetHandle(), outputQueue, &bytes) == 0 ? bytes : 0;
+    }
+
     /// <summary>
     /// Waits until at least one descriptor is ready, and replaces the events by those that occurred. Negative
     /// descriptors are ignored. A negative timeout means no limit.

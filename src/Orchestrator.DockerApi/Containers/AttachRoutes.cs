@@ -20,6 +20,7 @@ internal sealed class AttachRoutes(MachineUseCases machine)
         if (container.State == LocalState.LocalPaused)
             throw DockerException.Conflict($"container {container.Name} is paused; unpause it first");
         await call.Request.Body.CopyToAsync(Stream.Null, call.Left);
+        var keys = container.Spec.Container.Tty ? DetachKeys.Parse(call.Query["detachKeys"]) : null;
         var withInput = call.Query.IsOn("stdin") && container.Spec.Container.StdinOpen;
         var attaching = call.Query.IsOn("stream")
             ? await machine.Attachments.AttachToRunAsync(container.Id, withInput, call.Left)
@@ -32,7 +33,7 @@ internal sealed class AttachRoutes(MachineUseCases machine)
             return;
         await session.WhenAttachedAsync(CancellationToken.None);
         await using var input = !withInput ? null
-            : new ClientInput(call, session.WriteAsync, () => EndInputAsync(call, container.Spec, session));
+            : new ClientInput(call, keys, session.WriteAsync, () => EndInputAsync(call, container.Spec, session));
         await PassOutputAsync(call, session, frames).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (input is not null && call.Left.IsCancellationRequested)
             await input.DrainAsync();

@@ -13,6 +13,7 @@ internal sealed class ExecInstance(string containerId, RequestJson body, TimePro
     private readonly bool _output = body["AttachStdout"].IsTrue, _errors = body["AttachStderr"].IsTrue;
     private readonly bool _input = body["AttachStdin"].IsTrue;
     private readonly Model.TerminalSize? _size = CreateRequest.ReadSize(body["ConsoleSize"]);
+    private readonly DetachKeys? _keys = body["Tty"].IsTrue ? DetachKeys.Parse(body["DetachKeys"].Text) : null;
     private volatile ExecSession? _session;
     private long _changed = clock.GetTimestamp();
     private bool _wasStarted;
@@ -50,7 +51,7 @@ internal sealed class ExecInstance(string containerId, RequestJson body, TimePro
         if (input is null && !Options.Tty)
             session.Input.Close();
         var ended = session.WaitAsync(CancellationToken.None);
-        await using (Options.Tty && call is not null ? call.Left.Register(() => session.Signal(Signals.Kill)) : default)
+        await using (Options.Tty && call is not null ? call.Left.Register(() => EndUnlessDetached(session)) : default)
             await Task.WhenAll(
                 ended, PassAsync(session.Output, _output ? frames : null, false, ended),
                 PassAsync(session.Error, _errors ? frames : null, true, ended));
@@ -69,8 +70,14 @@ internal sealed class ExecInstance(string containerId, RequestJson body, TimePro
         },
     };
 
-    private static ClientInput PassInput(DockerCall call, ExecSession session) => new(
-        call, (bytes, stop) => session.Input.WriteAsync(bytes, stop).AsTask(), () =>
+    private void EndUnlessDetached(ExecSession session)
+    {
+        if (_keys?.ArePressed != true)
+            session.Signal(Signals.Kill);
+    }
+
+    private ClientInput PassInput(DockerCall call, ExecSession session) => new(
+        call, _keys, (bytes, stop) => session.Input.WriteAsync(bytes, stop).AsTask(), () =>
             session.Input.DisposeAsync().AsTask());
 
     // A child in the background can keep the pipe open, so the waiting for output after the command's end is limited.

@@ -10,6 +10,7 @@ namespace Orchestrator.DockerApi.Wire;
 /// connection, but Docker's clients close their input and go on reading.</summary>
 internal sealed class ClientConnection : DefaultConnectionContext, IDuplexPipe
 {
+    private const int ReadWaitsMost = 250;
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(1);
     private readonly NetworkStream _stream;
     private readonly Pipe _received = new();
@@ -42,6 +43,18 @@ internal sealed class ClientConnection : DefaultConnectionContext, IDuplexPipe
     {
         IsHijacked = true;
         return _stream;
+    }
+
+    /// <summary>Gives the client a moment to read what was sent. Some read the head of an answer through a buffer, and
+    /// the rest from the bare socket. They would lose output that arrives together with the head.</summary>
+    public async Task AwaitReadAsync()
+    {
+        for (var waits = 0; waits < ReadWaitsMost && !HasLeft(); waits++)
+        {
+            if (FileDescriptors.UnreadByPeer(_stream.Socket.SafeHandle) == 0)
+                return;
+            await Task.Delay(1, ConnectionClosed);
+        }
     }
 
     public override void Abort(ConnectionAbortedException abortReason)

@@ -104,6 +104,7 @@ internal sealed class DockerCall(HttpContext http)
         var head = $"HTTP/1.1 {status}\r\nContent-Type: {StreamType(hasTerminal)}\r\n\r\n";
         var stream = Connection.Hijack();
         await stream.WriteAsync(Encoding.ASCII.GetBytes(head), Left);
+        await Connection.AwaitReadAsync();
         return new(stream, hasTerminal, Left);
     }
 
