@@ -37,6 +37,9 @@ public sealed record ImportOptions
     /// <summary>The comment in the image's history, or null if the image is to have no history.</summary>
     public string? Message { get; init; }
 
+    /// <summary>The time of the image. Without one, equal files give an equal image.</summary>
+    public DateTimeOffset? Created { get; init; }
+
     /// <exception cref="FormatException">An option is malformed; the message names it.</exception>
     internal ImageConfig ToConfig(IReadOnlyList<Digest> diffIds)
     {
@@ -46,11 +49,12 @@ public sealed record ImportOptions
             Require(path.StartsWith('/'), $"path \"{path}\"", "an absolute path");
         return new ImageConfig
         {
+            Created = Created,
             Architecture = Platform.Architecture,
             Os = Platform.Os,
             Variant = Platform.Variant,
             RootFs = new RootFs { DiffIds = diffIds },
-            History = Message is null ? null : [new HistoryEntry { Comment = Message }],
+            History = Message is null ? null : [new HistoryEntry { Comment = Message, Created = Created }],
             Execution = ConfigInstructions.Apply(new ExecutionParameters
             {
                 Entrypoint = Entrypoint,

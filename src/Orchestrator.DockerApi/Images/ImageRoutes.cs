@@ -61,9 +61,9 @@ internal sealed class ImageRoutes(MachineUseCases machine)
     private RemovedImage Remove(string name, LocalImage image, bool force)
     {
         var isName = image.References.Contains(ImageReference.Complete(name));
-        if (!isName && !force && image.References.DistinctBy(r => ImageReference.Parse(r).ShortName).Count() > 1)
+        if (!isName && !force && ImageJson.TagsOf(image).Count() > 1)
             throw DockerException.Conflict(
-                $"conflict: image {name} is referenced in multiple repositories, so the removal must be forced");
+                $"conflict: unable to delete {name} (must be forced) - image is referenced in multiple repositories");
         if (image.UsedBy.Count == 0 || (isName && image.References.Count > 1))
             return _images.Remove(name);
         if (!force || (!isName && machine.Containers.List(false, []).Any(c => c.ImageDigest == image.Digest)))

@@ -87,6 +87,7 @@ internal sealed class TransferRoutes(MachineUseCases machine)
         {
             Changes = call.Query.All("changes"), Message = call.Query.All("message").FirstOrDefault("Imported from -"),
             Platform = ImagePlatforms.Parse(call.Query.Platform) ?? Platform.Current,
+            Created = _images.Clock.GetUtcNow(),
         };
         await SendStatusAsync(call, (await _images.ImportAsync(call.OpenArchive(), name, options, call.Left)).Digest);
     }

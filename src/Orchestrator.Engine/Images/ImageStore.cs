@@ -102,7 +102,11 @@ public sealed partial class ImageStore : IDisposable
             ? opened.Resolve(i, Platform.Current) : opened.ResolveOnly(i, platform))).ToList();
         var images = new List<StoredImage>();
         foreach (var (references, image) in found)
-            images.Add(await LoadAsync(image, references, archive, opened.CopyBlobAsync, progress, cancellation));
+        {
+            var loaded = await LoadAsync(image, references, archive, opened.CopyBlobAsync, progress, cancellation);
+            // The machine may have further names for the image, which are none of the archive.
+            images.Add(loaded with { References = [.. loaded.References.Intersect(references.Select(r => $"{r}"))] });
+        }
         await Task.Run(Flush, CancellationToken.None);
         return images;
     }

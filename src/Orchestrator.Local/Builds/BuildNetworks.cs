@@ -3,6 +3,7 @@ using Orchestrator.Engine;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Model;
 
 namespace Orchestrator.Local.Builds;
 
@@ -29,19 +30,33 @@ internal sealed class BuildNetworks(IDataPlane dataPlane)
             () => dataPlane.Networks.AttachAsync(container, [join], cancellation), cancellation);
         try
         {
+            // Only a chosen network has neighbours whose names a step may need.
+            if (join.NetworkId != MachineNetwork.Id)
+                await dataPlane.PublishLocalAsync(attachment, RecordOf(container, network));
             return new BuildNetwork
             {
                 Namespace = attachment.NetnsPath,
                 Hosts = [.. hosts.Select(h => HostOf(h, attachment.Gateway))],
                 Dns = new DnsOptions(attachment.DnsServer is { } server ? [server] : [], []),
-                DetachAsync = () => dataPlane.DetachAsync(container),
+                DetachAsync = () => DetachAsync(container),
             };
         }
         catch
         {
-            await dataPlane.DetachAsync(container);
+            await DetachAsync(container);
             throw;
         }
+    }
+
+    private static LocalRecord RecordOf(string container, string network) => new LocalRecord
+    {
+        Id = container, Name = container, Spec = new LocalSpec { Network = network, Container = new ContainerSpec() },
+    };
+
+    private async Task DetachAsync(string container)
+    {
+        await dataPlane.UnpublishLocalAsync(container);
+        await dataPlane.DetachAsync(container);
     }
 
     private void Check(string network)

@@ -1,3 +1,5 @@
+using Orchestrator.Engine;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Model;
 using Orchestrator.Oci;
@@ -7,6 +9,8 @@ namespace Orchestrator.Local.UseCases;
 /// <summary>Makes images from containers of this machine.</summary>
 internal sealed class ContainerCommits(LocalTable table, TimeProvider clock)
 {
+    private static readonly TimeSpan s_ending = TimeSpan.FromSeconds(5);
+
     /// <returns>The new image. It has the settings of the container.</returns>
     public async Task<StoredImage> CommitAsync(CommitRequest request, CancellationToken cancellation)
     {
@@ -20,9 +24,8 @@ internal sealed class ContainerCommits(LocalTable table, TimeProvider clock)
             image, container.ChangesDirectory, Settings(request, runner.Record.Spec, image),
             Step(request, runner.Record),
             request.Reference.Length > 0 ? Parse(request.Reference) : null);
-        var isPaused = request.Pause && runner.IsRunning && runner.Run is { IsPaused: false };
-        if (isPaused)
-            await runner.PauseAsync(true);
+        var isPaused = request.Pause && runner.IsRunning && runner.Run is { IsPaused: false }
+            && await TryPauseAsync(runner, container, cancellation);
         try
         {
             var made = await table.Around.Images.CommitAsync(commit, cancellation);
@@ -36,13 +39,29 @@ internal sealed class ContainerCommits(LocalTable table, TimeProvider clock)
         }
     }
 
+    // A container that is just ending cannot be paused, and need not be.
+    private async Task<bool> TryPauseAsync(LocalRunner runner, Container container, CancellationToken cancellation)
+    {
+        try
+        {
+            await runner.PauseAsync(true);
+            return true;
+        }
+        catch (Exception e) when (e is LocalRefusal or ContainerException)
+        {
+            if (await Task.WhenAny(container.Ended, Task.Delay(s_ending, clock, cancellation)) != container.Ended)
+                throw;
+            return false;
+        }
+    }
+
     private static async Task ResumeAsync(LocalRunner runner)
     {
         try
         {
             await runner.PauseAsync(false);
         }
-        catch (LocalRefusal)
+        catch (Exception e) when (e is LocalRefusal || (e is ContainerException && !runner.IsRunning))
         {
             // The container need not be resumed, because a user has resumed or killed it during the commit.
         }
