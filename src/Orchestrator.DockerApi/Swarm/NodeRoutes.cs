@@ -18,7 +18,9 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
         ApiRoute.Unsupported("POST /swarm/init", "`orcd init` creates a cluster, and this node is already part of one; "
             + $"to manage it with docker, write a token from `orc token create` to {swarm.TokenFile}"),
         ApiRoute.Unsupported("POST /swarm/join", "a machine joins a cluster with `orcd join`"),
-        ApiRoute.Unsupported("POST /swarm/leave", "a node leaves with `orcd leave`, and --force changes nothing here"),
+        new ApiRoute("POST /swarm/leave", call => throw (swarm.Find(call) is null
+            ? new DockerException(System.Net.HttpStatusCode.ServiceUnavailable, "This node is not part of a swarm")
+            : DockerException.Unsupported("a node leaves with `orcd leave`, and --force changes nothing here"))),
         ApiRoute.Unsupported("POST /swarm/*", "use `orc cluster` for the settings and the lock of the cluster"),
         ApiRoute.Unsupported("GET /swarm/unlockkey", "use `orc cluster` for the lock of the cluster"),
     ];

@@ -41,7 +41,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
     private async Task CreateAsync(DockerCall call, ClusterCalls cluster)
     {
         var (body, stacks) = (await call.ReadAsync(), await cluster.ListStacksAsync());
-        var request = Read(body, stacks);
+        var request = new ServiceRequest(body, await ListNetworksAsync(cluster), stacks);
         var id = $"{request.Stack}/{request.Name}";
         if ((await cluster.ListServicesAsync()).Select(status => status.Service)
             .FirstOrDefault(other => other.Id == id || ClusterCalls.NameOf(other) == request.FullName) is { } same)
@@ -70,8 +70,8 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
 
     private async Task<JsonArray> ChangeAsync(DockerCall call, ClusterCalls cluster, RequestJson body, Service service)
     {
-        var stacks = await cluster.ListStacksAsync();
-        var (request, isFromOrc) = (Read(body, stacks), stacks.IsFromOrcApply(service.Stack));
+        var (stacks, known) = (await cluster.ListStacksAsync(), await ListNetworksAsync(cluster));
+        var (request, isFromOrc) = (new ServiceRequest(body, known, stacks), stacks.IsFromOrcApply(service.Stack));
         if ((request.Stack, request.Name) != (service.Stack, service.Name))
             throw DockerException.Unsupported("renaming services is not supported");
         var replicas = body["Mode"]["Replicated"]["Replicas"];
@@ -79,7 +79,8 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         {
             Replicas = replicas.Exists ? replicas.SmallNumber : service.Spec.Replicas,
         };
-        var shown = Read(RequestJson.Of(ServiceJson.ShowSpec(stacks.SpecOf(service.Stack), scaled)), stacks);
+        var shown = new ServiceRequest(
+            RequestJson.Of(ServiceJson.ShowSpec(stacks.SpecOf(service.Stack), scaled)), known, stacks);
         // Scaling must not apply the spec, because it needs only the rights of an operator.
         var isSame = !request.IsFromFile && request.IsSame(shown) && !body.FindUnread().Any();
         if (isSame && scaled.Replicas != service.Spec.Replicas)
@@ -110,9 +111,13 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         await cluster.RemoveAsync(new() { Stack = service.Stack, Service = service.Name, WithImplied = isAlone });
     }
 
-    // The node lists the networks, because a token for one stack cannot list those that the stack may join.
-    private ServiceRequest Read(RequestJson body, KnownStacks stacks) =>
-        new(body, [.. networks.List().Select(network => network.OfCluster).OfType<Network>()], stacks);
+    // A token for one stack cannot list the networks that the stack may join, and the node learns of new ones late.
+    private async Task<List<Network>> ListNetworksAsync(ClusterCalls cluster) =>
+    [
+        .. (await cluster.Api.ListNetworksAsync(new ListNetworksRequest(), cluster.Options)).Networks
+            .Select(status => status.Network)
+            .UnionBy(networks.List().Select(network => network.OfCluster).OfType<Network>(), network => network.Id),
+    ];
 
     private static async Task<JsonArray> ApplyAsync(
         DockerCall call, ClusterCalls cluster, RequestJson body, ServiceRequest request, ulong expected)
