@@ -73,7 +73,8 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
     private async Task<string> CreateBridgeAsync(RequestJson body, BridgeNetwork wanted, RequestJson range)
     {
         var gateway = range["Gateway"].Text;
-        wanted.IpRange = range["IPRange"].Text;
+        (wanted.IpRange, wanted.Attachable) = (range["IPRange"].Text, body["Attachable"].IsTrue);
+        BridgeOptions.Read(body["Options"], wanted);
         body.RefuseUnread();
         return (await machine.Networks.CreateAsync(wanted, gateway)).Id;
     }
@@ -133,9 +134,10 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         ["Name"] = network.Name, ["Id"] = network.Id, ["Created"] = DockerJson.Time(network.Settings.CreatedMs),
         ["Scope"] = ScopeOf(network), ["Driver"] = network.Driver, ["Internal"] = network.Settings.Internal,
         ["EnableIPv4"] = true, ["EnableIPv6"] = network.OfCluster is { Ipv6Subnet.Length: > 0 }, ["Ingress"] = false,
-        ["Attachable"] = network.OfCluster is { Attachable: true },
+        ["Attachable"] = network.OfCluster?.Attachable ?? network.Settings.Attachable,
         ["Labels"] = DockerJson.Map(network.Settings.Labels),
-        ["Options"] = network.OfCluster is { Encrypted: true } ? Json.One("encrypted", "") : [],
+        ["Options"] = network.OfCluster is { Encrypted: true } ? Json.One("encrypted", "")
+            : DockerJson.Map(network.Settings.Options),
         ["IPAM"] = new JsonObject
         {
             ["Driver"] = "default",

@@ -24,7 +24,11 @@ internal sealed class BridgeNetworks(string path)
     public static ClusterNetwork PlanOf(BridgeNetwork network)
     {
         var plan = MachineNetwork.Plan(KeyOf(network), network.Vni, IPNetwork.Parse(network.Subnet), network.Internal);
-        return network.IpRange.Length == 0 ? plan : plan with { Pool = IPNetwork.Parse(network.IpRange) };
+        return plan with
+        {
+            Pool = network.IpRange.Length == 0 ? null : IPNetwork.Parse(network.IpRange),
+            MtuLimit = network.Mtu > 0 ? network.Mtu : null,
+        };
     }
 
     /// <summary>Returns the name that users see for a network of any kind.</summary>

@@ -104,7 +104,7 @@ public sealed class ClusterView
             WireguardKey = description.WireguardKey,
             OutboundOnly = description.OutboundOnly,
             Hostname = node.Hostname,
-        RelaysLast = state.AllInTunnel() && WorkerPaths.RelaysLast(state.Cluster, node),
+            RelaysLast = state.AllInTunnel() && WorkerPaths.RelaysLast(state.Cluster, node),
             // Other nodes send no more traffic to a lost node. A node that only lost its connection to the servers may
             // still answer, so it does not count as lost.
             Lost = node is { Status: NodeStatus.NodeDown, CutOff: false },

@@ -48,7 +48,8 @@ internal sealed class BuildJob(BuildJobs jobs, JobRequest request, CancellationT
         var registries = jobs.Machine.Images.Registries;
         var build = new RequestedBuild(options, registries).ToRequest() with
         {
-            FindSecretAsync = session.FindSecretAsync, HasSshAgentAsync = session.HasSshAgentAsync,
+            FindSecretAsync = session.FindSecretAsync,
+            HasSshAgentAsync = session.HasSshAgentAsync,
             FindRegistryAsync = async (image, ended) => await session.FindLoginAsync(image.Registry, ended) is { } login
                 ? new RegistryClient(registries.With(image, login)) : null,
         };

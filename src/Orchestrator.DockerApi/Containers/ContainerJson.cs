@@ -14,6 +14,9 @@ namespace Orchestrator.DockerApi.Containers;
 /// <summary>Shows containers to one caller. It adds to the JSON of `orc inspect` what Docker's tools expect.</summary>
 internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights)
 {
+    /// <summary>Clients read the log only of drivers that they know.</summary>
+    public const string UsualLogDriver = "json-file";
+
     private readonly IReadOnlyList<NetworkView> _networks = machine.Networks.List();
     private readonly Dictionary<string, ImageConfig?> _images = [];
 
@@ -87,8 +90,12 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
             ["AttachStdout"] = true, ["AttachStderr"] = true, ["Cmd"] = null, ["Entrypoint"] = null, ["Volumes"] = null,
             ["StopTimeout"] = spec.StopGracePeriodMs == 0 ? null : spec.StopGracePeriodMs / 1000,
         };
-        return ImageOf(container) is not { } image ? config : config.With(JsonSerializer.SerializeToNode(
-            ContainerSettings.Of(container.Spec, image), OciJson.Default.ExecutionParameters)!.AsObject());
+        if (ImageOf(container) is not { } image)
+            return config;
+        var settings = ContainerSettings.Of(container.Spec, image);
+        if (container.Spec.UnsetVariables.Count > 0)
+            settings = settings with { Env = [.. settings.Env ?? [], .. container.Spec.UnsetVariables] };
+        return config.With(JsonSerializer.SerializeToNode(settings, OciJson.Default.ExecutionParameters)!.AsObject());
     }
 
     private JsonObject ShowHealth(LocalContainer container) => new()
@@ -109,13 +116,16 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
             .Select(m => $"{m.Source}:{m.Target}{(m.ReadOnly ? ":ro" : "")}")),
         ["Tmpfs"] = Json.Map(spec.Container.Mounts.Where(m => m.Type == MountType.Tmpfs), m => m.Target, m =>
             string.Join(',', m.TmpfsOptions)),
-        ["PidMode"] = spec.Container.PidMode, ["IpcMode"] = spec.Container.IpcMode, ["Runtime"] = "orc-runtime",
-        ["UTSMode"] = spec.Container.UtsMode, ["CgroupnsMode"] = spec.Container.CgroupMode,
+        ["PidMode"] = spec.Container.PidMode, ["Runtime"] = "orc-runtime", ["UTSMode"] = spec.Container.UtsMode,
+        ["IpcMode"] = spec.Container.IpcMode.Length > 0 ? spec.Container.IpcMode : "private",
+        ["CgroupnsMode"] = spec.Container.CgroupMode.Length > 0 ? spec.Container.CgroupMode : "private",
         ["CpuPeriod"] = 0, ["CpuQuota"] = 0, ["PublishAllPorts"] = false, ["OomKillDisable"] = false,
         ["MemorySwappiness"] = null, ["UsernsMode"] = "", ["CgroupParent"] = "",
         ["DnsSearch"] = Json.List(spec.Container.DnsSearch), ["DnsOptions"] = Json.List(spec.Container.DnsOptions),
         ["OomScoreAdj"] = spec.Container.OomScoreAdj,
-        ["LogConfig"] = ShowLog(spec.Log ?? spec.Container.Log, "Type", "Config"),
+        ["LogConfig"] = ShowLog(spec.Log ?? spec.Container.Log, "Type",
+            "Config").With(Json.One("Type", UsualLogDriver)),
+        ["DeviceCgroupRules"] = null, ["Isolation"] = "",
         ["Devices"] = Json.List(spec.Container.Devices, device => new()
         {
             ["PathOnHost"] = device.Source, ["PathInContainer"] = device.Target,

@@ -23,6 +23,8 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
             ExposedPorts =
                 { body["ExposedPorts"].Entries.Select(p => ContainerWords.Target(PortRequest.Parse(p.Name))) },
             TerminalSize = ReadSize(_host["ConsoleSize"]), DockerHostConfig = SentHostConfig.Keep(_host),
+            UnsetVariables = { body["Env"].Texts.Where(text =>
+                !text.Contains('=')).Except(body["Env"].Variables.Keys) },
         };
         spec.Container.MergeFrom(ReadIsolation());
         spec.Container.Labels.MergeFrom(body["Labels"].Map);

@@ -4,15 +4,28 @@ using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Containers;
 
-/// <summary>Keeps the fields of HostConfig that the spec merges with others. Tools recreate a container from its
-/// inspection, so they need these in the form that was sent.</summary>
+/// <summary>Keeps HostConfig as it was sent, because tools compare it with the inspection, and recreate containers
+/// from that.</summary>
 internal static class SentHostConfig
 {
-    private static readonly string[] s_fields =
+    // The spec merges these with other fields, so their empty values count, too.
+    private static readonly string[] s_merged =
         ["Binds", "Mounts", "Tmpfs", "PortBindings", "PublishAllPorts", "CpuPeriod", "CpuQuota"];
 
-    public static string Keep(RequestJson host) =>
-        Json.Map(s_fields.Where(name => host.Copy(name) is not null), name => name, host.Copy).ToJsonString();
+    // Limits, the restart policy and networks can change later, so the inspection takes them from the spec.
+    private static readonly string[] s_fixed =
+    [
+        "Annotations", "CapAdd", "CapDrop", "CgroupParent", "CgroupnsMode", "DeviceCgroupRules", "Devices", "Dns",
+        "DnsOptions", "DnsSearch", "ExtraHosts", "GroupAdd", "IpcMode", "Isolation", "LogConfig", "PidMode", "Runtime",
+        "SecurityOpt", "StorageOpt", "Sysctls", "UTSMode", "Ulimits", "UsernsMode", "VolumeDriver", "VolumesFrom",
+    ];
+
+    // The options of a network file system or of a log driver can contain a password.
+    private static readonly string[] s_onlyForRoot = ["Mounts", "LogConfig", "Annotations"];
+
+    public static string Keep(RequestJson host) => Json.Map(
+        s_merged.Where(name => host.Copy(name) is not null).Concat(s_fixed.Where(host.HasValue)), name => name,
+        host.Copy).ToJsonString();
 
     public static JsonObject Show(LocalSpec spec, SocketRights rights)
     {
@@ -20,9 +33,14 @@ internal static class SentHostConfig
             return [];
         var sent = new JsonObject { ["Binds"] = null, ["Tmpfs"] = null, ["PortBindings"] = new JsonObject() }
             .With(JsonNode.Parse(spec.DockerHostConfig)!.AsObject());
-        // The options of a network file system can contain a password.
-        if (!rights.IsRoot)
-            sent.Remove("Mounts");
+        if (RequestJson.Of(sent)["LogConfig"] is { Exists: true } log)
+            sent["LogConfig"] = new JsonObject
+            {
+                ["Type"] = log["Type"].Text is { Length: > 0 } driver ? driver : ContainerJson.UsualLogDriver,
+                ["Config"] = log.Copy("Config") ?? new JsonObject(),
+            };
+        foreach (var name in s_onlyForRoot.Where(_ => !rights.IsRoot))
+            sent.Remove(name);
         var quota = LimitRequest.Read(RequestJson.Of(sent));
         // A later update of the limit has replaced the quota.
         return sent.With(quota.NanoCpus > 0 && quota.NanoCpus == spec.Limits?.NanoCpus ? Json.One("NanoCpus", 0)

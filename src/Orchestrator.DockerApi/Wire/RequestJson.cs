@@ -80,6 +80,9 @@ internal sealed class RequestJson
     public JsonNode? Copy(string name) => ByName.GetValueOrDefault(name) is { Exists: true } found
         ? JsonNode.Parse(Decode(found._value.GetRawText)) : null;
 
+    /// <summary>Tells whether a field has another value than its zero. The field does not count as read.</summary>
+    public bool HasValue(string name) => ByName.GetValueOrDefault(name) is { IsSet: true };
+
     public void MarkUnread(string name) => _read.Remove(name);
 
     public string OneOf(params string[] accepted) => Text.Length == 0 || accepted.Contains(Text) ? Text

@@ -72,7 +72,11 @@ internal sealed record BundleConfig(
             .. Process.Sets("HOME") ? Array.Empty<string>() : ["HOME=" + User.Home],
         ],
         Cwd = Process.WorkingDirectory,
-        User = new UserConfig { Uid = User.Uid, Gid = User.Gid, AdditionalGids = User.AdditionalGids },
+        // With its own group in the list, a process cannot lose that group by running a set-group-id program.
+        User = new UserConfig
+        {
+            Uid = User.Uid, Gid = User.Gid, AdditionalGids = [.. User.AdditionalGids.Prepend(User.Gid).Distinct()],
+        },
         // A container whose user is not root starts without capabilities. They stay in the bounding set, which is the
         // maximum that a process can get. So programs with file capabilities still get them.
         Capabilities = User.Uid == 0 ? DefaultProfile.CapabilitySets(capabilities) : new CapabilitiesConfig { Bounding = capabilities },

@@ -15,6 +15,9 @@ public sealed record ContainerOptions
     public IReadOnlyList<string>? Entrypoint { get; init; }
     public IReadOnlyList<string>? Command { get; init; }
 
+    /// <summary>Variables of the image that the container does not get.</summary>
+    public IReadOnlyList<string> UnsetVariables { get; init; } = [];
+
     /// <summary>Environment variables. They replace variables of the image with the same name.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 

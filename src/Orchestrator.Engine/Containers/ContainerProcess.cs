@@ -34,6 +34,8 @@ public sealed record ContainerProcess(IReadOnlyList<string> Arguments, IReadOnly
         foreach (var entry in (IEnumerable<string>)[DefaultPath, $"HOSTNAME={hostname}", .. image.Env, .. options.Environment.Select(e => $"{e.Key}={e.Value}")])
         {
             var name = entry.Split('=', 2)[0];
+            if (options.UnsetVariables.Contains(name))
+                continue;
             if (positions.TryGetValue(name, out var position))
                 merged[position] = entry;
             else

@@ -58,7 +58,11 @@ internal sealed record InterfaceRecord(
     /// <summary>Returns the interface's MTU. It is smaller in encrypted networks, because the tunnel adds
     /// headers.</summary>
     /// <param name="ofOthers">The MTU of interfaces in networks without encryption.</param>
-    public int Mtu(int ofOthers) => Networks.Ipv6.MtuWith(Ipv6, Encrypted ? ofOthers - Tunnel.Overhead : ofOthers);
+    public int Mtu(int ofOthers) =>
+        Networks.Ipv6.MtuWith(Ipv6, Math.Min(MtuLimit ?? ofOthers, Encrypted ? ofOthers - Tunnel.Overhead : ofOthers));
+
+    /// <inheritdoc cref="ClusterNetwork.MtuLimit"/>
+    public int? MtuLimit { get; init; }
 
     public bool Encrypted { get; init; }
 

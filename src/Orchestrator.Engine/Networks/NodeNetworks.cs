@@ -254,7 +254,10 @@ public sealed class NodeNetworks : IDisposable
             throw new AddressTakenException(chosen);
         var address = join.Address ?? AddressPool.Choose(part, taken, _records.LastHosts.GetValueOrDefault(network.Id))
             ?? throw new NetworkFullException(network.Id, part.Addresses().Count);
-        return new InterfaceRecord(network.Id, network.Vni, network.Subnet, network.Internal, address, part.Gateway) { Encrypted = network.Encrypted, Ipv6 = network.Ipv6 };
+        return new InterfaceRecord(network.Id, network.Vni, network.Subnet, network.Internal, address, part.Gateway)
+        {
+            Encrypted = network.Encrypted, Ipv6 = network.Ipv6, MtuLimit = network.MtuLimit,
+        };
     }
 
     private void Detach(RouteSocket route, string containerId, ContainerRecord record)

@@ -22,7 +22,7 @@ internal static class ContainerSettings
             // the image's entrypoint.
             Entrypoint = hasEntrypoint ? spec.Entrypoint : image.Execution?.Entrypoint,
             Cmd = hasCommand ? spec.Command : hasEntrypoint ? null : image.Execution?.Cmd,
-            Env = MergeVariables(image.Env, spec.Environment) is { Count: > 0 } variables ? variables : null,
+            Env = MergeVariables(image.Env, local) is { Count: > 0 } variables ? variables : null,
             User = spec.User.Length > 0 ? spec.User : image.Execution?.User,
             WorkingDir = spec.WorkingDir.Length > 0 ? spec.WorkingDir : image.Execution?.WorkingDir,
             StopSignal = spec.StopSignal.Length > 0 ? spec.StopSignal : image.StopSignal,
@@ -34,10 +34,11 @@ internal static class ContainerSettings
         };
     }
 
-    private static List<string> MergeVariables(IEnumerable<string> image, MapField<string, string> added) =>
+    private static List<string> MergeVariables(IEnumerable<string> image, LocalSpec local) =>
     [
-        .. image.Where(v => !added.ContainsKey(v.Split('=', 2)[0])),
-        .. added.OrderBy(v => v.Key, StringComparer.Ordinal).Select(v => $"{v.Key}={v.Value}"),
+        .. image.Where(v =>
+            !local.Container.Environment.Keys.Concat(local.UnsetVariables).Contains(v.Split('=', 2)[0])),
+        .. local.Container.Environment.OrderBy(v => v.Key, StringComparer.Ordinal).Select(v => $"{v.Key}={v.Value}"),
     ];
 
     private static Dictionary<string, string> Merge(

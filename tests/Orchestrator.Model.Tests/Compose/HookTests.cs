@@ -64,7 +64,7 @@ public sealed class HookTests
 
     [Fact]
     public void A_step_of_a_sidecar_joins_the_same_network() => Assert.Empty(SpecRules.Check(Load(
-        "services: { o: { image: a }, s: { image: a, network_mode: 'service:o', pre_start: [{ command: a }] } }").Spec!));
+        "services: {o: {image: a}, s: {image: a, network_mode: 'service:o', pre_start: [{command: a}]}}").Spec!));
 
     [Fact]
     public void Plans_and_viewers_see_no_value_of_a_hook()
