@@ -82,8 +82,8 @@ public sealed class TidyTests
     {
         string[] withinCluster =
         [
-            "AgentChannel", "EngineChannel", "EngineRelay", "ForwardAuthStep", "Joiner", "NetworkProbe",
-            "PeerConnection", "ServerChannel", "ServerClients",
+            "AgentChannel", "ClientSession", "EngineChannel", "EngineRelay", "ForwardAuthStep", "Joiner",
+            "NetworkProbe", "PeerConnection", "ServerChannel", "ServerClients",
         ];
         const string making = @"new (SocketsHttpHandler|HttpClient)\b|HttpClient \w+ = new";
         var makers = Sources().Where(file => file.StartsWith(Path.Combine(Root, "src"), StringComparison.Ordinal))
