@@ -1,3 +1,4 @@
+using Orchestrator.DockerSpecs;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 

@@ -29,8 +29,9 @@ public sealed class TidyTests
         ["Web"] = ["Transport"],
         ["Engine"] = ["Dockerfiles", "Oci", "Linux", "Keeping"],
         ["Http"] = ["Linux", "Model", "Passwords"],
-        ["Local"] = ["Display", "Engine", "Model"],
-        ["DockerApi"] = ["BuildContexts", "Compose", "Local"],
+        ["DockerSpecs"] = ["Display"],
+        ["Local"] = ["Display", "DockerSpecs", "Engine", "Model"],
+        ["DockerApi"] = ["BuildContexts", "Compose", "DockerSpecs", "Local"],
         ["Agent"] =
         [
             "Backups", "Display", "DockerApi", "Engine", "Http", "Local", "Oci", "Linux", "Model", "Transport",
@@ -40,7 +41,10 @@ public sealed class TidyTests
         ["BuildContexts"] = ["Display", "Dockerfiles"],
         ["Setup"] = ["Transport", "Upgrading"],
         ["Cli"] =
-            ["Backups", "BuildContexts", "Compose", "Display", "Dockerfiles", "Linux", "Model", "Oci", "Transport"],
+        [
+            "Backups", "BuildContexts", "Compose", "Display", "Dockerfiles", "DockerSpecs", "Linux", "Model", "Oci",
+            "Transport",
+        ],
         ["Daemon"] =
         [
             "Control", "Agent", "Engine", "Http", "Oci", "Linux", "Model", "Registry", "Setup", "Transport",

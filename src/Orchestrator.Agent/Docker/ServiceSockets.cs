@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.DockerSpecs;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;

@@ -3,7 +3,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
-using static Orchestrator.DockerApi.Swarm.ComposeValues;
+using static Orchestrator.DockerSpecs.ComposeValues;
 
 namespace Orchestrator.DockerApi.Swarm;
 

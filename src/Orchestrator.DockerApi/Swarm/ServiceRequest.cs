@@ -8,7 +8,7 @@ using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Oci;
-using static Orchestrator.DockerApi.Swarm.ComposeValues;
+using static Orchestrator.DockerSpecs.ComposeValues;
 
 namespace Orchestrator.DockerApi.Swarm;
 
@@ -86,8 +86,7 @@ internal sealed class ServiceRequest
             ("x-orc-parallelism", WriteParallelism(body["Mode"]["ReplicatedJob"])),
             ("network_mode", isHost[true].Any() ? "host" : null),
             ("networks", Json.Map(isHost[false], DeclareNetwork, WriteAttachment)),
-            ("logging", Section(
-                ("driver", Word(task["LogDriver"]["Name"])), ("options", Pairs(task["LogDriver"]["Options"].Map)))))!;
+            ("logging", ServiceSection.WriteLogging(task["LogDriver"])))!;
     }
 
     // `docker stack deploy` sends the number of replicas here, which is also the default.
@@ -95,23 +94,11 @@ internal sealed class ServiceRequest
         job["MaxConcurrent"] is var most && IsFromFile && most.Number == job["TotalCompletions"].Number ? null
         : Count(most);
 
-    private JsonObject WriteContainer(RequestJson spec, string image) => Section(
-        ("image", Escape(image)), ("command", Words(spec["Args"])),
-        ("entrypoint", Words(spec["Command"])), ("environment", Pairs(spec["Env"].Variables)),
-        ("labels", Pairs(SwarmNames.RemoveStackLabel(spec["Labels"].Map))),
-        ("hostname", Word(spec["Hostname"])), ("working_dir", Word(spec["Dir"])), ("user", Word(spec["User"])),
-        ("group_add", Words(spec["Groups"])), ("init", Switch(spec["Init"])), ("tty", Switch(spec["TTY"])),
-        ("stdin_open", Switch(spec["OpenStdin"])), ("read_only", Switch(spec["ReadOnly"])),
-        ("stop_signal", Word(spec["StopSignal"])), ("sysctls", Pairs(spec["Sysctls"].Map)),
-        ("stop_grace_period", spec["StopGracePeriod"].Exists ? Period(spec["StopGracePeriod"]) ?? "0s" : null),
-        ("cap_add", Words(spec["CapabilityAdd"])), ("cap_drop", Words(spec["CapabilityDrop"])),
-        ("oom_score_adj", Count(spec["OomScoreAdj"])), ("dns", Words(spec["DNSConfig"]["Nameservers"])),
-        ("dns_search", Words(spec["DNSConfig"]["Search"])), ("dns_opt", Words(spec["DNSConfig"]["Options"])),
-        ("extra_hosts", Json.List(spec["Hosts"].Texts.Select(Escape).SelectMany(WriteHosts))),
-        ("ulimits", Json.Map(spec["Ulimits"].Items, limit => limit["Name"].Text, WriteUlimit)),
-        ("healthcheck", WriteCheck(spec["Healthcheck"])), ("volumes", Each(spec["Mounts"], WriteMount)),
-        ("secrets", Each(spec["Secrets"], file => WriteFile(file, SecretKind.Secret, "/run/secrets"))),
-        ("configs", Each(spec["Configs"], file => WriteFile(file, SecretKind.Config, "/"))))!;
+    private JsonObject WriteContainer(RequestJson spec, string image) =>
+        ServiceSection.WriteContainer(spec, image).With(Section(
+            ("volumes", Each(spec["Mounts"], WriteMount)),
+            ("secrets", Each(spec["Secrets"], file => WriteFile(file, SecretKind.Secret))),
+            ("configs", Each(spec["Configs"], file => WriteFile(file, SecretKind.Config)))) ?? []);
 
     private string DeclareNetwork(RequestJson attachment) => _declarations.AddNetwork(
         NameSearch.Find(_networks, attachment["Target"].Text, n => NetworkView.Of(n).Id, n => n.Id, "network"));
@@ -119,47 +106,12 @@ internal sealed class ServiceRequest
     private JsonObject? WriteAttachment(RequestJson attachment) =>
         Section(("aliases", Json.List(attachment["Aliases"].Texts.Where(alias => alias != Name).Select(Escape))));
 
-    private JsonObject? WriteMount(RequestJson mount)
-    {
-        var type = mount["Type"].OneOf("volume", "bind", "tmpfs") is { Length: > 0 } chosen ? chosen : "volume";
-        var (source, volume, tmpfs) = (mount["Source"], mount["VolumeOptions"], mount["TmpfsOptions"]);
-        if (type == "bind" && !source.Text.StartsWith('/'))
-            throw source.Refuse("an absolute path");
-        mount.Ignore("Consistency");
-        return Section(
-            ("type", type), ("target", Word(mount["Target"])), ("read_only", Switch(mount["ReadOnly"])),
-            ("source", type == "volume" && source.Text.Length > 0 ? _declarations.AddVolume(source, volume, IsFromFile)
-                : Word(source)),
-            ("volume", Section(("nocopy", Switch(volume["NoCopy"])), ("subpath", Word(volume["Subpath"])))),
-            ("bind", Section(("propagation", Word(mount["BindOptions"]["Propagation"])))),
-            ("tmpfs", Section(("size", Count(tmpfs["SizeBytes"])), ("mode", Octal(tmpfs["Mode"])))));
-    }
+    private JsonObject? WriteMount(RequestJson mount) =>
+        ServiceSection.WriteMount(mount, (name, options) => _declarations.AddVolume(name, options, IsFromFile));
 
-    private JsonObject? WriteFile(RequestJson reference, SecretKind kind, string directory)
-    {
-        var file = reference["File"];
-        reference.Ignore($"{kind}ID");
-        return Section(
-            ("source", _declarations.AddSecret(kind, reference[$"{kind}Name"])),
-            ("target", Escape(Path.Combine(directory, file["Name"].Text))), ("uid", Word(file["UID"])),
-            ("gid", Word(file["GID"])),
-            ("mode", file["Mode"].Number == SecretRules.UsualMode ? null : Octal(file["Mode"])));
-    }
+    private JsonObject? WriteFile(RequestJson reference, SecretKind kind) =>
+        ServiceSection.WriteFile(reference, kind, name => _declarations.AddSecret(kind, name));
 
     // `docker service create -p 80` asks for a free port, but "80" in a compose file publishes nothing.
-    private JsonObject? WritePort(RequestJson port) => Section(
-        ("target", port["TargetPort"].Number), ("published", Count(port["PublishedPort"]) ?? (IsAlone ? "0" : null)),
-        ("protocol", Word(port["Protocol"])), ("mode", Word(port["PublishMode"])));
-
-    private static JsonObject? WriteCheck(RequestJson check) => Section(
-        ("test", Words(check["Test"])), ("interval", Period(check["Interval"])), ("timeout", Period(check["Timeout"])),
-        ("retries", Count(check["Retries"])), ("start_period", Period(check["StartPeriod"])),
-        ("start_interval", Period(check["StartInterval"])));
-
-    private static JsonObject? WriteUlimit(RequestJson limit) =>
-        Section(("soft", limit["Soft"].Number), ("hard", limit["Hard"].Number));
-
-    private static IEnumerable<string> WriteHosts(string line) =>
-        line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var address, .. var names]
-            ? names.Select(name => $"{name}:{address}") : [];
+    private JsonObject? WritePort(RequestJson port) => ServiceSection.WritePort(port, IsAlone ? "0" : null);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Display;
+using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
 
 namespace Orchestrator.Local.UseCases;

@@ -5,6 +5,7 @@ using Orchestrator.Compose.Loading;
 using Orchestrator.DockerApi.Containers;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
 using Xunit;
 
@@ -91,7 +92,7 @@ public sealed class RequestTests
     {
         var body = Parse("""{"Name": "a b", "TaskTemplate": {"ContainerSpec": {"Image": "web"}}}""");
 
-        var refusal = Assert.Throws<DockerException>(() => ReadService(body));
+        var refusal = DockerException.Of(Assert.ThrowsAny<Exception>(() => ReadService(body)))!;
 
         Assert.StartsWith("the stack name is \"a b\"", refusal.Message, StringComparison.Ordinal);
     }

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
-using Orchestrator.DockerApi.Wire;
 
-namespace Orchestrator.DockerApi.Swarm;
+namespace Orchestrator.DockerSpecs;
 
 /// <summary>Writes values of a request as those of a compose file. Go's zero values become absent keys.</summary>
-internal static class ComposeValues
+public static class ComposeValues
 {
     public static JsonObject? Section(params (string Key, JsonNode? Value)[] entries) =>
         Json.Map(entries.Where(e => e.Value is not (null or JsonArray { Count: 0 } or JsonObject { Count: 0 })), e =>

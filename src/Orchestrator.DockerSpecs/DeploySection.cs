@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
-using Orchestrator.DockerApi.Wire;
-using static Orchestrator.DockerApi.Swarm.ComposeValues;
+using static Orchestrator.DockerSpecs.ComposeValues;
 
-namespace Orchestrator.DockerApi.Swarm;
+namespace Orchestrator.DockerSpecs;
 
 /// <summary>Writes the `deploy` section for a service of Swarm.</summary>
-internal static class DeploySection
+public static class DeploySection
 {
     public static JsonObject? Write(RequestJson body, Dictionary<string, string> labels)
     {

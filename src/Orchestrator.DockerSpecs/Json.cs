@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Display;
 
-namespace Orchestrator.DockerApi.Wire;
+namespace Orchestrator.DockerSpecs;
 
 /// <summary>Builds the parts of an answer.</summary>
-internal static class Json
+public static class Json
 {
     public static JsonArray List(params IEnumerable<string>? items) => DockerJson.List(items ?? []);
 

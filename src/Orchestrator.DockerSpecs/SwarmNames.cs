@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Model;
 
-namespace Orchestrator.Local;
+namespace Orchestrator.DockerSpecs;
 
 /// <summary>Gives the cluster's objects the names and ids that Docker's tools expect.</summary>
-internal static class SwarmNames
+public static class SwarmNames
 {
     public const string StackLabel = "com.docker.stack.namespace", TaskLabel = "com.docker.swarm.task.id";
 

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Orchestrator.DockerApi.Wire;
+namespace Orchestrator.DockerSpecs;
 
 /// <summary>Reads a request as Go does: names ignore case, and null equals an absent field. It remembers the fields
 /// that were read, so that no other setting is dropped silently.</summary>
-internal sealed class RequestJson
+public sealed class RequestJson
 {
     private const long NanosecondsPerMillisecond = 1_000_000;
     private readonly JsonElement _value;
@@ -101,14 +101,14 @@ internal sealed class RequestJson
     public void RefuseUnread()
     {
         if (FindUnread().FirstOrDefault() is { } path)
-            throw DockerException.Invalid($"{path} is not supported; leave it out");
+            throw new FormatException($"{path} is not supported; leave it out");
     }
 
-    public DockerException Refuse(string expected) =>
+    public FormatException Refuse(string expected) =>
         Refuse(Exists ? string.Concat(Decode(_value.GetRawText).Take(200)) : "missing", expected);
 
-    private DockerException Refuse(string found, string expected) =>
-        DockerException.Invalid($"invalid {(_path.Length > 0 ? _path : "body")}: it is {found}; expected {expected}");
+    private FormatException Refuse(string found, string expected) =>
+        new FormatException($"invalid {(_path.Length > 0 ? _path : "body")}: it is {found}; expected {expected}");
 
     // A value of the wrong type is not repeated, because it could contain a password.
     private bool Has(JsonValueKind kind, string expected) => Exists && (_value.ValueKind == kind ? true
