@@ -155,10 +155,14 @@ public sealed class DnsServer : IAsyncDisposable
 
     private async Task OpenAsync(Attachment container)
     {
-        var (gateway, address) = (container.Gateway!, container.Addresses.Values.First());
         var listener = new DnsListener(
             new(Attachment.InnerDnsServer, 0),
-            (_, packet, tcp, closing) => AnswerAsync(gateway, address, packet, tcp, closing), _logger);
+            (_, packet, tcp, closing) =>
+            {
+                // The container may have left its first network since, and another one may have that address.
+                var now = _containers.GetValueOrDefault(container.ContainerId, container);
+                return AnswerAsync(now.Gateway!, now.Addresses.Values.First(), packet, tcp, closing);
+            }, _logger);
         try
         {
             await Task.Run(() => ContainerListener.Open(listener, container.NetnsPath));
