@@ -45,8 +45,13 @@ internal static class LocalChecks
         if (port.Target is < 1 or > 65535 || Math.Max(port.Published, port.PublishedLast) > 65535
             || port.Published < 0)
             throw LocalRefusal.Invalid(string.Create(CultureInfo.InvariantCulture, $"port {port.Published}:{port.Target}: expected numbers from 1 to 65535"));
-        if (port.HostIp.Length > 0 && !(IPAddress.TryParse(port.HostIp, out var address) && address.GetAddressBytes().Length == 4))
-            throw LocalRefusal.Invalid($"port {port.Published}:{port.Target}: host address \"{port.HostIp}\" is no IPv4 address");
+        if (port.HostIp.Length == 0)
+            return;
+        var shown = $"port {port.Published}:{port.Target}: host address \"{port.HostIp}\"";
+        if (!IPAddress.TryParse(port.HostIp, out var address) || port.HostIp.Contains('%', StringComparison.Ordinal))
+            throw LocalRefusal.Invalid($"{shown} is no IP address");
+        if (address.GetAddressBytes().Length > 4 && port.Protocol != Protocol.Tcp)
+            throw LocalRefusal.Invalid($"{shown}: only TCP ports can be published at an IPv6 address");
     }
 
     private static void CheckLimits(Resources limits)

@@ -67,10 +67,13 @@ internal sealed class LocalSurroundings(
     private static int? TryOpen(Protocol protocol, string hostIp, int port)
     {
         var udp = protocol == Protocol.Udp;
-        using var socket = new Socket(AddressFamily.InterNetwork, udp ? SocketType.Dgram : SocketType.Stream, udp ? ProtocolType.Udp : ProtocolType.Tcp);
+        var address = hostIp.Length == 0 ? IPAddress.Any : IPAddress.Parse(hostIp);
         try
         {
-            socket.Bind(new IPEndPoint(hostIp.Length == 0 ? IPAddress.Any : IPAddress.Parse(hostIp), port));
+            using var socket = new Socket(
+                address.AddressFamily, udp ? SocketType.Dgram : SocketType.Stream,
+                udp ? ProtocolType.Udp : ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, port));
             return ((IPEndPoint)socket.LocalEndPoint!).Port;
         }
         catch (SocketException)

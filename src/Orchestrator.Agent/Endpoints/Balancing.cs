@@ -54,7 +54,9 @@ public static class Balancing
         var rules = new Builder();
         foreach (var port in container.Ports)
         {
-            rules.AddPort(port.Protocol, port.Published, port.HostAddress, new([port.ContainerAddress], 1), port.Target);
+            rules.AddPort(
+                port.Protocol, port.Published, Ipv6Ports.ToIpv4(port.HostAddress), new([port.ContainerAddress], 1),
+                port.Target);
             rules.KeepSource(port.ContainerAddress, port.Protocol, port.Target);
             rules.AddHairpin(port.ContainerAddress);
         }

@@ -21,7 +21,7 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
 
     // From include/uapi/linux/netfilter_ipv6/ip6_tables.h: the option returns the destination that a connection had
     // before the kernel redirected it.
-    private const int Ipv6Level = 41, OriginalDestination = 80, PortAt = 2, AddressLength = 28;
+    private const int Ipv6Level = 41, OriginalDestination = 80, PortAt = 2, IpAt = 8, IpLength = 16, AddressLength = 28;
 
     // The agent connects to published ports at this unusual loopback address. With 127.0.0.1, clients from outside
     // could reach programs that listen only on that address.
@@ -38,6 +38,13 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
     /// none.</summary>
     public int RelayPort { get; private set; }
 
+    /// <summary>The ports that are published at one IPv6 address. The next <see cref="SetAsync"/> opens them.</summary>
+    public IReadOnlySet<IPEndPoint> Bound { get; set; } = new HashSet<IPEndPoint>();
+
+    /// <summary>Returns the address at which the kernel's rules for IPv4 must publish a port of this address.</summary>
+    public static IPAddress? ToIpv4(IPAddress? address) =>
+        address?.AddressFamily == AddressFamily.InterNetworkV6 ? s_published : address;
+
     /// <summary>Sets the published ports that accept IPv6 connections. If a program of this machine listens on such a
     /// port, it still gets the connections. Open connections stay open. This method is not thread-safe.</summary>
     /// <param name="ports">The published ports of this machine.</param>
@@ -50,9 +57,10 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
         _guarded = guarded;
         try
         {
-            if (ports.Count > 0)
+            if (ports.Count + Bound.Count > 0)
                 await OpenAsync();
-            await host.RunAsync(() => _redirection.Ensure(RelayPort == 0 ? "" : Ipv6Redirection.Compute(ports, programs, RelayPort)));
+            var rules = RelayPort == 0 ? "" : Ipv6Redirection.Compute(ports, programs, RelayPort, Bound);
+            await host.RunAsync(() => _redirection.Ensure(rules));
             _error = "";
         }
         catch (Exception e) when (e is SocketException or IOException)
@@ -67,6 +75,7 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();
+        Bound = new HashSet<IPEndPoint>();
         await SetAsync(new HashSet<int>(), _guarded, []);
         _listener?.Dispose();
         await _accepting;
@@ -94,11 +103,13 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
         _accepting = Task.Run(() => AcceptAsync(listener));
     }
 
-    private static int AskedPort(Socket client)
+    private static IPEndPoint FindAsked(Socket client)
     {
         var address = new byte[AddressLength];
         client.GetRawSocketOption(Ipv6Level, OriginalDestination, address);
-        return BinaryPrimitives.ReadUInt16BigEndian(address.AsSpan(PortAt));
+        return new IPEndPoint(
+            new IPAddress(address.AsSpan(IpAt, IpLength)),
+                BinaryPrimitives.ReadUInt16BigEndian(address.AsSpan(PortAt)));
     }
 
     private async Task AcceptAsync(Socket listener)
@@ -131,10 +142,12 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
         Socket? server = null;
         try
         {
-            var port = AskedPort(client);
+            var asked = FindAsked(client);
+            var port = asked.Port;
             // Check the port. A client may have connected to the agent's own port directly, although only the kernel
             // should redirect connections to it.
-            if (!_ports.Contains(port) || (_guarded.Contains(port) && isContainer(((IPEndPoint)client.RemoteEndPoint!).Address)))
+            if (!(_ports.Contains(port) || Bound.Contains(asked))
+                || (_guarded.Contains(port) && isContainer(((IPEndPoint)client.RemoteEndPoint!).Address)))
                 throw new SocketException((int)SocketError.ConnectionRefused);
             server = await host.RunAsync(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
             (client.NoDelay, server.NoDelay) = (true, true);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
@@ -23,20 +24,27 @@ internal sealed class Ipv6Redirection : IDisposable
     /// <param name="programs">The sockets on which this machine's programs listen. Their ports are not
     /// redirected.</param>
     /// <param name="relay">The agent's port, to which the connections are redirected.</param>
-    public static string Compute(IReadOnlySet<int> ports, IReadOnlyCollection<Listener> programs, int relay)
+    /// <param name="bound">The ports that are published at one address.</param>
+    public static string Compute(
+        IReadOnlySet<int> ports, IReadOnlyCollection<Listener> programs, int relay,
+            IEnumerable<IPEndPoint>? bound = null)
     {
+        var single = (bound ?? []).Select(place =>
+            $"{place.Address} . {place.Port}").Order(StringComparer.Ordinal).ToList();
         var machine = programs.Where(p => p.Protocol == PortProtocol.Tcp && ports.Contains(p.Port)).ToList();
         // Leave out the ports of programs that listen on all addresses, even if only on IPv4 ones. The agent would
         // otherwise make such a program reachable by IPv6.
         var open = ports.Except(machine.Where(p => p.IsAny).Select(p => p.Port)).Order().ToList();
-        return open.Count == 0 ? "" : $$"""
+        return open.Count + single.Count == 0 ? "" : $$"""
             table ip6 {{Table}} {
               set ports { type inet_service; {{Elements(open.Select(p => p.ToString(CultureInfo.InvariantCulture)))}} }
               set machine_ports { type ipv6_addr . inet_service; {{Elements(machine
                   .Where(p => !p.IsAny && p.Address is { AddressFamily: AddressFamily.InterNetworkV6, ScopeId: 0 }).Select(p => $"{p.Address} . {p.Port}").Distinct())}} }
+              set bound { type ipv6_addr . inet_service; {{Elements(single)}} }
               chain redirecting {
                 fib daddr type != local return
                 ip6 daddr . tcp dport @machine_ports return
+                ip6 daddr . tcp dport @bound dnat to :{{relay}}
                 tcp dport @ports dnat to :{{relay}}
               }
               chain from_outside { type nat hook prerouting priority -90; jump redirecting; }

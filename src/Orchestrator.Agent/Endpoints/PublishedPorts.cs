@@ -40,6 +40,8 @@ internal sealed class PublishedPorts(EndpointTable table, Ipv6Ports ipv6, Func<I
         (_cluster, _published) = (cluster, published);
         UpdateTroubles();
         var open = published.Where(p => p is { IsOnAll: true, Port.Protocol: Protocol.Tcp } && _cluster.UserOf(Protocol.Tcp, p.Port.Published) is null).ToList();
+        ipv6.Bound = published.Where(p => !p.IsOnAll && p.Port.HostIp.Contains(':', StringComparison.Ordinal))
+            .Select(p => new IPEndPoint(IPAddress.Parse(p.Port.HostIp), p.Port.Published)).ToHashSet();
         return ipv6.SetAsync(open.Select(p => p.Port.Published).ToHashSet(), open.Where(p => p.IsGuarded).Select(p => p.Port.Published).ToHashSet(), table.Programs);
     }
 

@@ -74,10 +74,10 @@ internal sealed class EndpointPublisher(
         var balanced = assigned.Endpoints.SelectMany(e => e.Ports).Where(p => p.Mode == PortMode.Ingress);
         if (balanced.Any(p => p.Published == port && p.Protocol == protocol))
             return true;
-        var address = hostIp is "" or "0.0.0.0" ? null : IPAddress.Parse(hostIp);
+        var address = Ipv6Ports.ToIpv4(hostIp is "" or "0.0.0.0" ? null : IPAddress.Parse(hostIp));
         return containers.All.Where(c => c.Key != except).SelectMany(c => c.Value.Ports)
             .Where(p => p.Protocol == protocol && p.Published == port)
-            .Any(p => address is null || p.HostAddress is null || address.Equals(p.HostAddress));
+            .Any(p => address is null || p.HostAddress is null || address.Equals(Ipv6Ports.ToIpv4(p.HostAddress)));
     }
 
     /// <summary>Returns an error message if the replica publishes a port on which a program of this machine listens.
