@@ -65,7 +65,10 @@ internal sealed class ArchiveRoutes(MachineUseCases machine)
         if (IsReadOnly(machine.Find(call), call.Query["path"]))
             throw DockerException.Forbidden($"{call.Query["path"]} is marked read-only");
         await using var tar = ArchiveCompression.Decompress(call.OpenArchive());
-        await machine.Copies.CopyInAsync(machine.Find(call).Id, call.Query["path"], tar, keepOwners: true, call.Left);
+        var path = call.Query["path"];
+        await (call.Query.IsOn("copyUIDGID")
+            ? machine.Copies.CopyInForUserAsync(machine.FindLocal(call.Name).Id, path, tar, call.Left)
+            : machine.Copies.CopyInAsync(machine.Find(call).Id, path, tar, keepOwners: true, call.Left));
     }
 
     // The kernel refuses this only while the container runs.

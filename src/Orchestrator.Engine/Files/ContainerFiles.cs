@@ -48,7 +48,8 @@ public sealed class ContainerFiles : IDisposable
     /// root.</summary>
     /// <exception cref="ContainerException">Neither the path nor its parent directory exists, or an entry leads out of
     /// the directory.</exception>
-    public Task UnpackAsync(string path, Stream tar, bool keepOwners, CancellationToken cancellation) =>
+    public Task UnpackAsync(
+        string path, Stream tar, bool keepOwners, CancellationToken cancellation, ImageUser? owner = null) =>
         RunAsync(path, (directory, rest) =>
         {
             using var existing = TryOpenDirectory(directory, rest);
@@ -57,7 +58,9 @@ public sealed class ContainerFiles : IDisposable
             using var opened = existing ?? OpenDirectory(directory, Parent(rest));
             using var target = ByteDirectory.Open(opened);
             var name = existing is null ? ByteName.FromText(Last(rest)) : null;
-            new TreeUnpacker(target, new() { Name = name, KeepsOwners = keepOwners }, cancellation).Unpack(tar);
+            (uint, uint)? ids = owner is null ? null : (owner.Uid, owner.Gid);
+            new TreeUnpacker(target, new() { Name = name, KeepsOwners = keepOwners, Owner = ids }, cancellation)
+                .Unpack(tar);
         });
 
     public PathStatus? FindStatus(string path)

@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Files;
 using Orchestrator.Engine.Images;
+using Orchestrator.Engine.Volumes;
 
 namespace Orchestrator.Local.UseCases;
 
@@ -37,6 +38,20 @@ internal sealed class ContainerFileCopies(LocalTable table, ContainerNames names
     {
         using var files = Open(name);
         await files.UnpackAsync(path, input, keepOwners, cancellation);
+    }
+
+    /// <summary>Gives the files to the container's user. They keep their owners if the container names no user.
+    /// </summary>
+    public async Task CopyInForUserAsync(string name, string path, Stream input, CancellationToken cancellation)
+    {
+        var runner = table.Find(name);
+        var image = ImageOf(runner);
+        var user = runner.Record.Spec.Container.User is { Length: > 0 } own ? own : image.Config.User;
+        var layers = new LayerView(image.LayerDirectories);
+        var owner = user.Length == 0 ? null
+            : ImageUser.Resolve(user, layers.ReadText("/etc/passwd"), layers.ReadText("/etc/group"));
+        using var files = Open(runner);
+        await files.UnpackAsync(path, input, keepOwners: true, cancellation, owner);
     }
 
     /// <summary>Lists the files that differ from those of the image.</summary>

@@ -122,7 +122,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
         if (!parent.TryMakeSymbolicLink(name, entry.LinkName))
             return false;
         if (options.KeepsOwners)
-            parent.SetOwner(name, entry.Uid, entry.Gid);
+            parent.SetOwner(name, options.Owner?.Uid ?? entry.Uid, options.Owner?.Gid ?? entry.Gid);
         parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         return true;
     }
@@ -136,12 +136,12 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
     }
 
     // Opening a device has effects, so its mode is set by its name. No container sees a whole tree while it is written.
-    private static bool TryCreateDevice(ByteDirectory parent, byte[] name, TarEntry entry)
+    private bool TryCreateDevice(ByteDirectory parent, byte[] name, TarEntry entry)
     {
         var kind = entry.Kind == TarEntryKind.BlockDevice ? FileKind.BlockDevice : FileKind.CharacterDevice;
         if (!parent.TryMakeNode(name, kind, FileSystem.DeviceNumber(entry.DeviceMajor, entry.DeviceMinor)))
             return false;
-        parent.SetOwner(name, entry.Uid, entry.Gid);
+        parent.SetOwner(name, options.Owner?.Uid ?? entry.Uid, options.Owner?.Gid ?? entry.Gid);
         parent.SetMode(name, entry.Mode);
         return true;
     }
@@ -160,7 +160,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
     private void Complete(SafeFileHandle made, ByteDirectory parent, ReadOnlySpan<byte> name, TarEntry entry)
     {
         if (options.KeepsOwners)
-            FileSystem.ChangeOwner(made, entry.Uid, entry.Gid);
+            FileSystem.ChangeOwner(made, options.Owner?.Uid ?? entry.Uid, options.Owner?.Gid ?? entry.Gid);
         parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         File.SetUnixFileMode(made, (UnixFileMode)(entry.Mode & options.ModeMask));
         var attributes = options.IsWhole ? entry.ExtendedAttributes.Concat(entry.EncodedAttributes) : [];

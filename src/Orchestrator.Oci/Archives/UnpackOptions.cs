@@ -10,6 +10,9 @@ public sealed record UnpackOptions
     /// <summary>If false, new files belong to the user of this process.</summary>
     public bool KeepsOwners { get; init; }
 
+    /// <summary>The owner that all files get in place of their own. It needs <see cref="KeepsOwners"/>.</summary>
+    public (uint Uid, uint Gid)? Owner { get; init; }
+
     /// <summary>The bits of a mode that are applied.</summary>
     public uint ModeMask { get; init; } = 0xfff;
 
