@@ -25,6 +25,35 @@ check_names() {
   prints "10.97.0.2 mine" once -v "$dir/hosts:/etc/hosts:ro" $image cat /etc/hosts
 }
 
+check_links_of_a_later_network() {
+  docker network create earlier
+  serve moving --network earlier
+  docker network disconnect earlier moving
+  docker network connect --link first:db own moving
+  prints first docker exec moving wget -qO- http://db/page
+}
+
+check_owners_and_ipv6() {
+  serve six --user 7:8 -p '[::1]:8086:8080' --entrypoint sh $image -c 'exec httpd -f -p 8080 -h /tmp'
+  echo six >"$dir/page"
+  docker cp -a "$dir/page" six:/tmp/
+  prints 7:8 docker exec six stat -c %u:%g /tmp/page
+  await "page" prints six machine inside curl -sf 'http://[::1]:8086/page'
+  prints 7 status_of machine inside curl -s http://127.0.0.1:8086/page
+  prints '[::1]:8086' docker port six 8080
+}
+
+check_flags() {
+  local asking=(setpriv --reuid 65534 --regid 7 --clear-groups "$cli" -H "unix://$socket" ps)
+  refused "permission denied" "${asking[@]}"
+  docker ps -q | xargs "$cli" -H "unix://$socket" rm -f
+  machine stop
+  ORC_MACHINE_FLAGS="--docker-group 7 --bridge-subnet 10.77.0.0/16" machine start
+  await "access" "${asking[@]}"
+  says '^10\.77\.' once $image hostname -i
+  docker network create --subnet 172.30.0.0/24 freed
+}
+
 check_addresses() {
   refused "expected a part of the subnet" docker network create --subnet 172.20.0.0/16 --ip-range 172.20.0.0/14 ranged
   refused "has no address" docker network create --subnet 172.20.0.0/16 --ip-range 172.20.0.0/31 ranged
@@ -83,8 +112,11 @@ check_build() {
 }
 
 check_names
+check_links_of_a_later_network
+check_owners_and_ipv6
 check_addresses
 check_commands
 check_health
 check_ports_and_mounts
 check_build
+check_flags

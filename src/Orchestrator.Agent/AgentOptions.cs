@@ -60,8 +60,7 @@ public sealed record AgentOptions
     /// <summary>The size of the file for volumes with a standby. 0 means that it grows with its content.</summary>
     public long PoolBytes { get; init; }
 
-    /// <summary>A further path for the Docker API's socket, such as /var/run/docker.sock.</summary>
-    public string? DockerSocket { get; init; }
+    public DockerSettings Docker { get; init; } = new DockerSettings();
 
     /// <summary>The TCP port at which other nodes read images from this one. 0 means that the node shares no
     /// images.</summary>

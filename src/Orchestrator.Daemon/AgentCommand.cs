@@ -82,7 +82,7 @@ internal sealed class AgentCommand
         "--log-history-size", 0, "room for the logs of removed replicas (default: 1G)");
     private readonly Option<long?> _poolBytes = FlagValue.Bytes(
         "--pool-size", 256 << 20, "room for volumes with a standby and their snapshots (default: it grows)");
-    private readonly Option<string?> _dockerSocket = DockerSocketOption.Create();
+    private readonly DockerOptions _docker = new DockerOptions();
     private readonly Option<string[]> _resources = new("--resource")
     {
         Description = "countable resource that replicas may reserve, such as gpu=2 (repeatable)", HelpName = "NAME=N",
@@ -134,7 +134,7 @@ internal sealed class AgentCommand
         command.Add(agent._logDays);
         command.Add(agent._logBytes);
         command.Add(agent._poolBytes);
-        command.Add(agent._dockerSocket);
+        agent._docker.AddTo(command);
         command.SetAction((parsed, _) => agent.RunAsync(parsed));
         return command;
     }
@@ -188,7 +188,7 @@ internal sealed class AgentCommand
         LogHistory = TimeSpan.FromDays(parsed.GetValue(_logDays)),
         LogHistoryBytes = parsed.GetValue(_logBytes) ?? AgentOptions.UsualLogHistoryBytes,
         PoolBytes = parsed.GetValue(_poolBytes) ?? 0,
-        DockerSocket = parsed.GetValue(_dockerSocket),
+        Docker = _docker.Read(parsed),
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),
         HttpSettings = parsed.GetRequiredValue(_http),
         NanoCpus = parsed.GetValue(_cpus) ?? 0,

@@ -27,7 +27,7 @@ internal sealed class DevCommand
     };
     private readonly Option<int?> _apiPort = FlagValue.Port("--api-port", "port for clients (default 4600)");
     private readonly Option<int?> _raftPort = FlagValue.Port("--raft-port", "port for Raft (default 4601)");
-    private readonly Option<string?> _dockerSocket = DockerSocketOption.Create();
+    private readonly DockerOptions _docker = new DockerOptions();
     private readonly Option<string> _cgroupParent = new("--cgroup-parent")
     {
         Description = "parent cgroup of all containers", HelpName = "NAME", DefaultValueFactory = _ => "orchestrator",
@@ -48,7 +48,7 @@ internal sealed class DevCommand
     {
         var dev = new DevCommand();
         var command = new Command("dev", "Runs a server and an agent in one process, for one machine.");
-        command.Add(dev._dockerSocket);
+        dev._docker.AddTo(command);
         foreach (var option in new Option[] { dev._data, dev._run, dev._apiPort, dev._raftPort, dev._cgroupParent })
             command.Add(option);
         foreach (var option in new Option[] { dev._insecureRegistries, dev._registryMirrors, dev._logLevel })
@@ -84,7 +84,7 @@ internal sealed class DevCommand
         DataDirectory = Path.GetFullPath(parsed.GetRequiredValue(_data)),
         RunDirectory = Path.GetFullPath(parsed.GetRequiredValue(_run)),
         RuntimePath = Path.Combine(AppContext.BaseDirectory, "orc-runtime"),
-        DockerSocket = parsed.GetValue(_dockerSocket),
+        Docker = _docker.Read(parsed),
         CgroupParent = parsed.GetRequiredValue(_cgroupParent).Trim('/'),
         InsecureRegistries = parsed.GetRequiredValue(_insecureRegistries).ToHashSet(),
         RegistryMirrors = [.. parsed.GetRequiredValue(_registryMirrors).Select(m => RegistryMirror.Parse(m)!)],

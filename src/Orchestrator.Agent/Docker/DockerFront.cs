@@ -5,6 +5,7 @@ using Orchestrator.DockerApi.BuildKit;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Engine.Building;
+using Orchestrator.Linux;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
@@ -15,7 +16,7 @@ internal sealed class DockerFront(
     AgentOptions options, NodeMembership membership, Dispatcher.DispatcherClient servers, ILogger logger)
     : IAsyncDisposable
 {
-    private const uint OwnerOnly = 0x180;
+    private const uint OwnerOnly = 0x180, OwnerAndGroup = 0x1b0;
     private const int ClientsMost = 2048;
     private readonly SocketListeners _listeners = new();
     private readonly SocketToken _token = new(TokenFileOf(options), membership);
@@ -39,7 +40,12 @@ internal sealed class DockerFront(
         Sockets.RecoverLocal();
         var path = Path.Combine(options.RunDirectory, ServiceSockets.RootFileName);
         _root = _listeners.Listen(path, OwnerOnly, ClientsMost, () => Task.FromResult(SocketRights.Root));
-        if (options.DockerSocket is { Length: > 0 } link && link != path && new FileInfo(link).LinkTarget != path)
+        if (options.Docker.Group is { } group)
+        {
+            FileSystem.ChangeOwner(path, 0, group);
+            FileSystem.ChangeMode(path, OwnerAndGroup);
+        }
+        if (options.Docker.Socket is { Length: > 0 } link && link != path && new FileInfo(link).LinkTarget != path)
             Link(link, path);
     }
 

@@ -4,7 +4,6 @@ using Orchestrator.DockerSpecs;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Linux;
-using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 

@@ -96,6 +96,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         {
             GuestsChanged = reports.Nudge, DataPort = options.DataPort, Servers = () => _surroundings.Servers,
             Mtu = NodeAddress.MtuOf(options.DataAddress ?? options.Address!, membership.Servers),
+            BridgeSubnet = options.Docker.BridgeSubnet,
             FullTunnel = new FullTunnel(options.ImagePort, options.IsOutboundOnly, Relay: 0),
         };
         var lease = new NodeLease(options.Time.NowMs, engine.Renew) { RenewOne = engine.Renew };

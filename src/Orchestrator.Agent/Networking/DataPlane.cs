@@ -40,6 +40,9 @@ internal sealed class DataPlane : IDataPlane, IDisposable
 
     public BridgeNetworks Bridges { get; }
 
+    /// <inheritdoc cref="DockerSettings.BridgeSubnet"/>
+    public IPNetwork? BridgeSubnet { get; init; }
+
     public EndpointPublisher Publisher { get; }
 
     public ConnectionDrainer Drainer { get; }
@@ -301,7 +304,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         };
         var shared = WithoutHarmful(NetworkPlanner.NetworksOf(_assigned, node));
         ClusterNetwork[] all = [.. shared, .. BridgesBeside(shared)];
-        var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), all, Servers());
+        var own = MachineNetwork.Choose(Networks.Networks.Select(n => n.Network), all, Servers(), BridgeSubnet);
         return NetworkPlanner.Plan(_assigned, node, own is null ? all : [.. all, own]);
     }
 

@@ -29,8 +29,11 @@ public static class MachineNetwork
     /// <returns>Null if all possible subnets overlap with other networks.</returns>
     public static ClusterNetwork? Choose(
         IEnumerable<ClusterNetwork> before, IReadOnlyCollection<ClusterNetwork> others,
-        IEnumerable<IPAddress>? needed = null)
+        IEnumerable<IPAddress>? needed = null, IPNetwork? wanted = null)
     {
+        if (wanted is { } chosen && others.All(o => !Overlap(o.Subnet, chosen))
+            && !(needed ?? []).Any(chosen.Contains))
+            return new ClusterNetwork(Id, Vni, chosen, Internal: false, IsLocal: true);
         if (before.FirstOrDefault(n => n.Id == Id) is { } known && others.All(o => !Overlap(o.Subnet, known.Subnet)))
             return known with { Vni = Vni };
         var own = NeededAddresses(needed ?? []);
