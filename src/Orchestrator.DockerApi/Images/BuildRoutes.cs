@@ -53,8 +53,11 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
         }
         catch (BuildException e) when (ExitCode().Match(e.Message) is { Success: true } match)
         {
-            var code = int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
-            await call.SendErrorAsync(ExitCode().Replace(e.Message, "returned a non-zero code: $1"), code);
+            var (place, command, rest) = (match.Groups[1].Value, match.Groups[2].Value, match.Groups[4].Value);
+            var code = int.Parse(match.Groups[3].Value, CultureInfo.InvariantCulture);
+            var shell = command.StartsWith('[') ? "" : "/bin/sh -c ";
+            await call.SendErrorAsync(
+                $"The command '{shell}{command}' returned a non-zero code: {code}{rest} ({place})", code);
         }
     }
 
@@ -72,7 +75,8 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
         {
             DockerfileName = query.All("dockerfile").FirstOrDefault("Dockerfile"), Tags = { query.All("t") },
             Target = query["target"], BuildArgs = { arguments.ToDictionary(a => a.Name, a => a.Value.Text) },
-            Labels = { query.Parse("labels").Map }, Platforms = { query.All("platform") }, Quiet = query.IsOn("q"),
+            Labels = { query.Parse("labels").Map }, Quiet = query.IsOn("q"),
+            Platforms = { query.All("platform").Select(RequestQuery.CheckPlatform) },
             NoCache = query.IsOn("nocache"), Pull = query.IsOn("pull"), CacheFrom = { query.Parse("cachefrom").Texts },
             Network = query["networkmode"], ExtraHosts = { query.All("extrahosts") },
             ShmBytes = query.Number("shmsize") ?? 0, MemoryBytes = query.Number("memory") ?? 0,
@@ -99,6 +103,7 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
         await call.AnswerAsync(new JsonObject { ["CachesDeleted"] = null, ["SpaceReclaimed"] = bytes });
     }
 
-    [GeneratedRegex("ended with exit code ([0-9]{1,3})")]
+    [GeneratedRegex("^(.*?:[0-9]+): (?:ONBUILD )?(?i:RUN) (.*): ended with exit code ([0-9]{1,3})(.*)",
+        RegexOptions.Singleline)]
     private static partial Regex ExitCode();
 }

@@ -29,10 +29,17 @@ internal sealed class TransferRoutes(MachineUseCases machine)
         var name = call.Query.ImageName("fromImage");
         var image = ImageReference.Parse(name);
         using var registry = Connect(image, RequestLogins.ForImage(call));
-        var images = IsRepository(name) ? (await registry.ListTagsAsync(image, call.Left)).Select(image.WithTag)
-            : [image];
-        foreach (var one in images)
-            await PullAsync(call, one);
+        try
+        {
+            var images = IsRepository(name) ? (await registry.ListTagsAsync(image, call.Left)).Select(image.WithTag)
+                : [image];
+            foreach (var one in images)
+                await PullAsync(call, one);
+        }
+        catch (RegistryException e) when (DockerException.OfPull(e) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
     private async Task PullAsync(DockerCall call, ImageReference image)
@@ -95,11 +102,20 @@ internal sealed class TransferRoutes(MachineUseCases machine)
     private async Task LoadAsync(DockerCall call)
     {
         await using var archive = ArchiveCompression.Decompress(call.OpenArchive());
-        var loaded = await _images.LoadAsync(archive, call.Left, call.Query.Platform);
-        var lines = loaded.SelectMany(image => ImageJson.TagsOf(image).Select(name => $"Loaded image: {name}\n")
-            .DefaultIfEmpty($"Loaded image ID: {image.Digest}\n"));
-        foreach (var line in lines.Distinct())
-            await call.SendAsync(Json.One("stream", line));
+        try
+        {
+            var loaded = await _images.LoadAsync(archive, call.Left, call.Query.Platform);
+            var lines = loaded.SelectMany(image => ImageJson.TagsOf(image).Select(name => $"Loaded image: {name}\n")
+                .DefaultIfEmpty($"Loaded image ID: {image.Digest}\n"));
+            foreach (var line in lines.Distinct())
+                await call.SendAsync(Json.One("stream", line));
+        }
+        // Docker reports a bad archive in the stream, and clients look for the error only there.
+        catch (Exception e) when (DockerException.Of(e) is { Status: HttpStatusCode.BadRequest } and var refusal
+            && e is not DockerException && !call.Query.IsOn("quiet"))
+        {
+            await call.SendErrorAsync(refusal.Message);
+        }
     }
 
     private Task SaveAsync(DockerCall call, string[] names) =>

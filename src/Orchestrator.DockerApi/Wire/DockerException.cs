@@ -7,6 +7,7 @@ using Orchestrator.Dockerfiles;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
+using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.DockerApi.Wire;
@@ -51,6 +52,20 @@ internal sealed class DockerException(HttpStatusCode status, string message) : E
         OperationCanceledException => new(HttpStatusCode.ServiceUnavailable, "the agent is stopping"),
         _ => null,
     };
+
+    /// <summary>Gives a missing image Docker's status and words, because clients repeat a pull after other errors.
+    /// Docker Hub answers a wrong name as it answers a private one.</summary>
+    public static DockerException? OfPull(RegistryException failure)
+    {
+        var (image, reason) = (failure.Image, failure.Message);
+        if (failure is { Failure: RegistryFailure.NotFound, IsMissing: true, Blob: null })
+            return NotFound($"manifest for {image.ShortName}:{image.Identifier} not found: manifest unknown: {reason}");
+        var isDenied = failure is { Failure: RegistryFailure.Unauthorized, Code: { } code }
+            && (code == "DENIED" || image.Registry == ImageReference.DefaultRegistry);
+        return !isDenied ? null : NotFound(
+            $"pull access denied for {image.ShortName}, repository does not exist or may require 'docker login': "
+            + reason);
+    }
 
     private static HttpStatusCode StatusOf(StatusCode code) => code switch
     {

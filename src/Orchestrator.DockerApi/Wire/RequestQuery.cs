@@ -17,8 +17,8 @@ internal sealed class RequestQuery(Microsoft.AspNetCore.Http.IQueryCollection qu
            select $"{filter.Name}={value}",
     ];
 
-    public string Platform => !this["platform"].StartsWith('{') ? this["platform"]
-        : $"{Parse("platform")["os"].Text}/{Parse("platform")["architecture"].Text}";
+    public string Platform => CheckPlatform(!this["platform"].StartsWith('{') ? this["platform"]
+        : $"{Parse("platform")["os"].Text}/{Parse("platform")["architecture"].Text}");
 
     public (int Columns, int Rows) Size =>
         ((int)(Number("w", 0, ushort.MaxValue) ?? 0), (int)(Number("h", 0, ushort.MaxValue) ?? 0));
@@ -48,4 +48,18 @@ internal sealed class RequestQuery(Microsoft.AspNetCore.Http.IQueryCollection qu
 
     public string WithTag(string name) => this["tag"] is not { Length: > 0 } tag ? name
         : $"{ImageReference.Parse(name).ShortName}{(tag.Contains(':', StringComparison.Ordinal) ? '@' : ':')}{tag}";
+
+    public static string CheckPlatform(string text)
+    {
+        try
+        {
+            if (text.Length > 0)
+                Oci.Platform.Parse(text);
+            return text;
+        }
+        catch (FormatException e)
+        {
+            throw DockerException.Invalid($"invalid platform: {e.Message}");
+        }
+    }
 }
