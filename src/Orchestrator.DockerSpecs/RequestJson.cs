@@ -41,6 +41,9 @@ public sealed class RequestJson
 
     public IReadOnlyList<(string Name, RequestJson Value)> Entries => _entries ??= [.. Fields];
 
+    /// <summary>The names of the fields. They do not count as read.</summary>
+    public IEnumerable<string> Names => ByName.Keys;
+
     /// <summary>Accepts a single string too, because old clients send commands in that form.</summary>
     public string[] Texts => _value.ValueKind == JsonValueKind.String ? [Text] : [.. Items.Select(item => item.Text)];
 

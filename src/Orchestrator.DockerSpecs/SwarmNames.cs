@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Model;
+using Orchestrator.Model.Templating;
 
 namespace Orchestrator.DockerSpecs;
 
@@ -12,8 +13,8 @@ public static class SwarmNames
     /// <summary>Has the image of a service as its compose file names it.</summary>
     public const string ImageLabel = "com.docker.stack.image";
 
-    /// <summary>Marks a service from `docker service create`, which gets a stack of its own.</summary>
-    public const string AloneLabel = "orc.docker.standalone";
+    /// <inheritdoc cref="TemplateValues.AloneLabel"/>
+    public const string AloneLabel = TemplateValues.AloneLabel;
 
     private const int IdLength = 25;
 

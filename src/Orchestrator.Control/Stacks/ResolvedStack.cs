@@ -16,6 +16,9 @@ internal sealed record ResolvedStack(
 
     public bool Reverts { get; init; }
 
+    /// <summary>The specs that a client of Docker has sent for services of the part.</summary>
+    public Dictionary<string, string> DockerSpecs { get; init; } = [];
+
     /// <summary>Returns the changes that an apply makes.</summary>
     public IReadOnlyList<PlannedAction> Plan() =>
     [

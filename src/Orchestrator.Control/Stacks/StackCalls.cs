@@ -97,6 +97,7 @@ internal sealed class StackCalls(
             Spec = stack.Spec, Secrets = { stack.Contents }, ChecksVolumeNames = true, AppliedBy = caller.Name,
             ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
             Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
+            DockerSpecs = { stack.DockerSpecs },
         };
         var made = images.RecordMade(stack.Spec.Services, stack.State);
         return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };

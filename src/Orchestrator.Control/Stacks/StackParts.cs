@@ -12,7 +12,7 @@ namespace Orchestrator.Control.Stacks;
 /// <summary>Changes a stack one object at a time, as Docker's clients do.</summary>
 internal sealed class StackParts(ReplicatedStore store, Proposals proposals, StackResolver resolver, StackCalls stacks)
 {
-    private const int Locks = 64;
+    private const int Locks = 64, DockerSpecLengthMost = 64 << 10;
 
     // Each change rewrites the whole stack, so two at once would refuse or undo each other.
     private readonly SemaphoreSlim[] _locks = [.. Enumerable.Range(0, Locks).Select(_ => new SemaphoreSlim(1))];
@@ -68,7 +68,9 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         var whole = StackMerge.Add(state, spec);
         resolver.Confine(caller, state).Check(whole);
         StackResolver.Validate(whole, state);
-        return resolved.Part with { Spec = whole, State = state };
+        var sent = request.DockerSpecs.IntersectBy(spec.Services.Select(service => service.Name), each => each.Key)
+            .Where(each => each.Value.Length <= DockerSpecLengthMost && state.FormatLevel >= FormatLevel.Fourth);
+        return resolved.Part with { Spec = whole, State = state, DockerSpecs = sent.ToDictionary() };
     }
 
     private static ulong RevisionOf(ClusterState state, string stack) =>

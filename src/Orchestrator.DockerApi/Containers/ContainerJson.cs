@@ -51,6 +51,9 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
         shown["HostConfig"]!.With(ShowHost(container.Spec)).With(SentHostConfig.Show(container.Spec, rights))
             .With(Json.One("Links", ShowLinks(container)));
         shown["Config"]!.With(ShowConfig(container)).With(rights.IsRoot ? [] : HideValues(shown["Config"]!));
+        // Docker leaves out the numbers that are not set.
+        if (shown["Config"]!["Healthcheck"] is JsonObject check)
+            check.Where(field => $"{field.Value}" == "0").ToList().ForEach(field => check.Remove(field.Key));
         var network = shown["NetworkSettings"]!.With(ShowEndpoint(container, container.Spec.Network));
         network["Networks"] = ShowNetworks(container);
         foreach (var port in PortsOf(container))
@@ -95,6 +98,14 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
         var settings = ContainerSettings.Of(container.Spec, image);
         if (container.Spec.UnsetVariables.Count > 0)
             settings = settings with { Env = [.. settings.Env ?? [], .. container.Spec.UnsetVariables] };
+        // As in Docker, the variables of the image follow those of the client.
+        var places = container.Spec.VariableOrder.Index().ToDictionary(name => name.Item, name => name.Index);
+        if (settings.Env is { } variables)
+            settings = settings with
+            {
+                Env = [.. variables.OrderBy(variable =>
+                    places.GetValueOrDefault(variable.Split('=')[0], places.Count))],
+            };
         return config.With(JsonSerializer.SerializeToNode(settings, OciJson.Default.ExecutionParameters)!.AsObject());
     }
 
@@ -173,7 +184,8 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
             ["Gateway"] = address is null ? "" : network!.Gateway,
             ["IPPrefixLen"] = address is null ? 0 : IPNetwork.Parse(network!.Settings.Subnet).PrefixLength,
             ["MacAddress"] = address is null ? "" : $"{Addressing.ContainerMac(IPAddress.Parse(address))}",
-            ["Aliases"] = Json.List(aliases),
+            ["Aliases"] = aliases.Count > 0 ? Json.List(aliases) : null,
+            ["DriverOpts"] = endpoint is { DriverOptions.Count: > 0 } ? DockerJson.Map(endpoint.DriverOptions) : null,
             ["EndpointID"] = address is null ? "" : EndpointIdOf(container, key),
             ["Links"] = key == "bridge" ? null : Json.List(endpoint?.Links.Select(link => $"{link.Value}:{link.Key}")),
             ["DNSNames"] = Json.List(aliases.Prepend(container.Name).Append(Text.ShortId(container.Id)).Distinct()),

@@ -1,4 +1,5 @@
 using Orchestrator.Display;
+using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
@@ -23,6 +24,7 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
             ExposedPorts =
                 { body["ExposedPorts"].Entries.Select(p => ContainerWords.Target(PortRequest.Parse(p.Name))) },
             TerminalSize = ReadSize(_host["ConsoleSize"]), DockerHostConfig = SentHostConfig.Keep(_host),
+            VariableOrder = { body["Env"].Texts.Select(text => text.Split('=')[0]).Distinct() },
             UnsetVariables = { body["Env"].Texts.Where(text =>
                 !text.Contains('=')).Except(body["Env"].Variables.Keys) },
         };
@@ -45,6 +47,7 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
         {
             Aliases = { endpoint["Aliases"].Texts }, Address = endpoint["IPAMConfig"]["IPv4Address"].Text,
             Links = { LinkRequest.Read(endpoint["Links"]) },
+            DriverOptions = { RequestJson.Of(endpoint.Copy("DriverOpts") ?? new JsonObject()).Map },
         };
     }
 

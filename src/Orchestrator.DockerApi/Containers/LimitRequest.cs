@@ -1,4 +1,3 @@
-using Orchestrator.DockerApi.Wire;
 using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Containers;

@@ -10,13 +10,13 @@ internal static class SentHostConfig
 {
     // The spec merges these with other fields, so their empty values count, too.
     private static readonly string[] s_merged =
-        ["Binds", "Mounts", "Tmpfs", "PortBindings", "PublishAllPorts", "CpuPeriod", "CpuQuota"];
+        ["Binds", "Mounts", "Tmpfs", "PortBindings", "PublishAllPorts", "CpuPeriod", "CpuQuota", "Isolation"];
 
     // Limits, the restart policy and networks can change later, so the inspection takes them from the spec.
     private static readonly string[] s_fixed =
     [
         "Annotations", "CapAdd", "CapDrop", "CgroupParent", "CgroupnsMode", "DeviceCgroupRules", "Devices", "Dns",
-        "DnsOptions", "DnsSearch", "ExtraHosts", "GroupAdd", "IpcMode", "Isolation", "LogConfig", "PidMode", "Runtime",
+        "DnsOptions", "DnsSearch", "ExtraHosts", "GroupAdd", "IpcMode", "LogConfig", "PidMode", "Runtime",
         "SecurityOpt", "StorageOpt", "Sysctls", "UTSMode", "Ulimits", "UsernsMode", "VolumeDriver", "VolumesFrom",
     ];
 

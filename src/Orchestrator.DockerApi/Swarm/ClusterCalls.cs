@@ -1,7 +1,6 @@
 using System.Net;
 using Grpc.Core;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using static Orchestrator.DockerSpecs.ComposeValues;

@@ -12,6 +12,10 @@ internal sealed class KnownStacks(IEnumerable<Stack> stacks)
     /// <summary>Returns an empty spec for a stack that does not exist.</summary>
     public StackSpec SpecOf(string name) => _byName.GetValueOrDefault(name)?.Spec ?? new() { Name = name };
 
+    /// <summary>Returns the JSON that a client has sent last for a service, or null.</summary>
+    public string? FindSent(Service service) =>
+        _byName.GetValueOrDefault(service.Stack)?.DockerSpecs.GetValueOrDefault(service.Name);
+
     /// <summary>Only such a stack can have settings that Swarm lacks.</summary>
     public bool IsFromOrcApply(string name) => _byName.GetValueOrDefault(name) is { MadeOfParts: false };
 }

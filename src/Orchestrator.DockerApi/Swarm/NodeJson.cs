@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Display;
-using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Swarm;

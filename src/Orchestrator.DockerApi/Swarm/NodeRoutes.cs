@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 

@@ -1,5 +1,4 @@
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 

@@ -4,7 +4,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Display;
-using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Swarm;
@@ -25,14 +23,15 @@ internal static class ServiceJson
             _ => rollout.RolledBack > 0 ? "started" : "updating",
         };
 
-    public static JsonObject Show(ServiceStatus status, KnownStacks stacks)
+    public static JsonObject Show(ServiceStatus status, KnownStacks stacks, IReadOnlyList<Network> networks)
     {
         var (service, stack) = (status.Service, stacks.SpecOf(status.Service.Stack));
         var head = SwarmObjects.Head(
             ClusterCalls.IdOf(service), VersionOf(service), service.CreatedMs, service.Rollout?.StartedMs ?? 0);
         return head.With(new()
         {
-            ["Spec"] = ShowSpec(stack, service.Spec), ["UpdateStatus"] = ShowUpdate(service),
+            ["Spec"] = SentService.Find(service, stacks, networks) ?? ShowSpec(stack, service.Spec),
+            ["UpdateStatus"] = ShowUpdate(service),
             ["PreviousSpec"] = service.History.MaxBy(old => old.ReplacedMs) is { } last
                 ? ShowSpec(stack, last.Spec) : null,
             ["Endpoint"] = new JsonObject

@@ -6,7 +6,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
-using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Templating;
 using Orchestrator.Oci;
 using static Orchestrator.DockerSpecs.ComposeValues;
 
@@ -32,7 +32,9 @@ internal sealed class ServiceRequest
             throw container["Image"].Refuse("an image");
         // A client that sends an inspected service back repeats its runtime. `docker stack deploy` names none.
         IsFromFile = !IsAlone && !body["TaskTemplate"]["Runtime"].Exists && IsSameImage(written, image);
-        labels = IsAlone ? new(labels) { [SwarmNames.AloneLabel] = "true" }
+        var mark = stacks.SpecOf(Stack).Services.FirstOrDefault(known => known.Name == Name)?.Labels
+            .GetValueOrDefault(SwarmNames.AloneLabel) ?? TemplateValues.OwnName;
+        labels = IsAlone ? new(labels) { [SwarmNames.AloneLabel] = mark }
             : labels.Where(label => label.Key is not (SwarmNames.StackLabel or SwarmNames.ImageLabel)).ToDictionary();
         var service = WriteContainer(container, IsFromFile ? written : image).With(WriteService(body, labels));
         _file = _declarations.Write(Json.One(Name, service));
@@ -69,7 +71,7 @@ internal sealed class ServiceRequest
     }
 
     // The CLI adds the digest to the image. The servers look it up themselves, as for `orc apply`.
-    private static bool IsSameImage(string written, string sent) =>
+    public static bool IsSameImage(string written, string sent) =>
         written == sent || ImageReference.Complete(written) == ImageReference.Complete(sent.Split('@')[0]);
 
     private static string Explain(Diagnostic finding) =>

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Images;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Model.Stacks;
@@ -20,7 +19,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         swarm.Route("DELETE /services/*", RemoveAsync),
     ];
 
-    private static async Task ListAsync(DockerCall call, ClusterCalls cluster)
+    private async Task ListAsync(DockerCall call, ClusterCalls cluster)
     {
         var filters = new LocalFilters(call.Query.Filters, "id", "name", "label", "mode", "runtime");
         var found =
@@ -31,12 +30,12 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
                 ClusterCalls.IdOf(service), ClusterCalls.NameOf(service),
                 ServiceJson.LabelsOf(service.Stack, service.Spec))
             select status;
-        var stacks = await cluster.ListStacksAsync();
-        await call.AnswerAsync(Json.List(found, status => ServiceJson.Show(status, stacks)));
+        var (stacks, known) = (await cluster.ListStacksAsync(), await ListNetworksAsync(cluster));
+        await call.AnswerAsync(Json.List(found, status => ServiceJson.Show(status, stacks, known)));
     }
 
-    private static async Task InspectAsync(DockerCall call, ClusterCalls cluster) => await call.AnswerAsync(
-        ServiceJson.Show(await cluster.FindServiceAsync(call.Name), await cluster.ListStacksAsync()));
+    private async Task InspectAsync(DockerCall call, ClusterCalls cluster) => await call.AnswerAsync(ServiceJson.Show(
+        await cluster.FindServiceAsync(call.Name), await cluster.ListStacksAsync(), await ListNetworksAsync(cluster)));
 
     private async Task CreateAsync(DockerCall call, ClusterCalls cluster)
     {
@@ -79,10 +78,12 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         {
             Replicas = replicas.Exists ? replicas.SmallNumber : service.Spec.Replicas,
         };
-        var shown = new ServiceRequest(
-            RequestJson.Of(ServiceJson.ShowSpec(stacks.SpecOf(service.Stack), scaled)), known, stacks);
+        var inspected = SentService.Find(new Service(service) { Spec = scaled }, stacks, known);
+        var shownBody = RequestJson.Of(inspected ?? ServiceJson.ShowSpec(stacks.SpecOf(service.Stack), scaled));
+        var shown = new ServiceRequest(shownBody, known, stacks);
         // Scaling must not apply the spec, because it needs only the rights of an operator.
-        var isSame = !request.IsFromFile && request.IsSame(shown) && !body.FindUnread().Any();
+        var isSame = !request.IsFromFile && request.IsSame(shown)
+            && !body.FindUnread().Except(shownBody.FindUnread()).Any();
         if (isSame && scaled.Replicas != service.Spec.Replicas)
             await cluster.Api.ScaleServiceAsync(
                 new() { Service = service.Id, Replicas = scaled.Replicas }, cluster.Options);
@@ -128,6 +129,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         {
             Spec = spec, ExpectedServices = { [request.Name] = expected },
             KeepsVersions = !request.IsFromFile && !IsForced(body),
+            DockerSpecs = { [request.Name] = SentService.Keep(body) },
         });
         return Json.List(warnings.Concat(done.Warnings));
     }

@@ -1,5 +1,4 @@
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 

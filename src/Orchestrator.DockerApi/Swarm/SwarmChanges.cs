@@ -1,4 +1,3 @@
-using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 

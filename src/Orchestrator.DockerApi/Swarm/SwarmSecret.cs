@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Swarm;

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Grpc.Core;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 

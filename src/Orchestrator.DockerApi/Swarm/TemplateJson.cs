@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Containers;
-using Orchestrator.DockerApi.Wire;
-using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Specs;

@@ -32,6 +32,7 @@ internal static class StackChanges
             Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone(),
             MadeOfParts = put.Parts.Count > 0 ? known?.MadeOfParts != false : put.Reverts && known?.MadeOfParts == true,
             Series = StackHistories.ContinueSeries(known, put, draft.NowMs),
+            DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
         });
         if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put.AppliedBy);
@@ -56,6 +57,11 @@ internal static class StackChanges
         draft.Put(name, history: null);
         return null;
     }
+
+    // An apply of the whole stack may have changed a password, whose old value must not stay in such a spec.
+    private static Dictionary<string, string> KeepDockerSpecs(Stack? known, PutStack put) => put.DockerSpecs
+        .UnionBy(put.Parts.Count > 0 ? known?.DockerSpecs ?? [] : [], sent => sent.Key)
+        .IntersectBy(put.Spec.Services.Select(service => service.Name), sent => sent.Key).ToDictionary();
 
     private static List<Service> ServicesOf(Draft draft, string stack) => draft.Services.Where(s => s.Stack == stack).ToList();
 

@@ -13,18 +13,26 @@ namespace Orchestrator.Model.Templating;
 public sealed class TemplateValues(
     string stack, string service, ServiceSpec spec, int slot, string? replicaId = null, Node? node = null)
 {
+    /// <summary>Marks a service from `docker service create`, which gets a stack of its own.</summary>
+    public const string AloneLabel = "orc.docker.standalone";
+
+    /// <summary>With this value of the label, placeholders name the service without its stack. Services of earlier
+    /// releases have another value and keep their names, because the names of their volumes may depend on them.
+    /// </summary>
+    public const string OwnName = "own-name";
+
     /// <summary>Returns the value of a placeholder, or null if it is not known yet. For example, the hostname of the
     /// node is known only when the replica has a node.</summary>
     public string? Of(Placeholder placeholder) => placeholder.Word switch
     {
         ".Service.ID" => $"{stack}/{service}",
-        ".Service.Name" => $"{stack}_{service}",
+        ".Service.Name" => FullName,
         ".Node.ID" => node?.Id,
         ".Node.Hostname" => node?.Hostname,
         ".Node.Platform.OS" => node?.Description?.Os,
         ".Node.Platform.Architecture" => ArchitectureOf(node),
         ".Task.ID" => replicaId,
-        ".Task.Name" => Slot is { } own && replicaId is not null ? $"{stack}_{service}.{own}.{replicaId}" : null,
+        ".Task.Name" => Slot is { } own && replicaId is not null ? $"{FullName}.{own}.{replicaId}" : null,
         ".Task.Slot" => Slot,
         _ => spec.Labels.TryGetValue(placeholder.Argument, out var label) ? label : "",
     };
@@ -37,6 +45,9 @@ public sealed class TemplateValues(
             return text;
         return template.Placeholders.All(p => Of(p) is not null) ? template.Render(p => Of(p)!) : null;
     }
+
+    private string FullName => spec.Labels.GetValueOrDefault(AloneLabel) == OwnName
+        && service.ToLowerInvariant().Replace('.', '-') == stack ? service : $"{stack}_{service}";
 
     // In Docker Swarm, the slot of a global service's replica is the node's id.
     private string? Slot => spec.Mode == ServiceMode.Global ? node?.Id : slot.ToString(CultureInfo.InvariantCulture);

@@ -27,6 +27,7 @@ public static class SpecValues
 
     private static MapField<string, string>[] MapsOf(IMessage message) => message switch
     {
+        Stack stack => [stack.DockerSpecs],
         ServiceSpec service => [service.Labels],
         ContainerSpec container => [container.Environment, container.Labels, container.Annotations],
         Hook hook => [hook.Environment],

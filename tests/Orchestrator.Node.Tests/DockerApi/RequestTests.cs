@@ -7,6 +7,9 @@ using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
+using Orchestrator.Model.Templating;
+using Orchestrator.Oci;
+using Orchestrator.Oci.Registry;
 using Xunit;
 
 namespace Orchestrator.Tests.DockerApi;
@@ -85,6 +88,57 @@ public sealed class RequestTests
         Assert.Equal(expected, ReadService(Parse(Service)));
         Assert.Equal(expected, ReadService(shown));
         Assert.Empty(shown.FindUnread());
+    }
+
+    [Theory]
+    [InlineData("\"Replicas\": 2", "\"Replicas\": 5", true)]
+    [InlineData("web:1", "web:2", false)]
+    [InlineData("\"Type\": \"volume\", \"Source\": \"shop_data\"", "\"Type\": \"bind\", \"Source\": \"/\"", false)]
+    [InlineData("{\"Name\": \"shop_web\",", "{\"Name\": \"shop_web\", \"tasktemplate\": {},", false)]
+    [InlineData("\"Hosts\"", "\"Mount\u017f\": [{\"Target\": \"/a\"}], \"Hosts\"", false)]
+    [InlineData("{", "[", false)]
+    public void A_sent_spec_is_shown_only_if_it_means_the_service(string part, string other, bool isShown)
+    {
+        var spec = ReadService(Parse(Service));
+        var stack = new Stack { Name = "shop", Spec = spec, DockerSpecs = { ["web"] = Service.Replace(part, other) } };
+        var service = new Model.Service { Stack = "shop", Name = "web", Spec = spec.Services[0] };
+
+        var shown = SentService.Find(
+            service, new KnownStacks([stack]), [new Network { Id = "shop_back", Stack = "shop", Name = "back" }]);
+
+        Assert.Equal(isShown ? 2 : null, (int?)shown?["Mode"]!["Replicated"]!["Replicas"]);
+    }
+
+    [Theory]
+    [InlineData(null, "Tool.x")]
+    [InlineData("true", "tool-x_Tool.x")]
+    public void A_service_outside_of_stacks_has_its_own_name_unless_an_earlier_release_made_it(string? mark,
+        string name)
+    {
+        var earlier = new ServiceSpec { Name = "Tool.x", Labels = { [SwarmNames.AloneLabel] = mark ?? "" } };
+        Stack[] stacks = mark is null ? [] : [new Stack { Name = "tool-x",
+            Spec = new StackSpec { Services = { earlier } } }];
+        var body = Parse("""{"Name": "Tool.x", "TaskTemplate": {"ContainerSpec": {"Image": "web"}}}""");
+
+        var spec = new ServiceRequest(body, [], new KnownStacks(stacks)).Load("").Spec;
+
+        Assert.Equal(name, new TemplateValues(spec.Name, "Tool.x", spec.Services[0], 1).Fill("{{.Service.Name}}"));
+    }
+
+    [Theory]
+    [InlineData("ngnix", RegistryFailure.Unauthorized, "UNAUTHORIZED", "pull access denied for ngnix, ")]
+    [InlineData("nginx:0", RegistryFailure.NotFound, "MANIFEST_UNKNOWN", "manifest for nginx:0 not found")]
+    [InlineData("nginx", RegistryFailure.Unauthorized, null, null)]
+    [InlineData("registry.test/app", RegistryFailure.Unauthorized, "UNAUTHORIZED", null)]
+    public void A_missing_image_has_Dockers_status_and_words(string image, RegistryFailure kind, string? code,
+        string? words)
+    {
+        var failure = new RegistryException(kind, ImageReference.Parse(image), null, "cause") { Code = code };
+
+        var refusal = DockerException.OfPull(failure);
+
+        Assert.Equal(words is null ? null : 404, (int?)refusal?.Status);
+        Assert.StartsWith(words ?? "", refusal?.Message ?? "", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,87 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Orchestrator.DockerApi.Wire;
+using Orchestrator.Model;
+
+namespace Orchestrator.DockerApi.Swarm;
+
+/// <summary>Shows the spec of a service as its client has sent it, because tools compare the two.</summary>
+internal static class SentService
+{
+    /// <summary>Returns the JSON to keep. Swarm also keeps the count of forced updates, but here any count forces one.
+    /// </summary>
+    public static string Keep(RequestJson body)
+    {
+        var sent = Json.Map(body.Names, name => name, body.Copy);
+        (sent["TaskTemplate"] as JsonObject)?.Remove("ForceUpdate");
+        return sent.ToJsonString();
+    }
+
+    /// <summary>Returns null unless the sent spec means the same as the service. A rollback may have changed that. A
+    /// deployer could also forge one, which an owner's next update would then apply.</summary>
+    public static JsonObject? Find(Service service, KnownStacks stacks, IReadOnlyList<Network> networks)
+    {
+        if (stacks.FindSent(service) is not { } text)
+            return null;
+        try
+        {
+            var sent = Complete(JsonNode.Parse(text), service.Spec);
+            if (IsAmbiguous(sent))
+                return null;
+            var present = ServiceJson.ShowSpec(stacks.SpecOf(service.Stack), service.Spec);
+            var meant = new ServiceRequest(RequestJson.Of(sent), networks, stacks).Load("").Spec;
+            var isSame = meant.Name == service.Stack && IsSame(
+                ServiceJson.ShowSpec(WithSecrets(meant, stacks.SpecOf(service.Stack)), meant.Services[0]), present);
+            return isSame ? sent : null;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException
+            || DockerException.Of(e) is not null)
+        {
+            return null;
+        }
+    }
+
+    // Go merges fields whose names differ only in case, also beyond ASCII. So a client would read more than we do.
+    private static bool IsAmbiguous(JsonNode? node) => node switch
+    {
+        JsonArray items => items.Any(IsAmbiguous),
+        JsonObject fields => fields.Any(field => !Ascii.IsValid(field.Key) || IsAmbiguous(field.Value))
+            || fields.DistinctBy(field => field.Key, StringComparer.OrdinalIgnoreCase).Count() < fields.Count,
+        _ => false,
+    };
+
+    // Scaling changes the service without a new spec. Clients read these fields without a check for null.
+    private static JsonObject Complete(JsonNode? parsed, ServiceSpec spec)
+    {
+        var sent = parsed?.AsObject() ?? [];
+        sent["Labels"] ??= new JsonObject();
+        var task = sent["TaskTemplate"] ??= new JsonObject();
+        task["ForceUpdate"] = 0;
+        task["Runtime"] ??= "container";
+        // The CLI adds the digest to the image of a compose file, but the servers have looked it up themselves.
+        if (task["ContainerSpec"] is { } container && ServiceRequest.IsSameImage(spec.Container.Image,
+            $"{container["Image"]}"))
+            container["Image"] = spec.Container.Image;
+        if (sent["Labels"]![SwarmNames.ImageLabel] is not null)
+            sent["Labels"]![SwarmNames.ImageLabel] = spec.Container.Image;
+        if (spec is { Mode: not ServiceMode.Global, Job: null })
+            sent["Mode"] = Json.One("Replicated", Json.One("Replicas", spec.Replicas));
+        return sent;
+    }
+
+    private static StackSpec WithSecrets(StackSpec meant, StackSpec present) =>
+        new StackSpec { Name = meant.Name, Secrets = { meant.Secrets, present.Secrets } };
+
+    // A stored spec may have its variables in another order.
+    private static bool IsSame(JsonObject meant, JsonObject present)
+    {
+        foreach (var spec in new[] { meant, present })
+        {
+            var container = spec["TaskTemplate"]!["ContainerSpec"]!;
+            container["Env"] = Json.List(
+                container["Env"]!.AsArray().Select(each => $"{each}").Order(StringComparer.Ordinal));
+        }
+        return JsonNode.DeepEquals(meant, present);
+    }
+}
