@@ -5,12 +5,15 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Relaying;
 
-/// <summary>Passes the calls about images that belong to a build on to the node that the client names.</summary>
+/// <summary>Passes the calls about images for a build or a migration on to the node that the client names.
+/// </summary>
 internal sealed class RelayedImages(NodeRelay relay)
 {
     public void Bind(MethodBinder api)
     {
         api.Unary<ImageName, LocalImage>("LocalImages/Inspect", InspectAsync);
+        api.Upload<CopyChunk, ListImagesResponse>("LocalImages/Load", LoadAsync);
+        api.Unary<TagImageRequest, LocalImage>("LocalImages/Tag", TagAsync);
         api.Stream<PushImageRequest, PushImageResponse>("LocalImages/Push", PushAsync);
         api.Stream<SaveImagesRequest, CopyChunk>("LocalImages/Save", SaveAsync);
         api.Stream<ImageName, CopyChunk>("LocalImages/ExportImage", ExportImageAsync);
@@ -21,6 +24,13 @@ internal sealed class RelayedImages(NodeRelay relay)
         request.Name = relay.Confine(context).CheckImage(request.Name);
         return await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
     }
+
+    private async Task<ListImagesResponse> LoadAsync(IAsyncStreamReader<CopyChunk> requests,
+        ServerCallContext context) =>
+        await relay.AskAsync<ListImagesResponse>(await relay.FindNamedAsync(context), requests.ReadAllAsync(), context);
+
+    private async Task<LocalImage> TagAsync(TagImageRequest request, ServerCallContext context) =>
+        await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
 
     private Task PushAsync(
         PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context)

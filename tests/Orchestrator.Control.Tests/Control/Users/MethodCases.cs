@@ -50,7 +50,7 @@ internal static class MethodCases
           Api/RemoveVolumeSnapshot 'name':'shop_data'; Api/RewindVolume 'name':'shop_data'
           Api/KeepVolume 'name':'shop_data','node':'none'
         owner cluster
-          Api/RemoveReplacedFiles; Api/RecoverVolume 'name':'shop_data'
+          Api/RemoveReplacedFiles; Api/RecoverVolume 'name':'shop_data'; LocalImages/Load; LocalImages/Tag
           Api/UpdatePolicy 'stack':'shop'; Api/ScheduleVolumeBackups; Api/CreateNetwork; Api/RemoveNetwork
           Api/ListRegistryUsers; Api/RemoveFromRegistry; Api/AddRegistryUser; Api/DeleteRegistryUser; Api/RemoveNode
           Api/UpdateCluster; Api/SetWeb 'port':-1; Api/LockCluster 'verb':1; Api/UnlockCluster; Api/RotateDataKey
