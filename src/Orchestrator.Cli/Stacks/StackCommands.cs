@@ -62,8 +62,10 @@ internal static class StackCommands
     private static Command Remove(Shell shell)
     {
         var names = new Argument<string[]>("STACK") { Description = "stacks to remove", Arity = ArgumentArity.OneOrMore };
+        var wait = new Option<bool>("--wait") { Description = "wait until all their replicas have ended" };
         return shell.On(
-            new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes") { names },
+            new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes")
+            { names, wait },
             async (session, parse, cancellation) =>
         {
             foreach (var name in parse.GetRequiredValue(names))
@@ -71,6 +73,8 @@ internal static class StackCommands
                 await session.Api.RemoveStackAsync(new RemoveStackRequest { Name = name, RequestId = Session.NewRequestId() }, cancellationToken: cancellation);
                 session.Out.WriteLine($"stack {name} is being removed");
             }
+            foreach (var name in parse.GetValue(wait) ? parse.GetRequiredValue(names) : [])
+                await RemovalWait.RunAsync(session, name, cancellation);
             return ExitCode.Done;
         });
     }
