@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Orchestrator.Cli.Contexts;
 
-/// <summary>A TCP connection that <c>ssh -W</c> carries. Disposing it ends ssh.</summary>
+/// <summary>A connection that ssh carries, to a TCP port or to a command. Disposing it ends ssh.</summary>
 internal sealed class SshStream : Stream
 {
     private const int ErrorsMost = 4096;
@@ -13,8 +13,13 @@ internal sealed class SshStream : Stream
     private int _isDisposed;
 
     public SshStream(SshAddress address)
+        : this(["-W", address.Target, "--", address.Destination])
     {
-        _ssh = SshProgram.StartTunnel("-W", address.Target, "--", address.Destination);
+    }
+
+    private SshStream(string[] arguments)
+    {
+        _ssh = SshProgram.StartTunnel(arguments);
         (_input, _output) = (_ssh.StandardInput.BaseStream, _ssh.StandardOutput.BaseStream);
         _errors = ReadErrorsAsync(_ssh.StandardError);
     }
@@ -32,6 +37,9 @@ internal sealed class SshStream : Stream
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
+
+    /// <summary>Connects to the input and the output of a command on another machine.</summary>
+    public static SshStream Run(string destination, string command) => new SshStream(["--", destination, command]);
 
     /// <summary>Returns what ssh has said when it ended, or an empty text if it still runs.</summary>
     public async Task<string> FindReasonAsync() =>

@@ -1,0 +1,47 @@
+using Orchestrator.DockerSpecs;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Cli.Migrating.Docker;
+
+/// <summary>A mount of files that only one machine has.</summary>
+/// <param name="Source">The name of a volume, or an absolute path.</param>
+/// <param name="Target">The path in the container.</param>
+internal sealed record DataMount(DockerMachine Machine, string Source, string Target, bool IsWritable)
+{
+    private const int RandomNameLength = 64;
+
+    public bool IsPath => DataPaths.IsPath(Source);
+
+    public bool IsUnnamed => Source.Length == RandomNameLength && Source.All(char.IsAsciiHexDigitLower);
+
+    public static IEnumerable<DataMount> Of(DockerContainer container) => container.Json["Mounts"].Items
+        .Select(mount => Find(
+            container.Machine, mount["Type"].Text,
+            mount["Type"].Text == "volume" ? mount["Name"].Text : mount["Source"].Text, mount["Destination"].Text,
+            mount["RW"].IsTrue))
+        .OfType<DataMount>();
+
+    /// <summary>Returns the mounts that a service of Swarm would have on a machine.</summary>
+    public static IEnumerable<DataMount> Of(RequestJson service, DockerMachine machine) =>
+        service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].Items
+            .Select(mount => Find(
+                machine, mount["Type"].Text, mount["Source"].Text, mount["Target"].Text, !mount["ReadOnly"].IsTrue))
+            .OfType<DataMount>();
+
+    public bool Overlaps(string machine, string source) => machine == Machine.Name
+        && (source == Source || (IsPath && DataPaths.IsPath(source) && DataPaths.Overlap(source, Source)));
+
+    // Volumes with options are mounts of other storage, which the cluster makes in the same way.
+    private static DataMount? Find(DockerMachine machine, string type, string source, string target, bool isWritable)
+    {
+        if (type == "bind")
+            return DataPaths.Normalize(source) is var path && DataPaths.MayHoldData(path)
+                ? new DataMount(machine, path, target, isWritable) : null;
+        if (type != "volume" || machine.FindVolume(source) is not { } volume || volume["Driver"].Text != "local")
+            return null;
+        var options = volume["Options"].Map;
+        if (options.GetValueOrDefault("o", "").Split(',').Intersect(["bind", "rbind"]).Any())
+            return Find(machine, "bind", options.GetValueOrDefault("device", "/"), target, isWritable);
+        return options.ContainsKey("device") ? null : new DataMount(machine, source, target, isWritable);
+    }
+}

@@ -1,0 +1,24 @@
+using Orchestrator.DockerSpecs;
+
+namespace Orchestrator.Cli.Migrating.Docker;
+
+/// <param name="Json">The container's inspection.</param>
+internal sealed record DockerContainer(DockerMachine Machine, RequestJson Json)
+{
+    public string Id => Json["Id"].Text;
+
+    public string Name => Json["Name"].Text.TrimStart('/');
+
+    /// <summary>Also true while the container is paused, or waits for its restart.</summary>
+    public bool IsRunning => Json["State"]["Running"].IsTrue;
+
+    public RequestJson Config => Json["Config"];
+
+    public RequestJson Host => Json["HostConfig"];
+
+    /// <summary>The inspection of the container's image. It is empty if the image is gone.</summary>
+    public RequestJson Image =>
+        Machine.Images.FirstOrDefault(image => image["Id"].Text == Json["Image"].Text) ?? RequestJson.Parse([]);
+
+    public string Label(string name) => Config["Labels"].Map.GetValueOrDefault(name, "");
+}

@@ -1,0 +1,27 @@
+using Orchestrator.DockerSpecs;
+
+namespace Orchestrator.Cli.Migrating.Docker;
+
+/// <summary>What the Docker Engine of one machine has at one moment.</summary>
+/// <param name="Name">The machine's host name, which is made unique within its Swarm.</param>
+/// <param name="Info">The answer to GET /info.</param>
+internal sealed record DockerMachine(string Name, RequestJson Info)
+{
+    /// <summary>The inspections of all containers.</summary>
+    public IReadOnlyList<RequestJson> Containers { get; init; } = [];
+
+    public IReadOnlyList<RequestJson> Volumes { get; init; } = [];
+
+    public IReadOnlyList<RequestJson> Networks { get; init; } = [];
+
+    /// <summary>The inspections of the images that containers and services use.</summary>
+    public IReadOnlyList<RequestJson> Images { get; init; } = [];
+
+    public string SwarmId => Info["Swarm"]["NodeID"].Text;
+
+    /// <summary>True if built images have a digest, too, so that a digest does not prove a registry.</summary>
+    public bool HasContainerdStore => Info["DriverStatus"].Items
+        .Any(pair => pair.Texts is ["driver-type", "io.containerd.snapshotter.v1"]);
+
+    public RequestJson? FindVolume(string name) => Volumes.FirstOrDefault(volume => volume["Name"].Text == name);
+}

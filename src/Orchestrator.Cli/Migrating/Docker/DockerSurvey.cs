@@ -1,0 +1,17 @@
+using Orchestrator.DockerSpecs;
+
+namespace Orchestrator.Cli.Migrating.Docker;
+
+/// <summary>What a Docker host or a whole Swarm has at one moment.</summary>
+/// <param name="Machines">The machine that the user has named comes first.</param>
+internal sealed record DockerSurvey(IReadOnlyList<DockerMachine> Machines)
+{
+    public IReadOnlyList<RequestJson> Services { get; init; } = [];
+
+    public IReadOnlyList<RequestJson> Configs { get; init; } = [];
+
+    public IReadOnlyList<RequestJson> Secrets { get; init; } = [];
+
+    public IEnumerable<DockerContainer> Containers =>
+        Machines.SelectMany(machine => machine.Containers.Select(json => new DockerContainer(machine, json)));
+}

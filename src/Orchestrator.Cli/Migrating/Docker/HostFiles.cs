@@ -1,0 +1,126 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Orchestrator.DockerSpecs;
+using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Oci.Archives;
+
+namespace Orchestrator.Cli.Migrating.Docker;
+
+/// <summary>Reads the volumes and paths of a Docker host. It mounts each of them in a container that never starts, so
+/// the machine needs no other program and the user no other right.</summary>
+internal sealed class HostFiles(DockerHost host) : IDisposable
+{
+    /// <summary>Marks the containers that this class makes.</summary>
+    public const string Label = "orc.migrate";
+
+    private const string Image = "orc-migrate-reader", Mounted = "/data";
+    private const int EmptyTarBytes = 1024;
+
+    // Go's file modes have a bit for each kind of file.
+    private const long DirectoryBit = 1L << 31, SpecialBits = (1 << 27) | (1 << 26) | (1 << 25) | (1 << 24);
+    private readonly Dictionary<string, HostPath> _paths = [];
+    private bool _hasImage;
+
+    public HostPath Examine(string path)
+    {
+        if (!_paths.TryGetValue(path, out var found))
+            _paths[path] = found = Read(path);
+        return found;
+    }
+
+    /// <summary>Returns the present kind of a path, and the content of a file that is not too large.</summary>
+    public HostPath Read(string path)
+    {
+        if (Create("bind", path, NameOf(path)) is not { } reader)
+            return new HostPath(HostPathKind.Missing);
+        try
+        {
+            using var head = host.Open(HttpMethod.Head, $"/containers/{reader}/archive?path={Mounted}");
+            var stat = RequestJson.Parse(
+                Convert.FromBase64String(head.Headers.GetValues("X-Docker-Container-Path-Stat").First()));
+            if ((stat["mode"].Number & DirectoryBit) != 0)
+                return new HostPath(HostPathKind.Directory);
+            if ((stat["mode"].Number & SpecialBits) != 0)
+                return new HostPath(HostPathKind.Special);
+            return stat["size"].Number > FileLimits.BytesMost ? new HostPath(HostPathKind.File) : ReadFile(reader);
+        }
+        finally
+        {
+            host.Remove($"/containers/{reader}");
+        }
+    }
+
+    /// <summary>Passes the files of a volume or of a directory on as a tar.</summary>
+    public async Task CopyAsync(string source, Func<Stream, Task> receive, CancellationToken cancellation)
+    {
+        var reader = Create(source.StartsWith('/') ? "bind" : "volume", source, NameOf(source))
+            ?? throw new RefusedException($"{host.Destination}: {Text.OneLine(source)} is gone");
+        try
+        {
+            using var tar = host.Open(HttpMethod.Get, $"/containers/{reader}/archive?path={Mounted}/.");
+            await receive(await tar.Content.ReadAsStreamAsync(cancellation));
+        }
+        finally
+        {
+            host.Remove($"/containers/{reader}");
+        }
+    }
+
+    /// <summary>Leaves a container that mounts the volume. Swarm deletes an unnamed volume with its task, unless
+    /// another container has it.</summary>
+    public void Keep(string volume) => Create("volume", volume, $"orc-migrate-keeps-{volume}");
+
+    public void Dispose()
+    {
+        if (_hasImage)
+            host.Remove($"/images/{Image}");
+    }
+
+    private static string NameOf(string source) => $"orc-migrate-reads-{DockerHost.Hash(source)}";
+
+    /// <summary>Returns null if the source is missing. A container from an interrupted command is used again.</summary>
+    private string? Create(string type, string source, string name)
+    {
+        // Docker would create a missing volume, and the copy would be empty.
+        if (type == "volume" && host.Find($"/volumes/{Uri.EscapeDataString(source)}") is null)
+            return null;
+        AddImage();
+        var mount = new JsonObject { ["Type"] = type, ["Source"] = source, ["Target"] = Mounted, ["ReadOnly"] = true };
+        var (status, answer) = host.Try(HttpMethod.Post, $"/containers/create?name={name}", new JsonObject
+        {
+            ["Image"] = Image, ["Cmd"] = Json.List("none"), ["Labels"] = Json.One(Label, "true"),
+            ["HostConfig"] = new JsonObject { ["NetworkMode"] = "none", ["Mounts"] = new JsonArray(mount) },
+        });
+        if (status is HttpStatusCode.Created or HttpStatusCode.Conflict)
+            return name;
+        // Docker has no code of its own for a missing path.
+        return answer["message"].Text.Contains("source path does not exist", StringComparison.Ordinal) ? null
+            : throw host.Refusal(status, answer);
+    }
+
+    // An empty image brings no volumes, labels or files into the container.
+    private void AddImage()
+    {
+        if (!_hasImage && host.Find($"/images/{Image}/json") is null)
+        {
+            var path = $"/images/create?fromSrc=-&repo={Image}";
+            using var import = host.Open(HttpMethod.Post, path, new byte[EmptyTarBytes]);
+            import.Content.CopyToAsync(Stream.Null).GetAwaiter().GetResult();
+        }
+        _hasImage = true;
+    }
+
+    private HostPath ReadFile(string reader)
+    {
+        using var answer = host.Open(HttpMethod.Get, $"/containers/{reader}/archive?path={Mounted}");
+        using var stream = answer.Content.ReadAsStreamAsync().GetAwaiter().GetResult();
+        var tar = new TarReader(stream);
+        if (tar.Next() is not { Size: <= FileLimits.BytesMost } entry)
+            return new HostPath(HostPathKind.File);
+        using var content = new MemoryStream();
+        while (tar.DataLeft > 0)
+            content.Write(tar.ReadData());
+        tar.DrainStream();
+        return new HostPath(HostPathKind.File) { Content = content.ToArray(), Mode = entry.Mode, Uid = entry.Uid };
+    }
+}
