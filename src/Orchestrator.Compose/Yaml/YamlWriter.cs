@@ -52,7 +52,9 @@ internal static class YamlWriter
         // Texts with unusual line breaks need quotes. Otherwise they would be read back as other characters.
         var breaks = value.AsSpan().ContainsAny("\r\u0085\u2028\u2029");
         // Texts such as "yes", "1" or "null" need quotes. Otherwise other programs would read them as another type.
+        // The emitter would write a text that begins with a tab without quotes.
         var style = scalar.Plain ? ScalarStyle.Plain
+            : value.Contains('\t', StringComparison.Ordinal) ? ScalarStyle.DoubleQuoted
             : breaks || bare.IsNull || bare.IsBoolean || bare.IsNumber || IsOldBoolean(value) || value.Contains(':', StringComparison.Ordinal) || value == "<<" ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
         emitter.Emit(new Scalar(null, null, value, style, isPlainImplicit: true, isQuotedImplicit: true));
     }

@@ -1,0 +1,67 @@
+using Orchestrator.Cli.Migrating.Docker;
+using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Cli.Migrating.Review;
+
+/// <summary>The files from which Docker Compose has started a project. They have its comments, variables and builds.
+/// </summary>
+/// <param name="Directory">The project's directory on the Docker host.</param>
+/// <param name="ComposeFiles">The paths of the compose files in that directory.</param>
+/// <param name="Files">All files that the project reads, by their paths in that directory.</param>
+/// <param name="Profiles">The profiles that give the services which have containers.</param>
+internal sealed record OwnProject(
+    string Directory, IReadOnlyList<string> ComposeFiles, IReadOnlyDictionary<string, StackFile> Files,
+    IReadOnlyList<string> Profiles, StackSpec Spec)
+{
+    public const string VariablesFile = ".env";
+
+    /// <summary>Returns the project, or the reason why its files do not describe what runs.</summary>
+    public static (OwnProject? Project, string Obstacle) Read(DockerStack stack, ReviewFacts facts)
+    {
+        var (project, obstacle) = Read(stack, facts, []);
+        return project is null && Read(stack, facts, ["*"]).Project is { } whole ? (whole, "") : (project, obstacle);
+    }
+
+    private static (OwnProject? Project, string Obstacle) Read(DockerStack stack, ReviewFacts facts, string[] profiles)
+    {
+        var newest = stack.Containers.MaxBy(each => each.Json["Created"].Text, StringComparer.Ordinal)!;
+        var directory = newest.Label($"{DockerStack.ProjectLabel}.working_dir");
+        string[] Listed(string label) =>
+        [
+            .. newest.Label($"{DockerStack.ProjectLabel}.{label}").Split(',', StringSplitOptions.RemoveEmptyEntries)
+                .Select(path => Path.GetFullPath(path, directory)),
+        ];
+        if (!Path.IsPathFullyQualified(directory) || Listed("config_files") is not [_, ..] composeFiles)
+            return (null, "its containers do not name them");
+        if (Path.GetDirectoryName(composeFiles[0]) != directory)
+            return (null, $"{composeFiles[0]} is not in the project's directory {directory}");
+        var read = new Dictionary<string, StackFile>();
+        Stream? Open(string path)
+        {
+            var whole = Path.GetFullPath(path, directory);
+            if (facts.Examine(newest.Machine, whole) is not { Content: { } content } file)
+                return null;
+            read[Path.GetRelativePath(directory, whole)] = new StackFile(content, file.Mode);
+            return new MemoryStream(content);
+        }
+        var variableFiles = Listed("environment_file");
+        var loaded = ComposeLoader.Load(new ComposeRequest(directory, Open, new Dictionary<string, string>())
+        {
+            Files = composeFiles, EnvFiles = variableFiles, Profiles = profiles, StackName = stack.Name,
+        });
+        if (loaded.Spec is null)
+            return (null, loaded.Errors[0].ToString());
+        if (read.Keys.FirstOrDefault(path =>
+            !DataPaths.IsWithin(Path.GetFullPath(path, directory), directory)) is { } far)
+            return (null, $"they need {far}, which is outside of {directory}");
+        if (ProjectDifference.Find(stack, loaded.Spec) is { } difference)
+            return (null, difference);
+        List<string> Relative(string[] paths) => [.. paths.Select(path => Path.GetRelativePath(directory, path))];
+        if (Relative(variableFiles) is not ([] or [VariablesFile]) and var named)
+            read[VariablesFile] = new StackFile([.. named.SelectMany(path => read[path].Content.Append((byte)'\n'))]);
+        return (new OwnProject(directory, Relative(composeFiles), read, profiles, loaded.Spec), "");
+    }
+}

@@ -1,0 +1,14 @@
+using Orchestrator.Cli.Migrating.Docker;
+
+namespace Orchestrator.Cli.Migrating.Review;
+
+/// <summary>All that the files of a stack are made from.</summary>
+/// <param name="Nodes">The node for each machine, by the machine's name.</param>
+/// <param name="Examine">Returns what a machine has at a path.</param>
+/// <param name="IsInRegistry">Tells whether a machine finds an image with this digest in its registry.</param>
+internal sealed record ReviewFacts(
+    DockerSurvey Survey, IReadOnlyDictionary<string, NodeMatch> Nodes, Func<DockerMachine, string, HostPath> Examine,
+    Func<DockerMachine, string, bool> IsInRegistry)
+{
+    public IReadOnlyList<DockerStack> Stacks { get; } = DockerStack.FindAll(Survey);
+}

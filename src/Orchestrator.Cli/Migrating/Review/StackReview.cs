@@ -1,0 +1,106 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Orchestrator.Cli.Migrating.Docker;
+using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Model.Specs;
+using static Orchestrator.DockerSpecs.ComposeValues;
+
+namespace Orchestrator.Cli.Migrating.Review;
+
+/// <summary>The content of a stack's directory, and what its reviewer should know.</summary>
+internal sealed record StackReview(
+    MigrationPlan Plan, IReadOnlyDictionary<string, StackFile> Files, IReadOnlyList<string> Notes)
+{
+    public const string ChangesFile = "compose.migrated.yaml";
+
+    /// <summary>Prefers the own files of a Compose project, and otherwise writes one from what runs.</summary>
+    public static StackReview Of(DockerStack stack, ReviewFacts facts)
+    {
+        if (stack.Kind != DockerStackKind.Compose)
+            return Generate(new StackDraft(stack, facts));
+        var (project, obstacle) = OwnProject.Read(stack, facts);
+        if (project is not null)
+        {
+            var review = Amend(new StackDraft(stack, facts), project);
+            if (review.FindError(stack.Name) is not { } error)
+                return review;
+            obstacle = error;
+        }
+        var draft = new StackDraft(stack, facts);
+        draft.Notes.Add($"compose.yaml describes the containers; the project's own files are not used: {obstacle}");
+        return Generate(draft);
+    }
+
+    private static StackReview Generate(StackDraft draft)
+    {
+        var (data, images, services) = (new StackData(draft, null), new StackImages(draft), new JsonObject());
+        foreach (var workload in draft.Stack.Workloads)
+            if (draft.Stack.Kind == DockerStackKind.Containers && !workload.IsRunning)
+                draft.Notes.Add($"container {workload.Name} does not run, and is left out with its data");
+            else if (workload.Service is null)
+                services[workload.Name] = new ContainerService(draft, workload,
+                    data.Add(workload, [])).Write(images.Add(workload));
+            else
+                services[workload.Name] = new SwarmService(draft, workload,
+                    data.Add(workload, [])).Write(images.Add(workload));
+        draft.Files["compose.yaml"] = StackFile.Of(ComposeText.Of(draft.Write(services)));
+        return Finish(draft, data, images);
+    }
+
+    private static StackReview Amend(StackDraft draft, OwnProject project)
+    {
+        var (data, images) = (new StackData(draft, project.Directory), new StackImages(draft));
+        var services = new JsonObject();
+        foreach (var (name, file) in project.Files)
+            draft.Files[name] = file;
+        foreach (var workload in draft.Stack.Workloads)
+        {
+            var spec = project.Spec.Services.First(service => service.Name == workload.Name);
+            var own = data.Add(workload, [.. spec.Container.Secrets.Select(file => file.Target)]);
+            services[workload.Name] = Section(
+                ("image", Escape(images.Add(workload))), ("hostname", ContainerService.WriteHostname(workload)),
+                ("volumes", new JsonArray([.. own.Mounts.Values])),
+                ("deploy", ContainerService.WriteDeploy(draft.Stack, workload, own, spec.Replicas)));
+        }
+        ShareNetworks(draft, project);
+        const string head = "# These changes let the project find the images and the data that it had in Docker.\n";
+        draft.Files[ChangesFile] = StackFile.Of(head + ComposeText.Of(draft.Write(services)));
+        AddVariables(draft, project);
+        return Finish(draft, data, images);
+    }
+
+    private static void ShareNetworks(StackDraft draft, OwnProject project)
+    {
+        var known = draft.Stack.Containers.First().Machine.Networks;
+        foreach (var network in project.Spec.Networks.Where(network => !network.External))
+            if (NetworkNames.IdOf(project.Spec.Name, network) is var name
+                && known.Any(other => other["Name"].Text == name && draft.IsShared(other)))
+                draft.ShareNetwork(network.Name, name);
+    }
+
+    // With these variables, a plain `orc apply` in the directory reads the same files as the move.
+    private static void AddVariables(StackDraft draft, OwnProject project)
+    {
+        var files = string.Join(':', project.ComposeFiles.Append(ChangesFile));
+        var lines = $"\nCOMPOSE_FILE='{files}'\nCOMPOSE_PROJECT_NAME={draft.Stack.Name}\n"
+            + string.Concat(project.Profiles.Select(profile => $"COMPOSE_PROFILES='{profile}'\n"));
+        var own = draft.Files.GetValueOrDefault(OwnProject.VariablesFile) ?? StackFile.Of("");
+        draft.Files[OwnProject.VariablesFile] = own with { Content = [.. own.Content,
+            .. Encoding.UTF8.GetBytes(lines)] };
+    }
+
+    private static StackReview Finish(StackDraft draft, StackData data, StackImages images) => new StackReview(
+        new MigrationPlan(MigrationPlan.PresentFormat, draft.Stack.Settings, data.Planned, images.Planned), draft.Files,
+        [.. draft.Notes.Union(data.DescribeLeft())]);
+
+    private string? FindError(string stack)
+    {
+        var directory = Path.GetFullPath($"/{stack}");
+        Stream? Open(string path) => Files.GetValueOrDefault(
+            Path.GetRelativePath(directory, Path.GetFullPath(path, directory))) is { } file
+                ? new MemoryStream(file.Content) : null;
+        var loaded = ComposeLoader.Load(new ComposeRequest(directory, Open, new Dictionary<string, string>()));
+        return loaded.Errors is [var first, ..] ? first.ToString() : null;
+    }
+}

@@ -1,0 +1,130 @@
+using System.Text.Json.Nodes;
+using CsCheck;
+using Orchestrator.Cli;
+using Orchestrator.Cli.Migrating;
+using Orchestrator.Cli.Migrating.Review;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Cli.Migrating;
+
+public sealed class StackReviewTests
+{
+    private const string Project = "services: {web: {image: app:1, environment: {KEY: '${KEY:-none}'}}} # comment";
+
+    [Fact]
+    public void A_project_keeps_its_files_if_they_describe_what_runs()
+    {
+        var scene = new DockerScene { Paths = { ["/srv/shop/.env"] = "KEY=hunter2" } };
+        scene.AddProject(Project)["Config"]!["Env"]!.AsArray().Add("KEY=hunter2");
+
+        var (review, spec) = scene.Review();
+
+        Assert.Equal(StackFile.Of(Project).Content, review.Files["compose.yaml"].Content);
+        Assert.Equal(("shop", "hunter2"), (spec.Name, spec.Services[0].Container.Environment["KEY"]));
+    }
+
+    [Fact]
+    public void A_variable_from_a_shell_is_taken_from_the_container()
+    {
+        var scene = new DockerScene();
+        scene.AddProject(Project)["Config"]!["Env"]!.AsArray().Add("KEY=hunter2");
+
+        var (review, spec) = scene.Review();
+
+        Assert.Equal("hunter2", spec.Services[0].Container.Environment["KEY"]);
+        Assert.EndsWith("another value of the variable KEY", Assert.Single(review.Notes), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Any_text_of_a_container_arrives_unchanged() =>
+        Gen.Char["a1 $#:'\"\\\n\t-{}[]*&!|>%@ü~"].Array[0, 8].Seeded().Sample(characters =>
+        {
+            var (scene, text) = (new DockerScene(), new string(characters));
+            var config = scene.AddContainer("one", "web")["Config"]!;
+            (config["Env"], config["Cmd"]) = (new JsonArray($"A={text}"), new JsonArray("echo", text));
+
+            var container = scene.Review("containers").Spec.Services[0].Container;
+
+            Assert.Equal((text, text), (container.Environment["A"], container.Command[1]));
+        });
+
+    [Theory]
+    [InlineData("RepoDigests", "app@sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
+        "app:1@sha256:9f86", 0)]
+    [InlineData("RepoTags", "app:1", "app:1", 1)]
+    [InlineData("RepoTags", "app:old", "app:0123456789ab", 1)]
+    public void A_service_gets_the_image_that_runs(string field, string value, string image, int copies)
+    {
+        var scene = new DockerScene { UsedImage = { [field] = new JsonArray(value) } };
+        scene.AddContainer("one", "web");
+
+        var (review, spec) = scene.Review("containers");
+
+        Assert.StartsWith(image, spec.Services[0].Container.Image, StringComparison.Ordinal);
+        Assert.Equal(copies, review.Plan.Images.Count);
+    }
+
+    [Fact]
+    public void Only_the_volume_that_the_task_uses_is_copied()
+    {
+        var scene = new DockerScene { Volumes = { ("one", "shop_data") } };
+        scene.AddService("two");
+
+        var (review, spec) = scene.Review();
+
+        Assert.Equal(("two", "b", true),
+            review.Plan.Data.Select(data => (data.Machine, data.Node, data.Copy)).Single());
+        Assert.Equal(["node.hostname==b"], spec.Services[0].Constraints.Select(text => text.Replace(" ", "")));
+        Assert.StartsWith("one has another volume shop_data", Assert.Single(review.Notes), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "/srv")]
+    [InlineData(true, "")]
+    public void A_directory_is_copied_once_and_only_to_another_machine(bool isSameMachine, string copied)
+    {
+        var scene = new DockerScene { IsSameMachine = isSameMachine, Paths = { ["/srv/file"] = "text" } };
+        scene.AddContainer("one", "web", "/srv/db:/db", "/srv:/all", "/srv/file:/file",
+            "/etc/localtime:/etc/localtime");
+
+        var (review, spec) = scene.Review("containers");
+
+        Assert.Equal(copied,
+            string.Concat(review.Plan.Data.Where(data => data.Copy != false).Select(data => data.Source)));
+        Assert.Equal(
+            ["/etc/localtime", "/srv", "/srv/db", "/srv/file"],
+                spec.Services[0].Container.Mounts.Select(m => m.Source).Order());
+    }
+
+    [Fact]
+    public void A_setting_that_is_lost_is_named()
+    {
+        var scene = new DockerScene();
+        scene.AddContainer("one", "web")["HostConfig"]!["CgroupParent"] = "mine";
+
+        Assert.Equal(["service web: CgroupParent is not carried over"], scene.Review("containers").Review.Notes);
+    }
+
+    [Theory]
+    [InlineData("debian", "10.0.0.2", true)]
+    [InlineData("debian-2", "10.0.0.2", true)]
+    [InlineData("debian", "10.0.0.3", false)]
+    [InlineData("worker", "10.0.0.2", false)]
+    public void A_node_is_the_same_machine_only_by_its_name_and_its_address(string hostname, string address,
+        bool isSame)
+    {
+        var node = new Node { Hostname = hostname, Description = new NodeDescription { Address = address } };
+
+        Assert.Equal(isSame, new HostIdentity("debian", "debian", ["10.0.0.2"]).Runs(node));
+    }
+
+    [Fact]
+    public void A_name_from_a_Docker_host_cannot_leave_the_directory()
+    {
+        var root = Directory.CreateTempSubdirectory();
+        using (var directory = new MigrationDirectory(root.FullName))
+            Assert.Throws<RefusedException>(() => directory.Write("shop", "files/../../other", StackFile.Of("")));
+        root.Delete(recursive: true);
+    }
+}
