@@ -1,6 +1,6 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
 parts=(shipped cluster store search data peers release)
-declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=480 [release]=1080)
+declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART

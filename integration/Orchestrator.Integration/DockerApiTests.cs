@@ -29,6 +29,10 @@ public sealed class DockerApiTests
     [Fact, Slow(Part.Peers)]
     public Task A_stack_from_docker_equals_that_from_orc_on_six_machines() => RunScriptAsync("swarm.sh");
 
+    [Fact, Slow(Part.Peers)]
+    public Task A_Swarm_and_Compose_projects_move_in_with_all_their_rows() =>
+        RunScriptAsync("migrate.sh", $"/tmp/orc-migrate-{Guid.NewGuid():N}"[..25]);
+
     private static Task RunAsync(string name) => RunScriptAsync("run.sh", name);
 
     private static async Task RunScriptAsync(string script, params string[] arguments)

@@ -7,6 +7,7 @@ using Orchestrator.Cli.Containers;
 using Orchestrator.Cli.Forwarding;
 using Orchestrator.Cli.Images;
 using Orchestrator.Cli.Logins;
+using Orchestrator.Cli.Migrating.Hosting;
 using Orchestrator.Cli.Operating;
 using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Upgrading;
@@ -126,6 +127,7 @@ internal static class CommandTree
         ("system", SystemCommands.Create),
         ("doctor", DoctorCommand.Create),
         ("upgrade", UpgradeCommand.Create),
+        ("migrate", MigrateCommand.Create),
         ("completion", CompletionCommand.Create),
         ("version", VersionCommand.Create),
     ];

@@ -96,13 +96,20 @@ internal static class VolumeTransferCommands
         using var backup = password is not null || (tar is { CanSeek: true } && VolumeBackupFile.IsOne(tar))
             ? VolumeBackupFile.Open(input, await BackupCommand.ReadPasswordAsync(session, password, cancellation))
             : null;
+        var size = backup is null && tar is { CanSeek: true } ? tar.Length : 0;
+        await RestoreAsync(session, start, backup?.Tar ?? input, size, cancellation);
+        return ExitCode.Done;
+    }
+
+    /// <param name="size">The size of the tar, or 0 if it is unknown.</param>
+    public static async Task RestoreAsync(
+        Session session, SnapshotVolumeRequest start, Stream tar, long size, CancellationToken cancellation)
+    {
         using var call = session.Api.RestoreVolume(cancellationToken: cancellation);
         await call.RequestStream.WriteAsync(new RestoreVolumeRequest { Start = start }, cancellation);
         var shown = new TransferView(session, start.Name).ShowAsync(call.ResponseStream, cancellation);
-        var size = backup is null && tar is { CanSeek: true } ? tar.Length : 0;
-        await SendAsync(call.RequestStream, backup?.Tar ?? input, size, shown, cancellation);
+        await SendAsync(call.RequestStream, tar, size, shown, cancellation);
         await shown;
-        return ExitCode.Done;
     }
 
     private static async Task<VolumeSum> ReceiveAsync(

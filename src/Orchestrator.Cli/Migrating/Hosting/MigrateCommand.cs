@@ -1,0 +1,90 @@
+using System.CommandLine;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Migrating.Docker;
+using Orchestrator.Cli.Migrating.Move;
+using Orchestrator.Cli.Migrating.Review;
+using Orchestrator.Cli.Options;
+using Orchestrator.Model.Status;
+
+namespace Orchestrator.Cli.Migrating.Hosting;
+
+/// <summary>Implements `orc migrate`, which moves a Docker host or a Swarm into the cluster.</summary>
+internal sealed class MigrateCommand
+{
+    private readonly Argument<string> _host = new Argument<string>("USER@HOST")
+    {
+        Description = "the Docker host, or a manager of the Swarm, as ssh knows it",
+    };
+
+    private readonly Argument<string[]> _stacks = new Argument<string[]>("STACK")
+    {
+        Description = "only these stacks [all]", Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private readonly Option<bool> _move =
+        Flag.Switch("--move", "stop the written stacks in Docker, copy their data, and apply them");
+
+    private readonly Option<string?> _directory = Flag.Text("--dir", "DIR", "directory for the stacks [migration]");
+
+    private readonly Option<string[]> _ssh = Flag.Many(
+        "--ssh", "MACHINE=USER@HOST", "how to reach another node of the Swarm [the same user at its address]");
+
+    private readonly Option<string[]> _nodes =
+        Flag.Many("--node", "MACHINE=NODE", "without --move: the node that is to get the data of a machine");
+
+    private readonly Option<TimeSpan> _timeout =
+        OptionParsing.Duration("--timeout", StackJudge.UsualLimit, "with --move: time for each stack to come up [5m]");
+
+    public static Command Create(Shell shell)
+    {
+        var own = new MigrateCommand();
+        var command = new Command("migrate", "Move a Docker host or a Swarm in: first write its stacks, then --move")
+        {
+            own._host, own._stacks, own._move, own._directory, own._ssh, own._nodes, own._timeout,
+        };
+        return shell.On(command, own.RunAsync);
+    }
+
+    private async Task<int> RunAsync(Session session, ParseResult parse, CancellationToken cancellation)
+    {
+        var (moves, path) = (parse.GetValue(_move), parse.GetValue(_directory) ?? "migration");
+        var (ssh, nodes, names) = (ReadPairs(parse, _ssh), ReadPairs(parse, _nodes), parse.GetValue(_stacks) ?? []);
+        if (moves && nodes.Count > 0)
+            throw new RefusedException("--node belongs to the first step, which writes it into the files",
+                ExitCode.Usage);
+        if (moves && !Directory.Exists(path))
+            throw new RefusedException($"there is no directory {path}; run this command without --move first");
+        // The work blocks on ssh, and Ctrl-C must reach it meanwhile.
+        await Task.Yield();
+        using var fleet = new DockerFleet();
+        fleet.Connect(parse.GetRequiredValue(_host), ssh, cancellation);
+        if (ssh.Keys.Union(nodes.Keys).Except(fleet.Names).FirstOrDefault() is { } unknown)
+            throw new RefusedException(
+                $"Docker has no machine {unknown}; it has {Text.OneLine(string.Join(", ", fleet.Names))}",
+                    ExitCode.Usage);
+        using var directory = new MigrationDirectory(path);
+        if (moves)
+            return await MoveAsync(new MoveStep(session, fleet, directory), directory, parse, cancellation);
+        var isWhole = await new ReviewStep(session, fleet, directory).RunAsync(names, nodes, cancellation);
+        session.Out.WriteLine(directory.Stacks.Count == 0 ? "Docker runs nothing that could move."
+            : "Review the files, and then run the same command with --move.");
+        return isWhole ? ExitCode.Done : ExitCode.Failed;
+    }
+
+    private Task<int> MoveAsync(MoveStep step, MigrationDirectory directory, ParseResult parse,
+        CancellationToken cancellation)
+    {
+        var names = parse.GetValue(_stacks) is [_, ..] named ? named : directory.Stacks;
+        if (names.Except(directory.Stacks).Any() || names.Count == 0)
+            throw new RefusedException(
+                $"{directory.Root} has no stack {string.Join(", ", names.Except(directory.Stacks))}".TrimEnd()
+                + "; run this command without --move first");
+        TimeSpan? limit = parse.GetResult(_timeout) is { Implicit: false } ? parse.GetValue(_timeout) : null;
+        return step.RunAsync(names, limit, cancellation);
+    }
+
+    private static Dictionary<string, string> ReadPairs(ParseResult parse, Option<string[]> option) =>
+        Flag.Each(parse, option, text => text.Split('=', 2) is [{ Length: > 0 } name, { Length: > 0 } value]
+                ? (Name: name, Value: value) : throw new FormatException($"expected {option.HelpName}"))
+            .Reverse().DistinctBy(pair => pair.Name).ToDictionary();
+}

@@ -1,0 +1,141 @@
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Migrating.Docker;
+using Orchestrator.Cli.ProjectFiles;
+using Orchestrator.Cli.Stacks;
+using Orchestrator.Cli.Waiting;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Model;
+using Orchestrator.Model.Status;
+
+namespace Orchestrator.Cli.Migrating.Move;
+
+/// <summary>Moves reviewed stacks from Docker into the cluster. All that can be refused comes before the stop.
+/// </summary>
+internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDirectory directory)
+{
+    private readonly MoveProgress _progress = directory.ReadProgress();
+
+    /// <param name="names">The stacks to move.</param>
+    /// <param name="limit">The time that each stack has to come up; null for the usual time.</param>
+    public async Task<int> RunAsync(IReadOnlyList<string> names, TimeSpan? limit, CancellationToken cancellation)
+    {
+        var stacks = await ChooseAsync(names, cancellation);
+        if (stacks.Count == 0)
+            return ExitCode.Done;
+        var stopping = new StackStops(session, fleet, directory, _progress);
+        try
+        {
+            await PrepareAsync(stacks, (await CheckAsync(stacks, cancellation)).Survey, cancellation);
+            await stopping.RunAsync(stacks, (await CheckAsync(stacks, cancellation)).Survey, cancellation);
+            var (_, rules) = await CheckAsync(stacks, cancellation);
+            await new DataCopies(session, fleet, directory, _progress).RunAsync(stacks, rules, cancellation);
+            // Somebody may have started a container during the copy.
+            await CheckAsync(stacks, cancellation);
+            return await ApplyAsync(stacks, stopping, limit, cancellation);
+        }
+        finally
+        {
+            stopping.ShowWayBack(stacks);
+        }
+    }
+
+    // A stack that has moved may have been changed in the cluster since, so it is not applied again.
+    private async Task<List<MovingStack>> ChooseAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        var present = (await ReadClusterAsync(cancellation)).Stacks.Select(stack => stack.Name).ToList();
+        _progress.Applied.IntersectWith(present);
+        _progress.Done.IntersectWith(present);
+        foreach (var name in names.Intersect(_progress.Done))
+            session.Out.WriteLine($"stack {name} has moved already");
+        return [.. names.Except(_progress.Done).Select(name =>
+            new MovingStack(directory.ReadPlan(name), Load(name).Spec!))];
+    }
+
+    private ComposeResult Load(string stack)
+    {
+        var loaded = directory.Load(
+            stack, () => session.Api.GetClusterInfo(new GetClusterInfoRequest()).Settings?.TraefikLabels ?? "");
+        return loaded.Spec is not null ? loaded : throw new RefusedException(
+            string.Join('\n', loaded.Errors.Select(error => $"stack {stack}: {Text.OneLine(error.ToString())}")),
+                ExitCode.Usage);
+    }
+
+    private async Task<ClusterFacts> ReadClusterAsync(CancellationToken cancellation)
+    {
+        var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
+        var nodes = await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation);
+        var stacks = await session.Api.ListStacksAsync(new ListStacksRequest(), cancellationToken: cancellation);
+        var volumes = await session.Api.ListVolumesAsync(new ListClusterVolumesRequest(),
+            cancellationToken: cancellation);
+        var cluster = new Cluster { Servers = { info.Servers } };
+        return new ClusterFacts(cluster, nodes.Nodes, [.. stacks.Stacks.Select(stack => stack.Spec)], volumes.Volumes);
+    }
+
+    private async Task<(DockerSurvey Survey, MoveRules Rules)> CheckAsync(
+        List<MovingStack> stacks, CancellationToken cancellation)
+    {
+        var survey = fleet.Survey();
+        var rules = new MoveRules(stacks, survey, await ReadClusterAsync(cancellation), _progress);
+        return rules.FindObstacles().ToList() is [_, ..] obstacles
+            ? throw new RefusedException(string.Join('\n', obstacles.Select(Text.OneLine))) : (survey, rules);
+    }
+
+    private async Task PrepareAsync(List<MovingStack> stacks, DockerSurvey survey, CancellationToken cancellation)
+    {
+        var preparation = new MovePreparation(session, fleet, survey);
+        foreach (var image in stacks.SelectMany(stack => stack.Plan.Images).Distinct())
+        {
+            await preparation.CopyImageAsync(image, _progress.Images.Contains(image), cancellation);
+            _progress.Images.Add(image);
+            directory.Save(_progress);
+        }
+        foreach (var stack in stacks)
+        {
+            await preparation.CopySecretsAsync(stack, cancellation);
+            await preparation.CreateNetworksAsync(stack, cancellation);
+            var files = Load(stack.Name);
+            var request = new PlanStackRequest
+            {
+                Spec = files.Spec, Files = new OfferedProject(files).Offer, FromRegistry = { files.FromRegistry },
+            };
+            await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
+        }
+    }
+
+    // All stacks are applied before the first wait, because one may need another to become healthy.
+    private async Task<int> ApplyAsync(
+        List<MovingStack> stacks, StackStops stopping, TimeSpan? limit, CancellationToken cancellation)
+    {
+        var changes = new List<(string Stack, AppliedChange Change)>();
+        foreach (var name in stacks.Select(stack => stack.Name))
+        {
+            _progress.Applied.Add(name);
+            stopping.Save(name);
+            var files = Load(name);
+            session.Warn(files.Warnings);
+            var request = new ApplyStackRequest
+            {
+                Spec = files.Spec, RequestId = Session.NewRequestId(), FromRegistry = { files.FromRegistry },
+            };
+            var answer = await new OfferedProject(files).ApplyAsync(session, request, cancellation);
+            changes.Add((name, ApplyCommand.Print(session, name, answer)));
+        }
+        var result = ExitCode.Done;
+        foreach (var (name, change) in changes.TakeWhile(_ => result != ExitCode.Interrupted))
+            if (await WaitAsync(name, change, limit, cancellation) is not ExitCode.Done and var code)
+                result = code;
+        return result;
+    }
+
+    private async Task<int> WaitAsync(string stack, AppliedChange change, TimeSpan? limit,
+        CancellationToken cancellation)
+    {
+        var code = await new StackWait(session, stack, change, limit, StackJudge.UsualSettle).RunAsync(cancellation);
+        if (code != ExitCode.Done)
+            return code;
+        _progress.Done.Add(stack);
+        directory.Save(_progress);
+        session.Out.WriteLine($"stack {stack} has moved");
+        return code;
+    }
+}
