@@ -3,6 +3,7 @@
 #   run: `docker run --rm` on the default network, ROUNDS times
 #   up: `docker compose up -d` of SERVICES services with a new network, COMPOSE_ROUNDS times
 #   ps: `docker ps` with CONTAINERS running containers, ROUNDS times
+#   build: `docker build` of a context with 500 files, unchanged and with one changed file, COMPOSE_ROUNDS times
 # ORC_BIN names a directory with other programs than out/bin.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -31,6 +32,9 @@ prepare() {
   echo '{}' >"$dir/daemon.json"
   cp /bin/busybox "$dir/image/bin/"
   for i in true sleep; do ln -s busybox "$dir/image/bin/$i"; done
+  mkdir -p "$dir/context/src"
+  for i in $(seq 500); do head -c 4096 /dev/urandom >"$dir/context/src/$i"; done
+  printf '%s\n' "FROM $image" 'RUN ["/bin/true"]' 'COPY src /src' 'RUN ["/bin/true"]' >"$dir/context/Dockerfile"
   echo services: >"$COMPOSE_FILE"
   for i in $(seq "$services"); do echo "  s$i: {image: '$image', command: /bin/sleep 3600}"; done >>"$COMPOSE_FILE"
 }
@@ -58,6 +62,11 @@ measure_up() {
   timed up "$1" compose up -d
   has_running "$1" "$services"
   quietly "$1" compose down -t 0
+}
+measure_build() { timed build "$1" build -t built "$dir/context"; }
+measure_change() {
+  echo "$EPOCHREALTIME" >"$dir/context/src/1"
+  timed change "$1" build -t built "$dir/context"
 }
 in_turns() { # CASE ROUNDS
   local round engine
@@ -89,6 +98,8 @@ start docker dockerd --config-file "$dir/daemon.json" --data-root "$dir/docker" 
 start orc "$bin/orcd" dev --data-dir "$dir/orc" --run-dir "$dir/orc-run" --cgroup-parent orc-bench-docker
 in_turns run "$rounds"
 in_turns up "$compose_rounds"
+in_turns build "$compose_rounds"
+in_turns change "$compose_rounds"
 for engine in "${engines[@]}"; do fill "$engine"; done
 in_turns ps "$rounds"
 
@@ -97,3 +108,5 @@ printf '%-32s %6s %8s %13s %6s %5s\n' command rounds Docker Orchestrator ratio g
 report run "$rounds" 0.4 "docker run --rm"
 report ps "$rounds" 0.8 "docker ps, $containers containers"
 report up "$compose_rounds" 0.4 "docker compose up, $services services"
+report build "$compose_rounds" 0.5 "docker build, unchanged"
+report change "$compose_rounds" 0.5 "docker build, one changed file"
