@@ -9,11 +9,14 @@ namespace Orchestrator.DockerApi.Swarm;
 /// <summary>Shows the spec of a service as its client has sent it, because tools compare the two.</summary>
 internal static class SentService
 {
+    private const string ChangedVersion = "OrcChangedVersion";
+
     /// <summary>Returns the JSON to keep. Swarm also keeps the count of forced updates, but here any count forces one.
     /// </summary>
-    public static string Keep(RequestJson body)
+    /// <param name="changedVersion">The version of the service that the request changes, or null.</param>
+    public static string Keep(RequestJson body, string? changedVersion)
     {
-        var sent = Json.Map(body.Names, name => name, body.Copy);
+        var sent = Json.Map(body.Names, name => name, body.Copy).With(Json.One(ChangedVersion, changedVersion));
         (sent["TaskTemplate"] as JsonObject)?.Remove("ForceUpdate");
         return sent.ToJsonString();
     }
@@ -42,6 +45,12 @@ internal static class SentService
         }
     }
 
+    /// <summary>Tells whether the last update has changed settings without making a version. A rollback would then
+    /// undo the update before it.</summary>
+    public static bool HasKeptVersion(Service service, KnownStacks stacks, IReadOnlyList<Network> networks) =>
+        Find(service, stacks, networks) is not null
+        && $"{JsonNode.Parse(stacks.FindSent(service)!)![ChangedVersion]}" == $"{service.Version}";
+
     // Go merges fields whose names differ only in case, also beyond ASCII. So a client would read more than we do.
     private static bool IsAmbiguous(JsonNode? node) => node switch
     {
@@ -55,6 +64,7 @@ internal static class SentService
     private static JsonObject Complete(JsonNode? parsed, ServiceSpec spec)
     {
         var sent = parsed?.AsObject() ?? [];
+        sent.Remove(ChangedVersion);
         sent["Labels"] ??= new JsonObject();
         var task = sent["TaskTemplate"] ??= new JsonObject();
         task["ForceUpdate"] = 0;

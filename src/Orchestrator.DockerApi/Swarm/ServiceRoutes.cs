@@ -48,7 +48,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         if (request.IsAlone && stacks.IsFromOrcApply(request.Stack))
             throw DockerException.Conflict($"stack {request.Stack} comes from `orc apply`; choose another name");
         await cluster.AwaitRemovalAsync([id]);
-        var warnings = await ApplyAsync(call, cluster, body, request, 0);
+        var warnings = await ApplyAsync(call, cluster, body, request, null);
         await call.AnswerAsync(
             new JsonObject { ["ID"] = SwarmNames.IdOf("service", id), ["Warnings"] = warnings },
             HttpStatusCode.Created);
@@ -59,6 +59,11 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         var (body, service) = (await call.ReadAsync(), (await cluster.FindServiceAsync(call.Name)).Service);
         SwarmObjects.CheckVersion(call, ServiceJson.VersionOf(service));
         var (rollsBack, isForced) = (call.Query["rollback"] == "previous", IsForced(body));
+        if (rollsBack && SentService.HasKeptVersion(service, await cluster.ListStacksAsync(),
+            await ListNetworksAsync(cluster)))
+            throw DockerException.Conflict(
+                $"the last update of {service.Id} has replaced no replica, so a rollback would undo the one before it; "
+                + $"take it back with another update, or run `orc rollout undo {service.Id}`");
         var warnings = rollsBack ? [] : await ChangeAsync(call, cluster, body, service);
         if (rollsBack || (isForced && (await cluster.FindServiceAsync(call.Name)).Service.Version == service.Version))
             await cluster.Api.SteerRolloutAsync(
@@ -91,7 +96,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
             return [];
         if (isFromOrc)
             CheckNothingIsLost(service.Id, scaled, shown.Load(await cluster.ReadTraefikModeAsync()).Spec.Services[0]);
-        return await ApplyAsync(call, cluster, body, request, service.SpecRevision);
+        return await ApplyAsync(call, cluster, body, request, service);
     }
 
     private static bool IsForced(RequestJson body) => body["TaskTemplate"]["ForceUpdate"].Number > 0;
@@ -121,15 +126,17 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
     ];
 
     private static async Task<JsonArray> ApplyAsync(
-        DockerCall call, ClusterCalls cluster, RequestJson body, ServiceRequest request, ulong expected)
+        DockerCall call, ClusterCalls cluster, RequestJson body, ServiceRequest request, Service? present)
     {
         var (spec, warnings) = request.Load(await cluster.ReadTraefikModeAsync());
         warnings = [.. body.Warnings(), .. RequestLogins.ForImage(call) is null ? warnings : warnings.Append(NoLogin)];
+        var isChanged = present is not null && WrittenSettings.FindDifferent(
+            new ServiceSpec(present.Spec) { Replicas = spec.Services[0].Replicas }, spec.Services[0]).Count > 0;
         var done = await cluster.ApplyAsync(new()
         {
-            Spec = spec, ExpectedServices = { [request.Name] = expected },
+            Spec = spec, ExpectedServices = { [request.Name] = present?.SpecRevision ?? 0 },
             KeepsVersions = !request.IsFromFile && !IsForced(body),
-            DockerSpecs = { [request.Name] = SentService.Keep(body) },
+            DockerSpecs = { [request.Name] = SentService.Keep(body, isChanged ? $"{present!.Version}" : null) },
         });
         return Json.List(warnings.Concat(done.Warnings));
     }
