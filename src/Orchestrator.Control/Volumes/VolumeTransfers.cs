@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
@@ -120,6 +121,11 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var place = RestorePlace.Of(store.State, start);
         PathTransfers.Check(store.State, place.Volume, place.Replaces, place.Node);
         var progress = new TransferProgress(responses);
+        if (start.OnlyChecks)
+        {
+            await TryRestoreAsync(work, place, progress, stop.Token);
+            return;
+        }
         await progress.BeginAsync($"writes to {place.Node.Hostname}", stop.Token);
         await using var hold = place.Replaces is { } old
             ? await HoldAsync(changes, place.Volume, old, "is being restored", start.Stop, stop.Token) : null;
@@ -136,6 +142,27 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         });
         await FinishArrivalAsync(streams, place.Node, place.Volume, arrival);
         await progress.EndAsync($"is on {place.Node.Hostname}", sum, "", stop.Token);
+    }
+
+    // The node examines its place when a tar arrives. So it gets an empty one, which is then declined.
+    private async Task TryRestoreAsync(
+        LeaderWork work, RestorePlace place, TransferProgress progress, CancellationToken cancellation)
+    {
+        const int emptyTarBytes = 1024;
+        VolumeData[] tar =
+            [new VolumeData { Tar = ByteString.CopyFrom(new byte[emptyTarBytes]) }, new VolumeData { End = true }];
+        var streams = new VolumeStreams(work.Streams);
+        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
+        var arrival = transfer.NewArrival();
+        try
+        {
+            await ReceiveAsync(streams, place, arrival, tar.ToAsyncEnumerable(), progress, cancellation);
+        }
+        finally
+        {
+            var decline = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeDecline, Arrival = arrival };
+            await TryAskAsync(streams, place.Node, decline);
+        }
     }
 
     private Task<VolumeHold> HoldAsync(
