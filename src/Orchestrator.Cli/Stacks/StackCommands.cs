@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
@@ -62,16 +63,28 @@ internal static class StackCommands
     private static Command Remove(Shell shell)
     {
         var names = new Argument<string[]>("STACK") { Description = "stacks to remove", Arity = ArgumentArity.OneOrMore };
-        var wait = new Option<bool>("--wait") { Description = "wait until all their replicas have ended" };
+        var wait = new Option<bool>(
+            "--wait") { Description = "wait until their replicas have ended; a missing stack is no error" };
         return shell.On(
             new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes")
-            { names, wait },
+            {
+                names, wait,
+            },
             async (session, parse, cancellation) =>
         {
             foreach (var name in parse.GetRequiredValue(names))
             {
-                await session.Api.RemoveStackAsync(new RemoveStackRequest { Name = name, RequestId = Session.NewRequestId() }, cancellationToken: cancellation);
-                session.Out.WriteLine($"stack {name} is being removed");
+                try
+                {
+                    var request = new RemoveStackRequest { Name = name, RequestId = Session.NewRequestId() };
+                    await session.Api.RemoveStackAsync(request, cancellationToken: cancellation);
+                    session.Out.WriteLine($"stack {name} is being removed");
+                }
+                catch (RpcException e) when (e.StatusCode == StatusCode.NotFound && parse.GetValue(wait))
+                {
+                    // An interrupted wait is repeated, and the replicas may still be ending.
+                    session.Warn([e.Status.Detail]);
+                }
             }
             foreach (var name in parse.GetValue(wait) ? parse.GetRequiredValue(names) : [])
                 await RemovalWait.RunAsync(session, name, cancellation);
