@@ -74,6 +74,7 @@ END
 deploy_project() { # NUMBER NAME PORT
   write_database "$1" "/srv/$2"
   on "$1" "cd /srv/$2; printf hunter2 >password; echo PORT=$3 >.env; mkdir pg site; echo page >site/index; echo 1 >state
+    echo own >key; chown 7 key; chmod 600 key
     cat >docker-compose.yml; DOCKER_BUILDKIT=0 docker compose up -d" &>"$dir/compose.log" <<END
 # The team's own comment.
 services:
@@ -86,7 +87,7 @@ services:
   web:
     image: $registry/busybox:1
     command: [sh, -c, 'trap "echo last >>/state; exit" TERM; echo old >>/unnamed/log; sleep 1d & wait']
-    volumes: ["./site:/site:ro", "./state:/state", /unnamed]
+    volumes: ["./site:/site:ro", "./state:/state", "./key:/key", /unnamed]
 secrets: {password: {file: ./password}}
 END
   fill "$1" "$3"
@@ -124,23 +125,26 @@ refuse_foreign_data() {
   refused "the cluster has shop_data on agent1 already" orc migrate ops@10.99.0.13 shop --move
   has_rows 4 5432 $((rows + 1))
   orc volume rm shop_data >/dev/null
+  on 1 'mkdir -p /srv/blog/site; touch /srv/blog/site/other'
+  refused "has files that the cluster does not know" orc migrate ops@10.99.0.13 blog --move
+  has_rows 3 5433 $rows
+  on 1 'rm -r /srv/blog'
 }
 
 interrupt() {
-  echo "== a move that is killed can be taken back, and its copies are then not trusted"
+  echo "== a move that is killed can be taken back"
   local job
   laptop sh -c 'echo $$ >pid; exec orc migrate ops@10.99.0.13 shop --move' &>"$dir/move.log" &
   job=$!
-  patience=200 await "copy" grep -q '^shop_data is on' "$dir/move.log"
+  patience=200 await "copy" grep -q '^shop_notes.* writes to' "$dir/move.log"
   kill -9 "$(<"$dir/laptop/pid")"
   wait $job || true
   take_way_back migration/shop
   has_rows 4 5432 $((rows + 1))
   sql 4 5432 "insert into t values (-1, md5('-1'))"
   await "tasks" on 3 '[ "$(docker service ls --format {{.Replicas}} | xargs)" = "1/1 2/2" ]'
-  refused "may have written to shop_data" orc migrate ops@10.99.0.13 shop --move
-  orc volume ls -o json | jq -r '.[] | "\(.name) --node \(.hostname)"' |
-    xargs -L 1 "$root/integration/lab.sh" orc "$dir" volume rm
+  # The new tasks have new volumes without names.
+  refused "does not list" orc migrate ops@10.99.0.13 shop --move
   rm -r "$dir/laptop/migration/shop"
   orc migrate ops@10.99.0.13 shop >/dev/null
 }
@@ -157,36 +161,49 @@ move() {
     on $number "cat $dir/agent$number/data/volumes/shop_{own,notes-*}/*/name"; done | xargs)"
   expect "the project's files" "page 1 last old old" \
     "$(orc exec blog/web -- cat /site/index /state /unnamed/log | xargs)"
+  expect "the owner" "7 600 own" "$(orc exec blog/web -- sh -c 'echo $(stat -c "%u %a" /key) $(cat /key)')"
   expect "the number of host names" 1 "$(lab run client curl -s 10.99.0.11:8080 | uniq -d | wc -l)"
-  expect "the variable" 'b $c' "$(orc exec containers/solo -- sh -c 'echo "$A"')"
+  expect "the variable" 'b $c' "$(orc exec containers-agent3/solo -- sh -c 'echo "$A"')"
   expect "what runs in Docker" "" "$(on 3 'docker ps -q'; on 4 'docker ps -q')"
   expect "what Docker has lost" "" "$(comm -23 <(sort <<<"$before") <({ objects 3; objects 4; } | sort))"
   [[ $(orc migrate ops@10.99.0.13 --move) = *"shop has moved already"* ]] || fail "a second move does something"
   [[ $(laptop sh -c 'cd migration/blog && orc apply' 2>&1) = *"nothing changes"* ]] || fail "an apply changes blog"
 }
 
+move_again() {
+  echo "== after the way back, the user decides between the files of Docker and of the cluster"
+  orc stack rm blog >/dev/null
+  take_way_back migration/blog
+  has_rows 3 5433 $rows
+  refused "may have written to /srv/blog/state" orc migrate ops@10.99.0.13 blog --move
+  refused "may have written to /srv/blog/pg" orc migrate ops@10.99.0.13 blog --move
+  has_rows 3 5433 $rows
+}
+
 move_in_place() {
   echo "== a Swarm and a project move in on the same machines, and go back"
-  orc stack rm --wait shop blog containers >/dev/null
+  orc stack rm --wait shop containers-agent3 >/dev/null
   start_swarm 1 2
   deploy_swarm 1 2 same 6432
+  on 1 "docker service create -d --name outer --network host --init $registry/busybox:1 sleep 1d" &>/dev/null
   deploy_project 1 wiki 6433
-  orc migrate root@10.99.0.11 --dir here
+  orc migrate root@10.99.0.11 --dir here --rename same=kept --rename wiki=pages
   orc migrate root@10.99.0.11 --dir here --move
   has_rows 2 6432 $rows
+  grep -q "network_mode: host" "$dir/laptop/here/outer/compose.yaml" || fail "a service has left the host's network"
   has_rows 1 6433 $rows
-  orc exec "$(orc ps same -o json | jq -r '.[-1].id')" -- ping -c 1 -W 5 tasks.db >/dev/null ||
+  orc exec "$(orc ps kept -o json | jq -r '.[-1].id')" -- ping -c 1 -W 5 tasks.db >/dev/null ||
     fail "the cluster's network does not work beside Swarm's"
   on 1 'kill $(cat /run/docker.pid)'
   await "end of Docker" on 1 '! test -e /run/docker.pid'
   start_dockerd 1
   expect "what a restart of Docker has started" "" "$(on 1 'docker ps -q')"
-  take_way_back here/wiki
+  take_way_back here/pages
   has_rows 1 6433 $rows
   expect "the policy" always "$(on 1 'docker inspect -f {{.HostConfig.RestartPolicy.Name}} wiki-db-1')"
 }
 
 steps=("${@:2}")
-[ $# -gt 1 ] || steps=(prepare deploy review refuse_foreign_data interrupt move move_in_place)
+[ $# -gt 1 ] || steps=(prepare deploy review refuse_foreign_data interrupt move move_again move_in_place)
 for step in "${steps[@]}"; do "$step"; done
 echo "all stacks have moved"

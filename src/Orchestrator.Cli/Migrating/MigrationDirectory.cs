@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
@@ -129,11 +128,3 @@ internal sealed class MigrationDirectory : IDisposable
         }
     }
 }
-
-[JsonSerializable(typeof(MigrationPlan))]
-[JsonSerializable(typeof(MoveProgress))]
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true, AllowTrailingCommas = true,
-    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
-    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
-internal sealed partial class MigrationJson : JsonSerializerContext;

@@ -21,7 +21,3 @@ internal sealed record MoveProgress
     /// <summary>The stacks that have come up in the cluster.</summary>
     public HashSet<string> Done { get; set; } = [];
 }
-
-/// <param name="Activity">The activity of the stacks that use the data in Docker, at the time of the copy.</param>
-/// <param name="Arrival">The cluster's id of the copy, or null if its end was not seen.</param>
-internal sealed record MadeCopy(IReadOnlyDictionary<string, string> Activity, string? Arrival);

@@ -45,6 +45,13 @@ internal sealed class DockerFleet : IDisposable
         return new DockerSurvey([.. _machines.Select(machine => Examine(machine.Name, machine.Host, services))])
         {
             Services = services, Configs = List("/configs"), Secrets = List("/secrets"),
+            // The list of networks lacks "host" and "bridge" under the ids that they have in the Swarm.
+            ServiceNetworks =
+            [
+                .. services.SelectMany(Workload.AttachmentsOf).Select(attachment =>
+                    attachment["Target"].Text).Distinct()
+                    .Select(id => First.Get($"/networks/{Uri.EscapeDataString(id)}?scope=swarm")),
+            ],
         };
     }
 

@@ -3,18 +3,6 @@ using Orchestrator.DockerSpecs;
 
 namespace Orchestrator.Cli.Migrating.Docker;
 
-internal enum DockerStackKind
-{
-    Swarm,
-
-    /// <summary>A service from `docker service create`.</summary>
-    Service,
-    Compose,
-
-    /// <summary>The containers from `docker run` of one machine.</summary>
-    Containers,
-}
-
 /// <summary>The workloads that become one stack.</summary>
 /// <param name="Name">The name in the cluster.</param>
 /// <param name="Prefix">The name in Docker, with which the names of its networks and volumes begin.</param>
@@ -23,6 +11,9 @@ internal sealed partial record DockerStack(
 {
     public const string ProjectLabel = "com.docker.compose.project";
     private const string ServiceIdLabel = "com.docker.swarm.service.id";
+
+    /// <summary>The name under which a survey finds the stack, also if the user has chosen another one.</summary>
+    public string Origin { get; init; } = Name;
 
     public IEnumerable<DockerContainer> Containers => Workloads.SelectMany(workload => workload.Containers);
 
@@ -45,7 +36,7 @@ internal sealed partial record DockerStack(
             var name = Foreign().Replace(stack.Name.ToLowerInvariant(), "-");
             var free = Enumerable.Range(2, stacks.Count + 1).Select(number => $"{name}-{number}").Prepend(name)
                 .First(candidate => !stacks.Exists(other => other.Name == candidate));
-            stacks.Add(stack with { Name = free });
+            stacks.Add(stack with { Name = free, Origin = free });
         }
         return stacks;
     }
@@ -71,7 +62,8 @@ internal sealed partial record DockerStack(
         .OrderBy(project => $"{project.Key.Project} {project.Key.Machine}", StringComparer.Ordinal)
         .Select(project => project.Key.Project is { Length: > 0 } name
             ? new DockerStack(name, name, DockerStackKind.Compose, Group(project, ServiceOf))
-            : new DockerStack("containers", "", DockerStackKind.Containers, Group(project, each => each.Name)));
+            : new DockerStack($"containers-{project.Key.Machine.Split('.')[0]}", "", DockerStackKind.Containers,
+                Group(project, each => each.Name)));
 
     // A container from `docker run` has the project's label if Compose has built its image.
     private static string ProjectOf(DockerContainer container) =>

@@ -8,6 +8,9 @@ internal sealed record DockerSurvey(IReadOnlyList<DockerMachine> Machines)
 {
     public IReadOnlyList<RequestJson> Services { get; init; } = [];
 
+    /// <summary>The networks that services join.</summary>
+    public IReadOnlyList<RequestJson> ServiceNetworks { get; init; } = [];
+
     public IReadOnlyList<RequestJson> Configs { get; init; } = [];
 
     public IReadOnlyList<RequestJson> Secrets { get; init; } = [];

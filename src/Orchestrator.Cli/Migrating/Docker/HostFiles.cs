@@ -13,7 +13,10 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
     /// <summary>Marks the containers that this class makes.</summary>
     public const string Label = "orc.migrate";
 
-    private const string Image = "orc-migrate-reader", Mounted = "/data";
+    /// <summary>The name that a single file has in its tar.</summary>
+    public const string FileName = "data";
+
+    private const string Image = "orc-migrate-reader", Mounted = $"/{FileName}";
     private const int EmptyTarBytes = 1024;
 
     // Go's file modes have a bit for each kind of file.
@@ -35,9 +38,7 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
             return new HostPath(HostPathKind.Missing);
         try
         {
-            using var head = host.Open(HttpMethod.Head, $"/containers/{reader}/archive?path={Mounted}");
-            var stat = RequestJson.Parse(
-                Convert.FromBase64String(head.Headers.GetValues("X-Docker-Container-Path-Stat").First()));
+            var stat = Stat(reader);
             if ((stat["mode"].Number & DirectoryBit) != 0)
                 return new HostPath(HostPathKind.Directory);
             if ((stat["mode"].Number & SpecialBits) != 0)
@@ -50,15 +51,22 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
         }
     }
 
-    /// <summary>Passes the files of a volume or of a directory on as a tar.</summary>
+    /// <summary>Passes a volume, a directory or a file on as a tar.</summary>
     public async Task CopyAsync(string source, Func<Stream, Task> receive, CancellationToken cancellation)
     {
         var reader = Create(source.StartsWith('/') ? "bind" : "volume", source, NameOf(source))
             ?? throw new RefusedException($"{host.Destination}: {Text.OneLine(source)} is gone");
         try
         {
-            using var tar = host.Open(HttpMethod.Get, $"/containers/{reader}/archive?path={Mounted}/.");
+            var path = (Stat(reader)["mode"].Number & DirectoryBit) != 0 ? $"{Mounted}/." : Mounted;
+            using var tar = host.Open(HttpMethod.Get, $"/containers/{reader}/archive?path={path}");
             await receive(await tar.Content.ReadAsStreamAsync(cancellation));
+        }
+        catch (HttpIOException)
+        {
+            throw new RefusedException(
+                $"{host.Destination}: the connection has ended during the copy; run the command again",
+                ExitCode.Unreachable);
         }
         finally
         {
@@ -74,6 +82,14 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
     {
         if (_hasImage)
             host.Remove($"/images/{Image}");
+    }
+
+    private RequestJson Stat(string reader)
+    {
+        using var head = host.Open(HttpMethod.Head, $"/containers/{reader}/archive?path={Mounted}");
+        return head.Headers.TryGetValues("X-Docker-Container-Path-Stat", out var values)
+            ? RequestJson.Parse(Convert.FromBase64String(values.First()))
+            : throw new RefusedException($"{host.Destination}: Docker does not say what kind of file it has");
     }
 
     private static string NameOf(string source) => $"orc-migrate-reads-{DockerHost.Hash(source)}";

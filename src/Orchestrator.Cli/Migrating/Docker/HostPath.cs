@@ -1,15 +1,5 @@
 namespace Orchestrator.Cli.Migrating.Docker;
 
-internal enum HostPathKind
-{
-    Missing,
-    Directory,
-    File,
-
-    /// <summary>A socket, a device or a pipe.</summary>
-    Special,
-}
-
 /// <summary>What a Docker host has at a path.</summary>
 internal sealed record HostPath(HostPathKind Kind)
 {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Orchestrator.DockerSpecs;
 
 namespace Orchestrator.Cli.Migrating.Docker;
@@ -16,6 +17,16 @@ internal sealed record Workload(string Name, IReadOnlyList<DockerContainer> Cont
 
     public bool IsRunning => Containers.Any(container => container.IsRunning);
 
+    /// <summary>True for a service of Swarm that has run once, and that Swarm does not start again.</summary>
+    public bool IsFinished => Spec["Mode"]["Replicated"].Exists && Containers.Count > 0 && !IsRunning
+        && Spec["TaskTemplate"]["RestartPolicy"]["Condition"].Text switch
+        {
+            "none" => true,
+            "on-failure" => Present[0].Json["State"] is var state
+                && (state["Status"].Text, state["ExitCode"].Number) == ("exited", 0),
+            _ => false,
+        };
+
     public bool IsJob => Spec["Mode"]["ReplicatedJob"].Exists || Spec["Mode"]["GlobalJob"].Exists;
 
     /// <summary>The containers that have the present data, in the order of their slots. Swarm keeps the containers of
@@ -32,8 +43,9 @@ internal sealed record Workload(string Name, IReadOnlyList<DockerContainer> Cont
 
     /// <summary>Changes with the settings, but not when the workload is stopped or started.</summary>
     public string Settings => Service is null ? string.Join(' ', Containers.Select(each => each.Id).Order())
-        : string.Join(' ', Service["ID"].Text, Spec["TaskTemplate"].Copy("ContainerSpec")?.ToJsonString(),
-            Spec["TaskTemplate"].Copy("Networks")?.ToJsonString(), Spec["EndpointSpec"].Copy("Ports")?.ToJsonString());
+        : string.Join(
+            ' ', Service["ID"].Text, Flatten(Spec["TaskTemplate"].Copy("ContainerSpec")),
+            Flatten(Spec["TaskTemplate"].Copy("Networks")), Flatten(Spec["EndpointSpec"].Copy("Ports")));
 
     /// <summary>Changes whenever the workload may have written to its data.</summary>
     public string Activity
@@ -47,6 +59,22 @@ internal sealed record Workload(string Name, IReadOnlyList<DockerContainer> Cont
                 : $"{IsRunning} {starts.LastOrDefault()}";
         }
     }
+
+    /// <summary>Lists the networks of a service. Old clients name them beside the template of its tasks.</summary>
+    public static IEnumerable<RequestJson> AttachmentsOf(RequestJson service) =>
+        service["Spec"]["TaskTemplate"]["Networks"].Items.Concat(service["Spec"]["Networks"].Items);
+
+    // `docker service update` sorts lists and adds empty ones, and the way back uses that command.
+    private static string Flatten(JsonNode? node) => node switch
+    {
+        JsonObject fields => string.Concat(
+            from field in fields
+            let value = field.Key is "Command" or "Args" ? field.Value?.ToJsonString() : Flatten(field.Value)
+            where value is { Length: > 0 }
+            select $"{field.Key}({value})"),
+        JsonArray items => string.Join(',', items.Select(Flatten).Order(StringComparer.Ordinal)),
+        _ => node?.ToJsonString() ?? "",
+    };
 
     private static int SlotOf(DockerContainer container)
     {

@@ -4,6 +4,7 @@ using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Cli.Migrating.Move;
 using Orchestrator.Cli.Migrating.Review;
 using Orchestrator.Cli.Options;
+using Orchestrator.Model;
 using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Migrating.Hosting;
@@ -32,6 +33,9 @@ internal sealed class MigrateCommand
     private readonly Option<string[]> _nodes =
         Flag.Many("--node", "MACHINE=NODE", "without --move: the node that is to get the data of a machine");
 
+    private readonly Option<string[]> _names =
+        Flag.Many("--rename", "STACK=NAME", "without --move: the name that a stack is to have in the cluster");
+
     private readonly Option<TimeSpan> _timeout =
         OptionParsing.Duration("--timeout", StackJudge.UsualLimit, "with --move: time for each stack to come up [5m]");
 
@@ -40,7 +44,7 @@ internal sealed class MigrateCommand
         var own = new MigrateCommand();
         var command = new Command("migrate", "Move a Docker host or a Swarm in: first write its stacks, then --move")
         {
-            own._host, own._stacks, own._move, own._directory, own._ssh, own._nodes, own._timeout,
+            own._host, own._stacks, own._move, own._directory, own._ssh, own._nodes, own._names, own._timeout,
         };
         return shell.On(command, own.RunAsync);
     }
@@ -49,9 +53,11 @@ internal sealed class MigrateCommand
     {
         var (moves, path) = (parse.GetValue(_move), parse.GetValue(_directory) ?? "migration");
         var (ssh, nodes, names) = (ReadPairs(parse, _ssh), ReadPairs(parse, _nodes), parse.GetValue(_stacks) ?? []);
-        if (moves && nodes.Count > 0)
-            throw new RefusedException("--node belongs to the first step, which writes it into the files",
-                ExitCode.Usage);
+        var renamed = ReadPairs(parse, _names);
+        if (renamed.Values.FirstOrDefault(name => !Names.IsGood(name) || name.Any(char.IsUpper)) is { } bad)
+            throw new RefusedException($"--rename {bad}: expected {Names.Accepted}, in lower case", ExitCode.Usage);
+        if (moves && nodes.Count + renamed.Count > 0)
+            throw new RefusedException("--node and --rename belong to the first step; leave them out", ExitCode.Usage);
         if (moves && !Directory.Exists(path))
             throw new RefusedException($"there is no directory {path}; run this command without --move first");
         // The work blocks on ssh, and Ctrl-C must reach it meanwhile.
@@ -65,7 +71,7 @@ internal sealed class MigrateCommand
         using var directory = new MigrationDirectory(path);
         if (moves)
             return await MoveAsync(new MoveStep(session, fleet, directory), directory, parse, cancellation);
-        var isWhole = await new ReviewStep(session, fleet, directory).RunAsync(names, nodes, cancellation);
+        var isWhole = await new ReviewStep(session, fleet, directory).RunAsync(names, nodes, renamed, cancellation);
         session.Out.WriteLine(directory.Stacks.Count == 0 ? "Docker runs nothing that could move."
             : "Review the files, and then run the same command with --move.");
         return isWhole ? ExitCode.Done : ExitCode.Failed;

@@ -1,45 +1,90 @@
+using System.Security.Cryptography;
+using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Cli.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Migrating.Move;
 
 /// <summary>Copies the volumes, directories and files of stacks that have stopped in Docker.</summary>
-internal sealed class DataCopies(Session session, DockerFleet fleet, MigrationDirectory directory,
-    MoveProgress progress)
+internal sealed class DataCopies(
+    Session session, DockerFleet fleet, MigrationDirectory directory, MoveProgress progress)
 {
-    /// <param name="rules">The rules that have just allowed the move.</param>
-    public async Task RunAsync(IReadOnlyList<MovingStack> stacks, MoveRules rules, CancellationToken cancellation)
+    /// <summary>Asks the nodes whether they would take the directories. It can run before the stop.</summary>
+    public async Task CheckDirectoriesAsync(IReadOnlyList<MovingStack> stacks, CancellationToken cancellation)
     {
-        var uses = stacks.SelectMany(stack => stack.Plan.Data.Select(data => (Stack: stack.Name, Data: data))).ToList();
-        foreach (var (stack, data) in uses.Where(use => use.Data is { Copy: true, FileHash: not null }))
-            RefreshFile(stack, data);
-        foreach (var same in uses.Where(use => use.Data.GoesToNode).GroupBy(use => use.Data.Place))
+        var planned = stacks.SelectMany(stack => stack.Plan.Data);
+        foreach (var data in planned.Where(data => data.GoesToNode && DataPaths.IsPath(data.Target)))
         {
-            var data = same.First().Data;
-            if (rules.FindCopy(data) is null)
-                await CopyAsync(
-                    data, same.Select(use => use.Stack).Distinct().ToDictionary(s => s,
-                        s => rules.FindInDocker(s)!.Activity),
-                    cancellation);
-            var made = await FindAsync(data, cancellation) ?? throw new RefusedException($"{data.Place} is gone again");
-            progress.Copies[data.Place] = progress.Copies[data.Place] with { Arrival = made.Copy.Arrival };
-            directory.Save(progress);
+            using var call = session.Api.RestoreVolume(cancellationToken: cancellation);
+            var start = new SnapshotVolumeRequest { Name = data.Target, Node = data.Node, OnlyChecks = true };
+            await call.RequestStream.WriteAsync(new RestoreVolumeRequest { Start = start }, cancellation);
+            await call.RequestStream.CompleteAsync();
+            await call.ResponseStream.ReadAllAsync(cancellation).CountAsync(cancellation);
         }
     }
 
-    private async Task CopyAsync(PlannedData data, Dictionary<string, string> activity, CancellationToken cancellation)
+    /// <param name="rules">The rules that have just allowed the move.</param>
+    public async Task RunAsync(IReadOnlyList<MovingStack> stacks, MoveRules rules, CancellationToken cancellation)
+    {
+        var uses = stacks.SelectMany(stack => stack.Plan.Data.Select(data => (Stack: stack, Data: data))).ToList();
+        foreach (var (stack, data) in uses.Where(use => use.Data is { Copy: true, FileHash: not null }))
+            RefreshFile(stack.Name, data);
+        foreach (var same in uses.Where(use => use.Data.GoesToNode).GroupBy(use => use.Data.Place))
+        {
+            var activity = same.Select(use => rules.FindInDocker(use.Stack)!).DistinctBy(stack => stack.Name)
+                .ToDictionary(stack => stack.Name, stack => stack.Activity);
+            var (stack, data) = same.First();
+            var present = rules.FindCopy(data);
+            if (present is null || !await IsFreshAsync(stack, data, present, cancellation))
+                await CopyAsync(data, present, activity, cancellation);
+        }
+    }
+
+    // Other programs than the stack's containers may have written since the copy, so only its content can tell.
+    private async Task<bool> IsFreshAsync(
+        MovingStack stack, PlannedData data, ClusterVolume present, CancellationToken cancellation)
+    {
+        var made = progress.Copies[data.Place];
+        if (made.Hash is not null)
+        {
+            session.Error.WriteLine(Text.OneLine($"comparing {data.Source} with its earlier copy"));
+            if (made.Hash == await ReadAsync(data, tar => tar.CopyToAsync(Stream.Null, cancellation), cancellation))
+                return true;
+        }
+        return MoveRules.IsUsed(made, present)
+            ? throw new RefusedException(Text.OneLine(MoveRules.DescribeOutdated(stack, data))) : false;
+    }
+
+    private async Task CopyAsync(
+        PlannedData data, ClusterVolume? replaced, Dictionary<string, string> activity, CancellationToken cancellation)
     {
         // The copies before this one may have taken hours.
-        if (await FindAsync(data, cancellation) is not null)
-            throw new RefusedException($"somebody has just made {data.Place}, which is never replaced");
+        if (await FindAsync(data, cancellation) is { } now
+            && (now.Copy.Arrival != replaced?.Copy.Arrival || now.Copy.Users.Count > 0))
+            throw new RefusedException($"somebody has just made or used {data.Place}, which is never replaced");
         progress.Copies[data.Place] = new MadeCopy(activity, null);
         directory.Save(progress);
         var start = new SnapshotVolumeRequest { Name = data.Target, Node = data.Node };
-        await fleet.FilesOf(data.Machine).CopyAsync(
-            data.Source, tar => VolumeTransferCommands.RestoreAsync(session, start, tar, 0, cancellation),
-                cancellation);
+        var hash = await ReadAsync(
+            data, tar => VolumeTransferCommands.RestoreAsync(session, start, tar, 0, cancellation), cancellation);
+        var made = await FindAsync(data, cancellation) ?? throw new RefusedException($"{data.Place} is gone again");
+        progress.Copies[data.Place] = new MadeCopy(activity, made.Copy.Arrival) { Hash = hash };
+        directory.Save(progress);
+    }
+
+    /// <summary>Passes the tar of the data on, and returns its hash.</summary>
+    private async Task<string> ReadAsync(PlannedData data, Func<Stream, Task> receive, CancellationToken cancellation)
+    {
+        using var sha = SHA256.Create();
+        await fleet.FilesOf(data.Machine).CopyAsync(data.Source, async tar =>
+        {
+            await using var hashed = new CryptoStream(tar, sha, CryptoStreamMode.Read, leaveOpen: true);
+            await receive(hashed);
+        }, cancellation);
+        return Convert.ToHexStringLower(sha.Hash!);
     }
 
     private async Task<ClusterVolume?> FindAsync(PlannedData data, CancellationToken cancellation) =>

@@ -26,7 +26,7 @@ internal sealed partial record DockerStop(string Machine, string Path, JsonNode?
         $"ssh {Quote(destination)} {(needsSudo ? "sudo " : "")}docker "
         + string.Join(' ', Undo.Select(Quote).Select(Quote));
 
-    private static string Quote(string word) =>
+    public static string Quote(string word) =>
         Plain().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static DockerStop? OfService(Workload workload, string manager)
@@ -34,6 +34,8 @@ internal sealed partial record DockerStop(string Machine, string Path, JsonNode?
         var (spec, name) = (workload.Service!.Copy("Spec")!, workload.Spec["Name"].Text);
         var path = string.Create(CultureInfo.InvariantCulture,
             $"/services/{workload.Service["ID"].Text}/update?version={workload.Service["Version"]["Index"].Number}");
+        if (workload.IsFinished)
+            return null;
         if (workload.Spec["Mode"]["Replicated"]["Replicas"].Number is > 0 and var replicas)
         {
             spec["Mode"]!["Replicated"]!["Replicas"] = 0;

@@ -7,10 +7,6 @@ using Orchestrator.Oci;
 
 namespace Orchestrator.Cli.Migrating.Move;
 
-/// <summary>What the cluster has at one moment.</summary>
-internal sealed record ClusterFacts(
-    Cluster? Cluster, IReadOnlyList<Node> Nodes, IReadOnlyList<StackSpec> Stacks, IReadOnlyList<ClusterVolume> Volumes);
-
 /// <summary>Finds the reasons why a move would lose data, replace data, or start a service without its data.</summary>
 internal sealed class MoveRules(
     IReadOnlyList<MovingStack> stacks, DockerSurvey survey, ClusterFacts cluster, MoveProgress progress)
@@ -23,16 +19,29 @@ internal sealed class MoveRules(
                 $"stack {stack.Name}: {text}"))
         .Distinct();
 
-    public DockerStack? FindInDocker(string stack) => _inDocker.FirstOrDefault(other => other.Name == stack);
+    public DockerStack? FindInDocker(MovingStack stack) => FindInDocker(stack.Plan.DockerStack);
+
+    /// <summary>Tells whether the cluster may have written to a copy. Otherwise a move may make it again.</summary>
+    public static bool IsUsed(MadeCopy made, ClusterVolume volume) => made.WasApplied || volume.Copy.Users.Count > 0;
+
+    public static string DescribeOutdated(MovingStack stack, PlannedData data) =>
+        $"both Docker and the cluster may have written to {data.Source}; to go on with the cluster's files, set its "
+        + $"\"copy\" to false in {stack.PlanFile}, and to get Docker's, {DescribeRemoval(data.Target, data.Node)}";
 
     /// <summary>Returns the cluster's copy of the data, or null.</summary>
     public ClusterVolume? FindCopy(PlannedData data) =>
         cluster.Volumes.FirstOrDefault(volume => (volume.Name, volume.Hostname) == (data.Target, data.Node));
 
+    private DockerStack? FindInDocker(string name) => _inDocker.FirstOrDefault(other => other.Name == name);
+
+    private static string DescribeRemoval(string volume, string node) =>
+        (DataPaths.IsPath(volume) ? $"move {volume} away on {node}, and " : "")
+        + $"run `orc volume rm {volume} --node {node}`";
+
     private IEnumerable<string> CheckDocker(MovingStack stack)
     {
         var again = $"remove the directory {stack.Name}, and have it written again by `orc migrate` without --move";
-        if (FindInDocker(stack.Name) is not { } now || now.Settings != stack.Plan.Settings)
+        if (FindInDocker(stack) is not { } now || now.Settings != stack.Plan.Settings)
             return [$"it has changed in Docker since its directory was written; {again}"];
         var running = now.Containers.Where(container => container.IsRunning);
         return
@@ -49,7 +58,12 @@ internal sealed class MoveRules(
     private IEnumerable<string> CheckCluster(MovingStack stack)
     {
         if (cluster.Stacks.Any(other => other.Name == stack.Name) && !progress.Applied.Contains(stack.Name))
-            yield return "the cluster has a stack with this name already, which is never replaced";
+            yield return "the cluster has a stack with this name already, which is never replaced; remove the "
+                + $"directory, and have it written again with `--rename {stack.Plan.DockerStack}=NAME`";
+        foreach (var address in stack.Spec.Services.SelectMany(service => service.Ports).Select(port => port.HostIp)
+            .Intersect(stack.Plan.OldAddresses))
+            yield return $"a port has the old machine's address {address}; change it in the compose file, or remove "
+                + $"it from {stack.PlanFile} if a node has it now";
         foreach (var node in stack.Plan.Data.Where(data => data.GoesToNode).Select(data => data.Node)
             .Concat(stack.Plan.Images.Select(image => image.Node)).Where(name => FindNode(name) is null))
             yield return $"{node} is no ready and active worker; bring it back, or name another in {stack.PlanFile}";
@@ -58,8 +72,7 @@ internal sealed class MoveRules(
                 !progress.Applied.Contains(other.Name) && Uses(other, image)) is { } user)
                 yield return $"the stack {user.Name} of the cluster has another image {image.Name}; "
                     + $"choose another name in the compose file and in {stack.PlanFile}";
-        foreach (
-            var service in stack.Spec.Services.Where(service => service.Replicas > 0 && service.Constraints.Count > 0))
+        foreach (var service in stack.Spec.Services.Where(each => each is { Replicas: > 0, Constraints.Count: > 0 }))
             if (!cluster.Nodes.Any(node => FindBroken(service, node) is null))
                 yield return $"no node fulfils the constraints of service {service.Name} "
                     + $"({string.Join(", ", service.Constraints)}); change them, or add labels with `orc node label`";
@@ -75,13 +88,20 @@ internal sealed class MoveRules(
                 + $"or false in {stack.PlanFile}"];
         if (data.Copy == false)
             return [];
-        return [.. CheckWriters(data),
-            .. data.GoesToNode ? CheckUsers(stack, data).Concat(CheckPlace(stack, data)) : []];
+        return CheckWriters(data).Concat(
+            data.GoesToNode ? CheckUsers(stack, data).Concat(CheckPlace(stack, data)) : CheckFile(stack, data));
     }
+
+    // A node keeps a project file that a container has changed, so Docker's file would not arrive.
+    private IEnumerable<string> CheckFile(MovingStack stack, PlannedData data) =>
+        from volume in cluster.Volumes
+        where !progress.Applied.Contains(stack.Name) && volume.Copy.IsOnlyHere()
+            && volume.Name == Path.GetFullPath(data.Target, stack.Directory)
+        select DescribeOutdated(stack, data with { Target = volume.Name, Node = volume.Hostname });
 
     private IEnumerable<string> CheckWriters(PlannedData data)
     {
-        var stopped = stacks.SelectMany(stack => FindInDocker(stack.Name)?.Containers ?? []).Select(each => each.Id);
+        var stopped = stacks.SelectMany(stack => FindInDocker(stack)?.Containers ?? []).Select(each => each.Id);
         return
             from container in survey.Containers.ExceptBy(stopped, each => each.Id)
             where container.IsRunning
@@ -93,9 +113,9 @@ internal sealed class MoveRules(
     {
         if (FindNode(data.Node) is not { } node)
             yield break;
-        var users = stack.Spec.Services.Where(service => Mounts(stack.Name, service, node).Any(
-            source => source == data.Target || (
-                DataPaths.IsPath(source) && DataPaths.Overlap(source, data.Target)))).ToList();
+        bool IsPartOfData(string source) =>
+            source == data.Target || (DataPaths.IsPath(source) && DataPaths.Overlap(source, data.Target));
+        var users = stack.Spec.Services.Where(service => Mounts(stack.Name, service, node).Any(IsPartOfData)).ToList();
         if (users.Count == 0)
             yield return $"no service mounts {data.Target}; correct the compose file, "
                 + $"or \"target\" or \"copy\" in {stack.PlanFile}";
@@ -104,7 +124,17 @@ internal sealed class MoveRules(
                 yield return $"{data.Source} would go to {data.Node}, where service {service.Name} may not run "
                     + $"({constraint}); change the constraint, the node's labels, "
                     + $"or \"node\" in {stack.PlanFile}";
+        var holders = stacks.SelectMany(each => each.Plan.Data).Where(other => other.Target == data.Target)
+            .Select(other => other.Node).Distinct().ToList();
+        foreach (var service in users.Where(service => !DataPaths.IsPath(data.Target) && Spreads(stack, service, data)))
+            if (cluster.Nodes.Any(other => !holders.Contains(other.Hostname) && FindBroken(service, other) is null))
+                yield return $"replicas of service {service.Name} would get an empty {data.Target} on other nodes; add "
+                    + $"the constraint `node.hostname in {string.Join(',', holders)}`";
     }
+
+    private bool Spreads(MovingStack stack, ServiceSpec service, PlannedData data) => service.Mode == ServiceMode.Global
+        || (service.Replicas > 1 && Mounts(stack.Name, service,
+            FindNode(data.Node)!).Count(name => name == data.Target) > 1);
 
     // A service may share a name with data that is copied for another service.
     private bool MayRunWithOther(MovingStack stack, ServiceSpec service, PlannedData data) => stack.Plan.Data.Any(
@@ -124,16 +154,16 @@ internal sealed class MoveRules(
             yield return $"{data.Machine} and {rival.Machine} have different data for {data.Place}; choose another "
                 + $"\"node\" for one of them in {stack.PlanFile}, or set its \"copy\" to false";
         foreach (var volume in cluster.Volumes.Where(volume => volume.Name == data.Target))
-        {
-            var remove = $"`orc volume rm {volume.Name} --node {volume.Hostname}`";
             if (FindOwn(volume) is not { } made)
-                yield return $"the cluster has {volume.Name} on {volume.Hostname} already, and never replaces it; to "
-                    + $"use it, set \"copy\" to false in {stack.PlanFile}, and to give it up, run {remove}";
-            else if (volume.Hostname == data.Node && IsOutdated(made, stack, data))
-                yield return $"Docker may have written to {data.Source} since it was copied; to copy it again, run "
-                    + $"{remove}, and to go on with the cluster's files, set \"copy\" to false in {stack.PlanFile}";
-        }
+                yield return DescribeForeign(stack, volume);
+            else if (volume.Hostname == data.Node && IsUsed(made, volume) && IsOutdated(made, stack, data))
+                yield return DescribeOutdated(stack, data);
     }
+
+    private static string DescribeForeign(MovingStack stack, ClusterVolume volume) =>
+        $"the cluster has {volume.Name} on {volume.Hostname} already, and never replaces it; choose another name "
+        + $"in the compose file and as \"target\" in {stack.PlanFile}"
+        + (volume.Services.Count > 0 ? "" : $", or {DescribeRemoval(volume.Name, volume.Hostname)} to give it up");
 
     // A copy whose end was not seen is ours only if a restore has made it, and no service has come to it since.
     private MadeCopy? FindOwn(ClusterVolume volume)
@@ -146,7 +176,7 @@ internal sealed class MoveRules(
     }
 
     private bool IsOutdated(MadeCopy made, MovingStack stack, PlannedData data) =>
-        (data.IsWritable && !made.Activity.ContainsKey(stack.Name))
+        (data.IsWritable && !made.Activity.ContainsKey(stack.Plan.DockerStack))
         || made.Activity.Any(then => FindInDocker(then.Key) is { } now && now.Activity != then.Value);
 
     private Node? FindNode(string hostname) => cluster.Nodes.FirstOrDefault(node =>

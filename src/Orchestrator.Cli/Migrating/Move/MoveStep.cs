@@ -25,12 +25,16 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
         var stopping = new StackStops(session, fleet, directory, _progress);
         try
         {
+            var copies = new DataCopies(session, fleet, directory, _progress);
             await PrepareAsync(stacks, (await CheckAsync(stacks, cancellation)).Survey, cancellation);
+            await copies.CheckDirectoriesAsync(stacks, cancellation);
             await stopping.RunAsync(stacks, (await CheckAsync(stacks, cancellation)).Survey, cancellation);
-            var (_, rules) = await CheckAsync(stacks, cancellation);
-            await new DataCopies(session, fleet, directory, _progress).RunAsync(stacks, rules, cancellation);
-            // Somebody may have started a container during the copy.
-            await CheckAsync(stacks, cancellation);
+            var (_, before) = await CheckAsync(stacks, cancellation);
+            await copies.RunAsync(stacks, before, cancellation);
+            var (_, after) = await CheckAsync(stacks, cancellation);
+            if (stacks.Find(each =>
+                before.FindInDocker(each)!.Activity != after.FindInDocker(each)!.Activity) is { } ran)
+                throw new RefusedException($"stack {ran.Name} was started in Docker during the copy; move it again");
             return await ApplyAsync(stacks, stopping, limit, cancellation);
         }
         finally
@@ -46,9 +50,20 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
         _progress.Applied.IntersectWith(present);
         _progress.Done.IntersectWith(present);
         foreach (var name in names.Intersect(_progress.Done))
+        {
+            var origin = directory.ReadPlan(name).DockerStack;
+            if (DockerStack.FindAll(fleet.Survey()).Any(now =>
+                now.Name == origin && now.Containers.Any(c => c.IsRunning)))
+                throw new RefusedException(
+                    $"the cluster has the stack {name} from an earlier move, but this Docker runs {origin}, too; if "
+                    + $"that is another one, have it written with `--dir DIR --rename {origin}=NAME`");
             session.Out.WriteLine($"stack {name} has moved already");
-        return [.. names.Except(_progress.Done).Select(name =>
-            new MovingStack(directory.ReadPlan(name), Load(name).Spec!))];
+        }
+        return
+        [
+            .. names.Except(_progress.Done)
+                .Select(name => new MovingStack(directory.ReadPlan(name), Load(name).Spec!, directory.PathOf(name))),
+        ];
     }
 
     private ComposeResult Load(string stack)
@@ -107,12 +122,17 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
         List<MovingStack> stacks, StackStops stopping, TimeSpan? limit, CancellationToken cancellation)
     {
         var changes = new List<(string Stack, AppliedChange Change)>();
-        foreach (var name in stacks.Select(stack => stack.Name))
+        foreach (var (stack, name) in stacks.Select(stack => (stack, stack.Name)))
         {
             _progress.Applied.Add(name);
+            foreach (var place in stack.Plan.Data.Where(data => data.GoesToNode).Select(data => data.Place))
+                _progress.Copies[place] = _progress.Copies[place] with { WasApplied = true };
             stopping.Save(name);
             var files = Load(name);
-            session.Warn(files.Warnings);
+            // The loader warns that the cluster may not know an external volume, but the copy has told it.
+            var copied = stack.Spec.Volumes.Where(volume =>
+                stack.Plan.Data.Any(data => data.GoesToNode && data.Target == volume.ExternalName));
+            session.Warn(files.Warnings.Where(warning => !copied.Any(each => warning.Field == $"volumes.{each.Name}")));
             var request = new ApplyStackRequest
             {
                 Spec = files.Spec, RequestId = Session.NewRequestId(), FromRegistry = { files.FromRegistry },

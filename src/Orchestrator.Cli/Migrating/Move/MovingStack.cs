@@ -3,7 +3,8 @@ using Orchestrator.Model;
 namespace Orchestrator.Cli.Migrating.Move;
 
 /// <summary>A stack as the user has reviewed it.</summary>
-internal sealed record MovingStack(MigrationPlan Plan, StackSpec Spec)
+/// <param name="Directory">The absolute path of its directory.</param>
+internal sealed record MovingStack(MigrationPlan Plan, StackSpec Spec, string Directory)
 {
     public string Name => Spec.Name;
 

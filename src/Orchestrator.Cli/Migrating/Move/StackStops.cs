@@ -5,65 +5,83 @@ using Orchestrator.Cli.Setup;
 namespace Orchestrator.Cli.Migrating.Move;
 
 /// <summary>Stops stacks in Docker, and keeps the commands that start them again.</summary>
-internal sealed class StackStops(Session session, DockerFleet fleet, MigrationDirectory directory,
-    MoveProgress progress)
+internal sealed class StackStops(
+    Session session, DockerFleet fleet, MigrationDirectory directory, MoveProgress progress)
 {
     private const string WayBackFile = "way-back.txt";
+    private const int KilledExitCode = 137;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500), s_limit = TimeSpan.FromMinutes(15);
     private readonly Dictionary<string, bool> _needsSudo = [];
 
     public async Task RunAsync(IReadOnlyList<MovingStack> stacks, DockerSurvey survey, CancellationToken cancellation)
     {
-        var names = stacks.Select(stack => stack.Name).ToList();
-        foreach (var stack in DockerStack.FindAll(survey).IntersectBy(names, stack => stack.Name))
-            await StopAsync(stack, survey.Machines[0].Name, cancellation);
-        var began = session.Time.GetTimestamp();
-        while (FindActive(names) is { } active)
+        var names = stacks.Select(stack => stack.Plan.DockerStack).ToList();
+        var inDocker = DockerStack.FindAll(survey).ToDictionary(stack => stack.Name);
+        foreach (var stack in stacks)
+            await StopAsync(stack.Name, inDocker[stack.Plan.DockerStack], survey.Machines[0].Name, cancellation);
+        var (began, now) = (session.Time.GetTimestamp(), fleet.Survey());
+        for (; FindActive(now, names) is { } active; now = fleet.Survey())
         {
             if (session.Time.GetElapsedTime(began) > s_limit)
                 throw new RefusedException(
                     $"{Text.OneLine(active)} has not ended within {s_limit.TotalMinutes:0} minutes; stop it in Docker");
             await Task.Delay(s_pause, session.Time, cancellation);
         }
+        var ran = survey.Containers.Where(container => container.IsRunning).Select(container => container.Id);
+        session.Warn(
+            from container in now.Containers.IntersectBy(ran, each => each.Id)
+            where container.Json["State"]["ExitCode"].Number == KilledExitCode && DataMount.Of(container).Any()
+            select $"Docker had to kill {container.Name}, so its files are as after a crash");
     }
 
     /// <summary>Records the progress, and the way back from there.</summary>
     public void Save(string stack)
     {
         directory.Save(progress);
-        if (progress.WayBack.ContainsKey(stack))
-            directory.Write(stack, WayBackFile, StackFile.Of(DescribeWayBack(stack)));
+        directory.Write(stack, WayBackFile, StackFile.Of(DescribeWayBack(stack)));
     }
 
     public void ShowWayBack(IReadOnlyList<MovingStack> stacks)
     {
-        foreach (var stack in stacks.Select(stack => stack.Name).Where(progress.WayBack.ContainsKey))
-            session.Out.Write(DescribeWayBack(stack));
+        foreach (var stack in stacks)
+            session.Out.Write(DescribeWayBack(stack.Name));
     }
 
-    private async Task StopAsync(DockerStack stack, string manager, CancellationToken cancellation)
+    private async Task StopAsync(string name, DockerStack stack, string manager, CancellationToken cancellation)
     {
         var stops = DockerStop.Of(stack, manager).ToList();
         if (stops.Count == 0)
             return;
-        progress.WayBack.TryAdd(stack.Name, []);
-        var mounts = stack.Workloads.SelectMany(workload => workload.Present).SelectMany(DataMount.Of);
-        foreach (var (machine, volume, target, _) in mounts.Where(mount => stack.IsSwarm && mount.IsUnnamed))
-        {
-            fleet.FilesOf(machine.Name).Keep(volume);
-            progress.WayBack[stack.Name][volume] = Text.OneLine(
-                $"# A new task gets an empty {target}. The old files are in the volume {volume} on {machine.Name}.");
-        }
+        // An interrupted move has stopped objects that need no stop now. But Docker may have lost some of these since.
+        var ids = stack.Containers.Select(each => each.Id)
+            .Concat(stack.Workloads.Select(each => each.Service?["ID"].Text).OfType<string>()).ToList();
+        var lines = progress.WayBack[name] = progress.WayBack.GetValueOrDefault(name, [])
+            .Where(line => line.Key.Split('/').Intersect(ids).Any()).ToDictionary();
+        KeepUnnamedVolumes(stack, lines);
         foreach (var stop in stops)
         {
             var destination = fleet.HostOf(stop.Machine).Destination;
-            progress.WayBack[stack.Name][stop.Subject] =
-                stop.WayBack(destination, await NeedsSudoAsync(destination, cancellation));
+            lines[stop.Subject] = stop.WayBack(destination, await NeedsSudoAsync(destination, cancellation));
         }
-        Save(stack.Name);
+        Save(name);
         session.Error.WriteLine($"stopping the stack {stack.Name} in Docker");
         foreach (var stop in stops)
             fleet.HostOf(stop.Machine).Post(stop.Path, stop.Body);
+    }
+
+    private void KeepUnnamedVolumes(DockerStack stack, Dictionary<string, string> wayBack)
+    {
+        var unnamed =
+            from workload in stack.Workloads
+            from mount in workload.Present.SelectMany(DataMount.Of)
+            where workload.Service is not null && mount.IsUnnamed
+            select (workload.Service!["ID"].Text, mount);
+        foreach (var (service, (machine, volume, target, _)) in unnamed)
+        {
+            fleet.FilesOf(machine.Name).Keep(volume);
+            wayBack[$"{service}/{volume}"] = Text.OneLine(
+                $"# A new task gets an empty {target}. Old files are in the volume {volume} on {machine.Name}.");
+        }
     }
 
     private async Task<bool> NeedsSudoAsync(string destination, CancellationToken cancellation)
@@ -72,15 +90,14 @@ internal sealed class StackStops(Session session, DockerFleet fleet, MigrationDi
         {
             var said = await new SshMachine(destination, _ => { })
                 .RunScriptAsync("docker version >/dev/null 2>&1 || echo sudo", [], cancellation);
-            _needsSudo[destination] = needs = said.Contains("sudo", StringComparison.Ordinal);
+            _needsSudo[destination] = needs = said.Split('\n').Contains("sudo");
         }
         return needs;
     }
 
     // A task of Swarm may be about to start, so its state counts, and not only that of its container.
-    private string? FindActive(List<string> names)
+    private string? FindActive(DockerSurvey survey, List<string> names)
     {
-        var survey = fleet.Survey();
         var stacks = DockerStack.FindAll(survey).IntersectBy(names, stack => stack.Name).ToList();
         var services = stacks.SelectMany(stack => stack.Workloads).Select(each => each.Service?["ID"].Text).ToList();
         var tasks = survey.Services.Count == 0 ? [] : fleet.First.Get("/tasks").Items;
@@ -94,10 +111,16 @@ internal sealed class StackStops(Session session, DockerFleet fleet, MigrationDi
 
     private string DescribeWayBack(string stack)
     {
-        List<string> lines = [$"# The way back for stack {stack}:"];
+        var lines = progress.WayBack.GetValueOrDefault(stack, []).Values.Reverse().ToList();
+        // The user may have chosen another cluster by then.
+        var context = File.Exists(session.ContextPath)
+            ? $" --context {DockerStop.Quote(Path.GetFullPath(session.ContextPath))}" : "";
         if (progress.Applied.Contains(stack))
-            lines.AddRange(
-                "# Docker's volumes lack what the stack has written in the cluster.", $"orc stack rm --wait {stack}");
-        return string.Concat(lines.Concat(progress.WayBack[stack].Values.Reverse()).Select(line => $"{line}\n"));
+            lines.InsertRange(0,
+            [
+                "# Docker's volumes lack what the stack has written in the cluster.",
+                $"orc stack rm --wait {stack}{context}",
+            ]);
+        return lines.Count == 0 ? "" : $"# The way back for stack {stack}:\n{string.Join('\n', lines)}\n";
     }
 }

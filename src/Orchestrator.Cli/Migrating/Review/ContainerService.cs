@@ -150,13 +150,8 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
         Escape($"{tmpfs.Key}:{tmpfs.Value}".TrimEnd(':'));
 
     // Without a policy, the cluster restarts a service, which is what a server in it needs.
-    private static JsonNode? WriteRestart(RequestJson policy) =>
-        (policy["Name"].Text, policy["MaximumRetryCount"].Number) switch
-    {
-        ("on-failure", 0) => "on-failure",
-        ("on-failure", var count) => string.Create(CultureInfo.InvariantCulture, $"on-failure:{count}"),
-        _ => null,
-    };
+    private static string? WriteRestart(RequestJson policy) => policy["Name"].Text != "on-failure" ? null
+        : string.Create(CultureInfo.InvariantCulture, $"on-failure:{policy["MaximumRetryCount"].Number}");
 
     private static JsonObject? WriteLogging(RequestJson log) => (log["Type"].Text, log["Config"].Map) switch
     {

@@ -50,7 +50,7 @@ internal sealed record OwnProject(
         var variableFiles = Listed("environment_file");
         var loaded = ComposeLoader.Load(new ComposeRequest(directory, Open, new Dictionary<string, string>())
         {
-            Files = composeFiles, EnvFiles = variableFiles, Profiles = profiles, StackName = stack.Name,
+            Files = composeFiles, EnvFiles = variableFiles, Profiles = profiles, StackName = stack.Prefix,
         });
         if (loaded.Spec is null)
             return (null, loaded.Errors[0].ToString());

@@ -17,7 +17,7 @@ internal static class ProjectDifference
         if (written.Except(present).FirstOrDefault() is { } unused)
             return $"service {unused} has no container";
         if (present.Except(written).FirstOrDefault() is { } unknown)
-            return $"they have no service {unknown}";
+            return $"they have no active service {unknown}";
         return (from workload in stack.Workloads
                 let service = spec.Services.First(each => each.Name == workload.Name)
                 from container in workload.Present
@@ -31,8 +31,8 @@ internal static class ProjectDifference
         var variables = image["Env"].Variables;
         foreach (var (name, value) in spec.Environment)
             variables[name] = value;
-        foreach (
-            var variable in variables.Except(config["Env"].Variables).Concat(config["Env"].Variables.Except(variables)))
+        var present = config["Env"].Variables;
+        foreach (var variable in variables.Except(present).Concat(present.Except(variables)))
             yield return $"the variable {variable.Key}";
         foreach (var label in spec.Labels.Except(config["Labels"].Map))
             yield return $"the label {label.Key}";
@@ -43,6 +43,12 @@ internal static class ProjectDifference
             yield return "command";
         if (config["User"].Text != (spec.User.Length > 0 ? spec.User : image["User"].Text))
             yield return "user";
+        if (container.Host["Memory"].Number != (service.Limits?.MemoryBytes ?? 0))
+            yield return "its memory limit";
+        var joined = container.Json["NetworkSettings"]["Networks"].Entries.Select(network => network.Name);
+        if (service.Networks.Count > 0 && joined.Except(
+            service.Networks.Select(n => NetworkNames.IdOf(stack.Name, n))).Any())
+            yield return "networks";
         if (!HasPorts(service, container))
             yield return "ports";
         if (!HasMounts(stack, spec, container))
@@ -67,6 +73,6 @@ internal static class ProjectDifference
                 DataPaths.Normalize(mount["Destination"].Text)));
         return present.ToHashSet().SetEquals(spec.Mounts.Where(mount => mount.Source.Length > 0).Select(mount => (
             VolumeNames.Of(stack.Name, mount) ?? DataPaths.Normalize(mount.Source),
-                DataPaths.Normalize(mount.Target))));
+            DataPaths.Normalize(mount.Target))));
     }
 }

@@ -14,9 +14,11 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
 
     /// <param name="names">The stacks to write; all if it is empty.</param>
     /// <param name="chosen">The nodes that the user has named for machines.</param>
+    /// <param name="renamed">The names that the user has chosen for stacks.</param>
     /// <returns>False if a stack could not be written.</returns>
     public async Task<bool> RunAsync(
-        IReadOnlyList<string> names, IReadOnlyDictionary<string, string> chosen, CancellationToken cancellation)
+        IReadOnlyList<string> names, IReadOnlyDictionary<string, string> chosen,
+        IReadOnlyDictionary<string, string> renamed, CancellationToken cancellation)
     {
         var nodes = (await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation)).Nodes;
         var survey = fleet.Survey();
@@ -26,13 +28,16 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
         var facts = new ReviewFacts(
             survey, NodeMatch.Choose(machines, nodes, chosen),
             (machine, path) => fleet.FilesOf(machine.Name).Examine(path), IsInRegistry);
-        if (names.Except(facts.Stacks.Select(stack => stack.Name)).FirstOrDefault() is { } unknown)
+        if (names.Except(renamed.Values).Union(renamed.Keys).Except(
+            facts.Stacks.Select(stack => stack.Name)).FirstOrDefault() is { } unknown)
             throw new RefusedException(
                 $"Docker has no stack {unknown}; it has {string.Join(", ", facts.Stacks.Select(s => s.Name))}");
         foreach (var (machine, match) in facts.Nodes)
             Say(match.IsSameMachine ? $"{machine} is the node {match.Node}, so its directories stay in place"
                 : $"the data of {machine} will go to the node {match.Node}");
-        var failed = facts.Stacks.Where(stack => names.Count == 0 || names.Contains(stack.Name))
+        var failed = facts.Stacks
+            .Select(stack => stack with { Name = renamed.GetValueOrDefault(stack.Name, stack.Name) })
+            .Where(stack => names.Count == 0 || names.Contains(stack.Name) || names.Contains(stack.Origin))
             .Count(stack => !Write(stack, facts));
         foreach (var note in DescribeLeft(survey))
             Say($"note: {note}");
@@ -51,6 +56,13 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
 
     private bool Write(DockerStack stack, ReviewFacts facts)
     {
+        if (directory.Stacks.Contains(stack.Name) && directory.ReadPlan(stack.Name).Settings != stack.Settings)
+        {
+            session.Error.WriteLine(
+                $"orc: stack {stack.Name}: its directory describes another host or an earlier state; remove it, or "
+                + $"choose another name with `--rename {stack.Origin}=NAME`");
+            return false;
+        }
         if (Directory.Exists(directory.PathOf(stack.Name)))
             Say($"stack {stack.Name}: its directory exists, and stays as it is; remove it to have it written again");
         else if (!stack.IsSwarm && !stack.Workloads.Any(workload => workload.IsRunning))

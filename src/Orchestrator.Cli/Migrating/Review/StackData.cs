@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.DockerSpecs;
-using Orchestrator.Model;
-using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Specs;
 using static Orchestrator.DockerSpecs.ComposeValues;
 
@@ -19,7 +17,8 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     /// <summary>The planned data. A directory takes the paths in it along, so these are not copied again.</summary>
     public IReadOnlyList<PlannedData> Planned =>
     [
-        .. _planned.Select(data => _planned.Exists(outer => outer.Copy == true && IsAround(outer, data))
+        .. _planned.Select(data =>
+            data.FileHash is null && _planned.Exists(outer => outer.Copy == true && IsAround(outer, data))
             ? data with { Copy = false } : data),
     ];
 
@@ -28,12 +27,16 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     public ServiceData Add(Workload workload, IReadOnlyCollection<string> ignored)
     {
         var service = new ServiceData();
+        // Its ports, devices and sockets are those of its machine.
+        if (workload.Service is null
+            && draft.Facts.Nodes[workload.Present[0].Machine.Name] is { IsSameMachine: true } own)
+            service.Nodes.Add(own.Node);
         foreach (var same in FindMounts(workload).GroupBy(use => use.Mount.Target))
             foreach (var (mount, slot) in same)
             {
                 var isInDoubt = workload.Present.Count == 0 && same.Count() > 1;
                 if (ignored.Contains(mount.Target))
-                    Plan(workload, mount, mount.Source, copy: false);
+                    AddSecretFile(workload, mount);
                 else if (mount.IsPath)
                     AddPath(workload, mount, service, isInDoubt);
                 else
@@ -50,6 +53,15 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
             && !_planned.Exists(data => (data.Machine, data.Source) == (machine.Name, source))
         select $"{machine.Name} has another volume {source}, which this stack does not use now; it is not copied";
 
+    /// <summary>Names the stack's volumes that none of its present containers mounts.</summary>
+    public IEnumerable<string> DescribeUnused() =>
+        from machine in draft.Facts.Survey.Machines
+        from volume in machine.Volumes
+        let label = draft.Stack.IsSwarm ? SwarmNames.StackLabel : DockerStack.ProjectLabel
+        where volume["Labels"].Map.GetValueOrDefault(label) == draft.Stack.Prefix && !volume["Options"].Exists
+            && !_planned.Exists(data => data.Source == volume["Name"].Text)
+        select $"no container uses the volume {volume["Name"].Text} on {machine.Name}, so it is not copied";
+
     private static bool IsAround(PlannedData outer, PlannedData inner) => outer.Machine == inner.Machine
         && outer.Source != inner.Source && DataPaths.IsPath(outer.Source)
         && DataPaths.IsWithin(inner.Source, outer.Source);
@@ -63,11 +75,27 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
 
     private void AddVolume(Workload workload, DataMount mount, ServiceData service, bool isInDoubt, int? slot)
     {
-        var name = mount.IsUnnamed ? NameVolume(workload, mount, service, slot) : mount.Source;
+        var name = mount.IsUnnamed ? NameVolume(workload, mount, service, slot) : draft.NameVolume(mount.Source);
         var planned = Plan(workload, mount, name, isInDoubt ? null : true);
-        // The cluster would not know which of the copies belongs to this service.
-        if (draft.Facts.Survey.Machines.Count(machine => machine.FindVolume(mount.Source) is not null) > 1)
+        if (!HasOneUser(workload, mount))
             service.Nodes.Add(planned.Node);
+    }
+
+    // Only a single replica follows its volume by itself. Others would get empty volumes on other nodes.
+    private bool HasOneUser(Workload workload, DataMount mount) => workload.Present.Count == 1
+        && !workload.Spec["Mode"]["Global"].Exists && workload.Spec["Mode"]["Replicated"]["Replicas"].Number <= 1
+        && draft.Facts.Survey.Machines.Count(machine => machine.FindVolume(mount.Source) is not null) == 1
+        && draft.Facts.Stacks.SelectMany(stack => stack.Workloads).SelectMany(FindMounts)
+            .Count(other => other.Mount.Source == mount.Source) == 1;
+
+    // The loader reads these files from the project, so the move must bring their newest content.
+    private void AddSecretFile(Workload workload, DataMount mount)
+    {
+        var name = NameFile(mount);
+        if (draft.Files.GetValueOrDefault(name) is { } file)
+            Plan(workload, mount, name, copy: true, DockerHost.Hash(file.Content));
+        else
+            Plan(workload, mount, mount.Source, copy: false);
     }
 
     // The cluster may start a replica without its unnamed volumes, so they get names.
@@ -78,7 +106,7 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
         var name = $"{draft.Stack.Name}_{workload.Name}-{last}-{DockerHost.Hash(mount.Target)[..4]}";
         if (slot is not null && !workload.Spec["Mode"]["Global"].Exists)
             name += $"-{eachSlot}";
-        service.Mounts[mount.Target] = WriteMount("volume", draft.AddVolume(name), mount);
+        service.Mounts[mount.Target] = WriteMount("volume", draft.AddNewVolume(name), mount);
         return name.Replace(eachSlot, slot?.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
     }
 
@@ -88,7 +116,10 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
         var isInPlace = draft.Facts.Nodes[mount.Machine.Name].IsSameMachine;
         if (found.Kind == HostPathKind.File && !isInPlace && !IsInDirectory(mount))
         {
-            AddFile(workload, mount, found, service);
+            if (found.Content is { } content && !NeedsOwner(mount, found))
+                AddProjectFile(workload, mount, new StackFile(content, found.Mode), service);
+            else
+                AddFileInVolume(workload, mount, service, isInDoubt);
             return;
         }
         bool? copy = !isInPlace && found.Kind == HostPathKind.Directory;
@@ -102,26 +133,37 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     private bool IsInDirectory(DataMount file) => draft.Stack.Workloads.SelectMany(FindMounts).Any(other =>
         other.Mount.Source != file.Source && other.Mount.Overlaps(file.Machine.Name, file.Source));
 
-    private void AddFile(Workload workload, DataMount mount, HostPath file, ServiceData service)
+    // A project file belongs to the user who applies it.
+    private bool NeedsOwner(DataMount mount, HostPath file) => (file.Mode & OthersRead) == 0
+        || (file.Uid != 0 && draft.Stack.Workloads.SelectMany(FindMounts)
+            .Any(other => other.Mount.Source == mount.Source && other.Mount.IsWritable));
+
+    private void AddFileInVolume(Workload workload, DataMount mount, ServiceData service, bool isInDoubt)
     {
-        var content = file.Content ?? throw new RefusedException(
-            $"the mounted file {Text.OneLine(mount.Source)} has more than {Amount.Bytes(FileLimits.BytesMost)}; "
-            + "mount its directory in Docker instead");
-        var name = projectDirectory is not null && DataPaths.IsWithin(mount.Source, projectDirectory)
+        var name = $"{draft.Stack.Name}_file-{DockerHost.Hash(mount.Source)[..8]}";
+        service.Mounts[mount.Target] = WriteMount("volume", draft.AddNewVolume(name), mount)
+            .With(Json.One("volume", Section(("subpath", HostFiles.FileName), ("nocopy", true))));
+        service.Nodes.Add(Plan(workload, mount, name, isInDoubt ? null : true).Node);
+        draft.Notes.Add($"{mount.Source} goes into a volume, which keeps its owner; `orc cp` reads and changes it");
+    }
+
+    private string NameFile(DataMount mount) =>
+        projectDirectory is not null && DataPaths.IsWithin(mount.Source, projectDirectory)
             ? mount.Source[projectDirectory.Length..].TrimStart('/') : $"files{mount.Source}";
+
+    private void AddProjectFile(Workload workload, DataMount mount, StackFile file, ServiceData service)
+    {
+        var (name, hash) = (NameFile(mount), DockerHost.Hash(file.Content));
         service.Mounts[mount.Target] = WriteMount("bind", Escape($"./{name}"), mount);
         if (_planned.Find(data => data.Target == name && data.Machine != mount.Machine.Name) is { } first)
         {
             Plan(workload, mount, mount.Source, copy: false);
-            if (first.FileHash != DockerHost.Hash(content))
+            if (first.FileHash != hash)
                 draft.Notes.Add($"{mount.Source} differs on {mount.Machine.Name}; {name} is from {first.Machine}");
             return;
         }
-        draft.Files[name] = new StackFile(content, file.Mode);
-        Plan(workload, mount, name, copy: true, DockerHost.Hash(content));
-        if ((file.Mode & OthersRead) == 0 || (file.Uid != 0 && mount.IsWritable))
-            draft.Notes.Add(string.Create(CultureInfo.InvariantCulture,
-                $"{name} had the owner {file.Uid}, and now belongs to you; check that {workload.Name} may use it"));
+        draft.Files[name] = file;
+        Plan(workload, mount, name, copy: true, hash);
     }
 
     private PlannedData Plan(Workload workload, DataMount mount, string target, bool? copy, string? fileHash = null)
@@ -141,17 +183,4 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     private static JsonObject WriteMount(string type, string source, DataMount mount) => Section(
         ("type", type), ("source", source), ("target", Escape(mount.Target)),
         ("read_only", mount.IsWritable ? null : true))!;
-}
-
-/// <summary>What a service needs in order to find its data in the cluster.</summary>
-internal sealed class ServiceData
-{
-    /// <summary>The mounts that differ from Docker's, by their paths in the container.</summary>
-    public Dictionary<string, JsonObject> Mounts { get; } = [];
-
-    /// <summary>The only nodes that have its files. If it is empty, the cluster finds them by itself.</summary>
-    public SortedSet<string> Nodes { get; } = new SortedSet<string>(StringComparer.Ordinal);
-
-    public IEnumerable<string> Constraints => Nodes.Count == 0 ? []
-        : [$"node.hostname {(Nodes.Count == 1 ? "==" : "in")} {string.Join(',', Nodes)}"];
 }

@@ -34,21 +34,32 @@ internal sealed class StackDraft(DockerStack stack, ReviewFacts facts)
         if (owner != stack.Prefix || IsShared(network))
             return Declare(_networks, name, _ => External(name));
         return Declare(_networks, name, key => Section(
-            ("name", OwnName(key, name)), ("internal", Switch(network["Internal"])),
+            ("name", OwnName(key, Rename(name))), ("internal", Switch(network["Internal"])),
             ("enable_ipv6", Switch(network["EnableIPv6"])),
             ("driver_opts", network["Options"].Map.ContainsKey("encrypted") ? Json.One("encrypted", "") : null)) ?? []);
     }
 
-    public bool IsShared(RequestJson network) => facts.Stacks.Where(other => other.Name != stack.Name)
+    public bool IsShared(RequestJson network) => facts.Stacks.Where(other => other.Name != stack.Origin)
         .SelectMany(other => other.Workloads).Any(workload => Joins(workload, network["Id"].Text));
 
     /// <summary>Turns a network of the project's own files into one of the cluster.</summary>
     public void ShareNetwork(string key, string name) => _networks[key] = External(name);
 
+    /// <summary>Declares a volume that Docker does not have under this name.</summary>
+    public string AddNewVolume(string name) =>
+        Declare(_volumes, name, key => Section(("name", OwnName(key, name))) ?? []);
+
     public string AddVolume(string name, string driver = "", IReadOnlyDictionary<string, string>? options = null) =>
         Declare(_volumes, name, key => Section(
-            ("name", OwnName(key, name)), ("driver", driver is "" or "local" ? null : driver),
+            ("name", OwnName(key, NameVolume(name))), ("driver", driver is "" or "local" ? null : driver),
             ("driver_opts", options is null ? null : Pairs(options))) ?? []);
+
+    /// <summary>Returns the name of a volume in the cluster. It follows a new name of the stack, unless other stacks
+    /// know it, too.</summary>
+    public string NameVolume(string name) => facts.Stacks.Where(other => other.Name != stack.Origin)
+        .SelectMany(other => other.Containers).SelectMany(DataMount.Of)
+        .Any(mount => mount.Source == name && (stack.IsSwarm || stack.Containers.First().Machine == mount.Machine))
+            ? name : Rename(name);
 
     /// <summary>Declares a secret of the cluster, so that its content is never written to the user's disk.</summary>
     public string AddSecret(string name) => Declare(_secrets, name, _ => External(name));
@@ -62,12 +73,15 @@ internal sealed class StackDraft(DockerStack stack, ReviewFacts facts)
     });
 
     private static bool Joins(Workload workload, string network) =>
-        workload.Spec["TaskTemplate"]["Networks"].Items.Concat(workload.Spec["Networks"].Items)
-            .Any(attachment => attachment["Target"].Text == network)
+        (workload.Service is { } service && Workload.AttachmentsOf(service).Any(each => each["Target"].Text == network))
         || workload.Containers.SelectMany(container => container.Json["NetworkSettings"]["Networks"].Entries)
             .Any(endpoint => endpoint.Value["NetworkID"].Text == network);
 
     private static JsonObject External(string name) => Section(("name", Escape(name)), ("external", true))!;
+
+    private string Rename(string name) =>
+        stack.Prefix.Length > 0 && SwarmNames.WithoutStack(stack.Prefix, name) is var key && key != name
+            ? $"{stack.Name}_{key}" : name;
 
     private JsonNode? OwnName(string key, string name) => name == $"{stack.Name}_{key}" ? null : Escape(name);
 
@@ -75,7 +89,8 @@ internal sealed class StackDraft(DockerStack stack, ReviewFacts facts)
     {
         if (_keys.TryGetValue((section, name), out var known))
             return known;
-        var key = SwarmNames.WithoutStack(stack.Prefix, name).Split("{{")[0].Trim('-', '_', '.');
+        var prefix = name.StartsWith($"{stack.Name}_", StringComparison.Ordinal) ? stack.Name : stack.Prefix;
+        var key = SwarmNames.WithoutStack(prefix, name).Split("{{")[0].Trim('-', '_', '.');
         if (section.ContainsKey(key) || Names.ResourceError(key) is not null)
             key = $"other-{DockerHost.Hash(name)[..8]}";
         section[key] = write(key);

@@ -36,14 +36,16 @@ internal sealed record StackReview(
     {
         var (data, images, services) = (new StackData(draft, null), new StackImages(draft), new JsonObject());
         foreach (var workload in draft.Stack.Workloads)
+        {
             if (draft.Stack.Kind == DockerStackKind.Containers && !workload.IsRunning)
+            {
                 draft.Notes.Add($"container {workload.Name} does not run, and is left out with its data");
-            else if (workload.Service is null)
-                services[workload.Name] = new ContainerService(draft, workload,
-                    data.Add(workload, [])).Write(images.Add(workload));
-            else
-                services[workload.Name] = new SwarmService(draft, workload,
-                    data.Add(workload, [])).Write(images.Add(workload));
+                continue;
+            }
+            var (own, image) = (data.Add(workload, []), images.Add(workload));
+            services[workload.Name] = workload.Service is null ? new ContainerService(draft, workload, own).Write(image)
+                : new SwarmService(draft, workload, own).Write(image);
+        }
         draft.Files["compose.yaml"] = StackFile.Of(ComposeText.Of(draft.Write(services)));
         return Finish(draft, data, images);
     }
@@ -86,13 +88,28 @@ internal sealed record StackReview(
         var lines = $"\nCOMPOSE_FILE='{files}'\nCOMPOSE_PROJECT_NAME={draft.Stack.Name}\n"
             + string.Concat(project.Profiles.Select(profile => $"COMPOSE_PROFILES='{profile}'\n"));
         var own = draft.Files.GetValueOrDefault(OwnProject.VariablesFile) ?? StackFile.Of("");
-        draft.Files[OwnProject.VariablesFile] = own with { Content = [.. own.Content,
-            .. Encoding.UTF8.GetBytes(lines)] };
+        byte[] content = [.. own.Content, .. Encoding.UTF8.GetBytes(lines)];
+        draft.Files[OwnProject.VariablesFile] = own with { Content = content };
     }
 
-    private static StackReview Finish(StackDraft draft, StackData data, StackImages images) => new StackReview(
-        new MigrationPlan(MigrationPlan.PresentFormat, draft.Stack.Settings, data.Planned, images.Planned), draft.Files,
-        [.. draft.Notes.Union(data.DescribeLeft())]);
+    private static StackReview Finish(StackDraft draft, StackData data, StackImages images)
+    {
+        List<string> addresses = [.. FindOldAddresses(draft).Distinct()];
+        var plan = new MigrationPlan(
+            MigrationPlan.PresentFormat, draft.Stack.Origin, draft.Stack.Settings, data.Planned, images.Planned,
+                addresses);
+        draft.Notes.AddRange(addresses.Select(address => $"a port has the old machine's address {address}; change it"));
+        return new StackReview(plan, draft.Files,
+            [.. draft.Notes.Union(data.DescribeLeft()).Union(data.DescribeUnused())]);
+    }
+
+    private static IEnumerable<string> FindOldAddresses(StackDraft draft) =>
+        from container in draft.Stack.Containers
+        where !draft.Facts.Nodes[container.Machine.Name].IsSameMachine
+        from port in container.Host["PortBindings"].Entries
+        from address in port.Value.Items.Select(binding => binding["HostIp"].Text)
+        where address is not ("" or "0.0.0.0" or "::" or "::1") && !address.StartsWith("127.", StringComparison.Ordinal)
+        select address;
 
     private string? FindError(string stack)
     {

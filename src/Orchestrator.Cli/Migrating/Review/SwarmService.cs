@@ -19,6 +19,7 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
         var networks = task["Networks"].Items.Concat(_spec["Networks"].Items)
             .Select(attachment => (Attachment: attachment, Network: FindNetwork(attachment["Target"].Text))).ToList();
         var isHost = networks.RemoveAll(each => each.Network["Name"].Text == "host") > 0;
+        networks.RemoveAll(each => each.Network["Name"].Text == "bridge");
         var service = ServiceSection.WriteContainer(container, image).With(Section(
             ("ports", Json.List(_spec["EndpointSpec"]["Ports"].Items, WritePort)),
             ("volumes", WriteMounts(container["Mounts"])),
@@ -34,10 +35,9 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
         return service;
     }
 
-    private RequestJson FindNetwork(string id) => draft.Facts.Survey.Machines[0].Networks
-        .FirstOrDefault(network => network["Id"].Text == id || network["Name"].Text == id)
-        // Swarm knows the network "host" under an id of its own, which the list of networks does not show.
-        ?? RequestJson.Of(Json.One("Name", "host"));
+    private RequestJson FindNetwork(string id) =>
+        draft.Facts.Survey.ServiceNetworks.FirstOrDefault(network => network["Id"].Text == id)
+        ?? throw new RefusedException($"service {workload.Name}: Docker has no network {id}");
 
     private JsonObject WriteAliases(RequestJson attachment) => Section(
         ("aliases",
@@ -88,6 +88,11 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
         if (draft.Stack.Kind == DockerStackKind.Service)
             labels[SwarmNames.AloneLabel] = TemplateValues.OwnName;
         var deploy = DeploySection.Write(_spec, labels) ?? [];
+        if (workload.IsFinished)
+        {
+            deploy["replicas"] = 0;
+            draft.Notes.Add($"service {workload.Name} has ended, so it gets no replica");
+        }
         List<string> constraints =
         [
             .. _spec["TaskTemplate"]["Placement"]["Constraints"].Texts.Except([Workload.StopConstraint])

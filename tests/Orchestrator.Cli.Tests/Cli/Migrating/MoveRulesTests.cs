@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Orchestrator.Cli.Migrating;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Cli.Migrating.Move;
@@ -29,6 +30,7 @@ public sealed class MoveRulesTests
     [InlineData("task", "it uses shop_data on two")]
     [InlineData("writer", "the container backup also writes to shop_data")]
     [InlineData("rename", "no service mounts shop_data")]
+    [InlineData("replicas", "would get an empty shop_data on other nodes")]
     [InlineData("constraint", "where service db may not run")]
     public void A_move_is_refused_before_it_could_harm_data(string change, string words)
     {
@@ -43,12 +45,23 @@ public sealed class MoveRulesTests
                 ["Config"]!["Labels"]!["com.docker.swarm.service.id"] = "s1",
             ["writer"] = () => _scene.AddContainer("one", "backup", "shop_data:/data"),
             ["rename"] = () => stack.Spec.Services[0].Container.Mounts[0].Source = "other",
+            ["replicas"] = () => stack.Spec.Services[0].Replicas = 2,
             ["constraint"] = () => stack.Spec.Services[0].Constraints.Add("node.hostname==b"),
         };
 
         changes[change]();
 
         Assert.Contains(words, FindObstacles(stack), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_port_at_the_old_machines_address_must_change()
+    {
+        _scene.AddContainer("one", "web")["HostConfig"]!["PortBindings"] =
+            JsonNode.Parse("""{"80/tcp":[{"HostIp":"10.0.0.3","HostPort":"80"}]}""");
+
+        Assert.Contains("old machine's address 10.0.0.3", FindObstacles(Review("containers-one")),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -75,13 +88,13 @@ public sealed class MoveRulesTests
     [InlineData(null, "x", false, "")]
     [InlineData(null, "", false, "already, and never replaces it")]
     [InlineData("x", "y", false, "already, and never replaces it")]
-    [InlineData("x", "x", true, "Docker may have written")]
+    [InlineData("x", "x", true, "both Docker and the cluster may have written")]
     public void A_repeated_move_trusts_only_its_own_fresh_copy(string? seen, string arrival, bool hasRun, string words)
     {
         var service = _scene.AddService("one");
         var stack = Review();
         var activity = new Dictionary<string, string> { ["shop"] = DockerStack.FindAll(_scene.Survey())[0].Activity };
-        _progress.Copies["shop_data on a"] = new MadeCopy(activity, seen);
+        _progress.Copies["shop_data on a"] = new MadeCopy(activity, seen) { WasApplied = true };
         AddVolume("a", arrival);
         if (hasRun)
             service["Version"]!["Index"] = 9;
@@ -96,10 +109,10 @@ public sealed class MoveRulesTests
         _volumes.Add(
             new ClusterVolume { Name = "shop_data", Hostname = node, Copy = new VolumeCopy { Arrival = arrival } });
 
-    private MovingStack Review()
+    private MovingStack Review(string stack = "shop")
     {
-        var (review, spec) = _scene.Review();
-        return new MovingStack(review.Plan, spec);
+        var (review, spec) = _scene.Review(stack);
+        return new MovingStack(review.Plan, spec, "/m");
     }
 
     private string FindObstacles(MovingStack stack)

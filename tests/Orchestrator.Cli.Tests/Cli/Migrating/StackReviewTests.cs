@@ -44,7 +44,7 @@ public sealed class StackReviewTests
             var config = scene.AddContainer("one", "web")["Config"]!;
             (config["Env"], config["Cmd"]) = (new JsonArray($"A={text}"), new JsonArray("echo", text));
 
-            var container = scene.Review("containers").Spec.Services[0].Container;
+            var container = scene.Review("containers-one").Spec.Services[0].Container;
 
             Assert.Equal((text, text), (container.Environment["A"], container.Command[1]));
         });
@@ -59,7 +59,7 @@ public sealed class StackReviewTests
         var scene = new DockerScene { UsedImage = { [field] = new JsonArray(value) } };
         scene.AddContainer("one", "web");
 
-        var (review, spec) = scene.Review("containers");
+        var (review, spec) = scene.Review("containers-one");
 
         Assert.StartsWith(image, spec.Services[0].Container.Image, StringComparison.Ordinal);
         Assert.Equal(copies, review.Plan.Images.Count);
@@ -88,7 +88,7 @@ public sealed class StackReviewTests
         scene.AddContainer("one", "web", "/srv/db:/db", "/srv:/all", "/srv/file:/file",
             "/etc/localtime:/etc/localtime");
 
-        var (review, spec) = scene.Review("containers");
+        var (review, spec) = scene.Review("containers-one");
 
         Assert.Equal(copied,
             string.Concat(review.Plan.Data.Where(data => data.Copy != false).Select(data => data.Source)));
@@ -97,13 +97,37 @@ public sealed class StackReviewTests
                 spec.Services[0].Container.Mounts.Select(m => m.Source).Order());
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    public void Services_that_share_a_volume_are_tied_to_its_node(int users, int constraints)
+    {
+        var scene = new DockerScene();
+        foreach (var number in Enumerable.Range(1, users))
+            scene.AddContainer("one", $"web{number}", "media:/media");
+
+        Assert.All(scene.Review("containers-one").Spec.Services,
+            each => Assert.Equal(constraints, each.Constraints.Count));
+    }
+
+    [Fact]
+    public void The_file_of_a_secret_is_copied_again_by_the_move()
+    {
+        var scene = new DockerScene { Paths = { ["/srv/shop/key"] = "old" } };
+        scene.AddProject(
+            "{services: {web: {image: app:1, secrets: [key]}}, secrets: {key: {file: ./key}}}",
+            "/srv/shop/key:/run/secrets/key");
+
+        Assert.Equal(("key", true), scene.Review().Review.Plan.Data.Select(data => (data.Target, data.Copy)).Single());
+    }
+
     [Fact]
     public void A_setting_that_is_lost_is_named()
     {
         var scene = new DockerScene();
         scene.AddContainer("one", "web")["HostConfig"]!["CgroupParent"] = "mine";
 
-        Assert.Equal(["service web: CgroupParent is not carried over"], scene.Review("containers").Review.Notes);
+        Assert.Equal(["service web: CgroupParent is not carried over"], scene.Review("containers-one").Review.Notes);
     }
 
     [Theory]
