@@ -55,6 +55,6 @@ internal sealed class DockerOptions
     }
 
     private static IPNetwork? ParseSubnet(string text) => IPNetwork.TryParse(text, out var subnet)
-        && subnet is { PrefixLength: SubnetBits,
-            BaseAddress.AddressFamily: AddressFamily.InterNetwork } ? subnet : null;
+        && subnet.PrefixLength == SubnetBits && subnet.BaseAddress.AddressFamily == AddressFamily.InterNetwork
+            ? subnet : null;
 }
