@@ -63,14 +63,15 @@ internal static class StackCommands
     private static Command Remove(Shell shell)
     {
         var names = new Argument<string[]>("STACK") { Description = "stacks to remove", Arity = ArgumentArity.OneOrMore };
-        var wait = new Option<bool>(
-            "--wait") { Description = "wait until their replicas have ended; a missing stack is no error" };
-        return shell.On(
-            new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes")
-            {
-                names, wait,
-            },
-            async (session, parse, cancellation) =>
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "wait until their replicas have ended; a missing stack is no error",
+        };
+        var command = new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes")
+        {
+            names, wait,
+        };
+        return shell.On(command, async (session, parse, cancellation) =>
         {
             foreach (var name in parse.GetRequiredValue(names))
             {
