@@ -102,20 +102,11 @@ internal sealed class TransferRoutes(MachineUseCases machine)
     private async Task LoadAsync(DockerCall call)
     {
         await using var archive = ArchiveCompression.Decompress(call.OpenArchive());
-        try
-        {
-            var loaded = await _images.LoadAsync(archive, call.Left, call.Query.Platform);
-            var lines = loaded.SelectMany(image => ImageJson.TagsOf(image).Select(name => $"Loaded image: {name}\n")
-                .DefaultIfEmpty($"Loaded image ID: {image.Digest}\n"));
-            foreach (var line in lines.Distinct())
-                await call.SendAsync(Json.One("stream", line));
-        }
-        // Docker reports a bad archive in the stream, and clients look for the error only there.
-        catch (Exception e) when (DockerException.Of(e) is { Status: HttpStatusCode.BadRequest } and var refusal
-            && e is not DockerException && !call.Query.IsOn("quiet"))
-        {
-            await call.SendErrorAsync(refusal.Message);
-        }
+        var loaded = await _images.LoadAsync(archive, call.Left, call.Query.Platform);
+        var lines = loaded.SelectMany(image => ImageJson.TagsOf(image).Select(name => $"Loaded image: {name}\n")
+            .DefaultIfEmpty($"Loaded image ID: {image.Digest}\n"));
+        foreach (var line in lines.Distinct())
+            await call.SendAsync(Json.One("stream", line));
     }
 
     private Task SaveAsync(DockerCall call, string[] names) =>
