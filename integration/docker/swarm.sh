@@ -121,8 +121,8 @@ update_after_rollback_to_removed_secret() {
   docker service rollback -d shop_db
   docker service update -d --env-add A=1 shop_db
   says shop_key docker service inspect -f '{{json .Spec.TaskTemplate.ContainerSpec.Secrets}}' shop_db
-  docker service update -d --label-add tier=back shop_db
-  refused "would undo the one before it" docker service rollback -d shop_db
+  docker service update -d --label-add tier=back shop_web
+  refused "would undo the one before it" docker service rollback -d shop_web
 }
 
 follow_events_of_a_new_leader() {
