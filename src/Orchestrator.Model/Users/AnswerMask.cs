@@ -71,6 +71,7 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
 
     private static string? StackOf(IMessage message) => message switch
     {
+        Stack stack => stack.Name,
         StackSpec spec => spec.Name,
         Service service => service.Stack,
         Replica replica => replica.Stack,
