@@ -1,6 +1,6 @@
 namespace Orchestrator.Cli.Migrating;
 
-/// <summary>What the move of one stack copies. Users may edit its file.</summary>
+/// <summary>Lists the data and the images that the move of one stack copies. Users may edit its file.</summary>
 /// <param name="DockerStack">The name under which a survey of Docker finds the stack.</param>
 /// <param name="Settings">Identifies the stack's settings in Docker at the time of the review.</param>
 /// <param name="OldAddresses">The addresses of Docker hosts at which ports were published, and which no node has.

@@ -1,6 +1,6 @@
 namespace Orchestrator.Cli.Migrating;
 
-/// <summary>What earlier moves have done, so that an interrupted one can continue. Each step is recorded before it
+/// <summary>Records the steps of moves, so that an interrupted one can continue. Each step is recorded before it
 /// begins.</summary>
 internal sealed record MoveProgress
 {

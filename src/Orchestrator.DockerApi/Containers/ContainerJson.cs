@@ -98,7 +98,7 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
         var settings = ContainerSettings.Of(container.Spec, image);
         if (container.Spec.UnsetVariables.Count > 0)
             settings = settings with { Env = [.. settings.Env ?? [], .. container.Spec.UnsetVariables] };
-        // As in Docker, the variables of the image follow those of the client.
+        // Docker lists the client's variables first, in the order sent, and then the image's variables.
         var places = container.Spec.VariableOrder.Index().ToDictionary(name => name.Item, name => name.Index);
         if (settings.Env is { } variables)
             settings = settings with

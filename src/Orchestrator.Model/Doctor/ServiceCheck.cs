@@ -74,7 +74,7 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         Remedy = trouble.Remedy, Cause = trouble.Lost?.Hostname ?? "",
     };
 
-    // Nobody relies on a service that has never served, and its start may take as long as its own limits allow.
+    // The first start of a service is no outage, because no client depends on the service yet.
     private bool IsFirstStart(SlotTrouble trouble) =>
         trouble.IsStart && IsDown && service.History.Count == 0 && service.IsUnderWay();
 

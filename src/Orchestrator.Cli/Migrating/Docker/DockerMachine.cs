@@ -2,7 +2,7 @@ using Orchestrator.DockerSpecs;
 
 namespace Orchestrator.Cli.Migrating.Docker;
 
-/// <summary>What the Docker Engine of one machine has at one moment.</summary>
+/// <summary>Holds the containers, volumes, networks and images that one Docker Engine has listed.</summary>
 /// <param name="Name">The machine's host name, which is made unique within its Swarm.</param>
 /// <param name="Info">The answer to GET /info.</param>
 internal sealed record DockerMachine(string Name, RequestJson Info)

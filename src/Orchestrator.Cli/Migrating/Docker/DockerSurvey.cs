@@ -2,7 +2,7 @@ using Orchestrator.DockerSpecs;
 
 namespace Orchestrator.Cli.Migrating.Docker;
 
-/// <summary>What a Docker host or a whole Swarm has at one moment.</summary>
+/// <summary>Holds the machines of a Docker host or a Swarm, and its services, configs and secrets.</summary>
 /// <param name="Machines">The machine that the user has named comes first.</param>
 internal sealed record DockerSurvey(IReadOnlyList<DockerMachine> Machines)
 {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Cli.Migrating.Docker;
 
-/// <summary>What a Docker host has at a path.</summary>
+/// <summary>Describes the file or directory at a path of a Docker host.</summary>
 internal sealed record HostPath(HostPathKind Kind)
 {
     /// <summary>The content of a file; null if it is too large for a project.</summary>

@@ -6,7 +6,7 @@ using Orchestrator.DockerSpecs;
 
 namespace Orchestrator.Cli.Migrating.Move;
 
-/// <summary>One call that helps to stop a stack in Docker without deleting anything.</summary>
+/// <summary>Describes a call to Docker that stops a service or a container, or prevents its restart.</summary>
 /// <param name="Machine">The machine whose Docker gets the call.</param>
 /// <param name="Undo">The arguments of `docker` that take the call back.</param>
 internal sealed partial record DockerStop(string Machine, string Path, JsonNode? Body, IReadOnlyList<string> Undo)

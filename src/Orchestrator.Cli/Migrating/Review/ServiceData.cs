@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Orchestrator.Cli.Migrating.Review;
 
-/// <summary>What a service needs in order to find its data in the cluster.</summary>
+/// <summary>Holds the mounts and the constraints by which a service finds its data in the cluster.</summary>
 internal sealed class ServiceData
 {
     /// <summary>The mounts that differ from Docker's, by their paths in the container.</summary>
