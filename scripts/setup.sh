@@ -13,6 +13,10 @@ declare -A packages=(
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
   [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"
+  [cross-arm64]="clang gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
+  [cross-amd64]="clang gcc-x86-64-linux-gnu libc6-dev-amd64-cross"
+  [headers]="libc6-dev-amd64-cross libc6-dev-arm64-cross linux-libc-dev-armhf-cross"
+  [arm64]="qemu-system-arm cpio mmdebstrap e2fsprogs kmod xz-utils"
   [v2]="qemu-system-x86 cpio busybox-static mmdebstrap e2fsprogs"
   [bench]="gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static curl util-linux procps docker.io podman conmon etcd-server etcd-client crun runc mmdebstrap wrk haproxy nginx-light caddy nghttp2-client openssl python3"
 )
