@@ -72,6 +72,11 @@ docs: ## Write the reference pages of commands and metrics anew
 	@ORC_GOLDEN=rewrite SUBJECT=Cli scripts/unit.sh -namespace Orchestrator.Tests.Docs >/dev/null || \
 	  SUBJECT=Cli scripts/unit.sh -namespace Orchestrator.Tests.Docs
 
+.PHONY: site
+site: ## The manual as a site with search, in out/site; a broken link fails it
+	@scripts/setup.sh site
+	@scripts/site.sh
+
 demo: ## A real stack on six hosts (namespaces here) that loses a machine and heals; KEEP=1 leaves it running
 	@scripts/demo.sh
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what the given uses need from Debian, and nothing that is already there.
-# Uses: build, test, peers, machines, v2, demo, bench.
+# Uses: build, test, site, peers, machines, v2, demo, bench.
 set -euo pipefail
 
 declare -A packages=(
@@ -12,6 +12,7 @@ declare -A packages=(
     chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq mmdebstrap"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
+  [site]="mkdocs-material python3-pygments"
   [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"
   [cross-arm64]="clang gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
   [cross-amd64]="clang gcc-x86-64-linux-gnu libc6-dev-amd64-cross"

@@ -20,8 +20,9 @@ together() { # FUNCTION...
 }
 
 compile() { quietly dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
-fetch_tools() { quietly scripts/setup.sh test && quietly scripts/images.sh busybox; }
+fetch_tools() { quietly scripts/setup.sh test site && quietly scripts/images.sh busybox; }
 lint() { quietly scripts/lint.sh && count 1 0; }
+check_site() { quietly scripts/site.sh && count 1 0; }
 check_dashboard() { quietly scripts/check-types.sh && count 1 0 && dashboard_suite; }
 
 # Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
@@ -32,7 +33,7 @@ publish_quickly() {
 short() { suite "$1" -trait- 'Part=*' "${@:2}"; } # DIRECTORY [OPTION...]
 units() { local subject; for subject; do short "tests/Orchestrator.$subject.Tests" || return; done; }
 
-test_commands() { check_dashboard && units Http Cli; }
+test_commands() { check_site && check_dashboard && units Http Cli; }
 test_failures() { short integration/Orchestrator.Integration -trait Timers=shipped; }
 
 test_machines() {
