@@ -28,7 +28,8 @@ class Printer:
 address, port, directory = sys.argv[1:]
 certificate, key = f"{directory}/mail.pem", f"{directory}/mail.key"
 subprocess.run(
-    ["openssl", "req", "-x509", "-nodes", "-subj", "/CN=mail", "-addext", f"subjectAltName=IP:{address}",
+    ["openssl", "req", "-x509", "-nodes", "-subj", "/CN=mail",
+     "-addext", f"subjectAltName=IP:{address},DNS:mail.example.com",
      "-keyout", key, "-out", certificate], check=True, capture_output=True)
 tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
 tls.load_cert_chain(certificate, key)

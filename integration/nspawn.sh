@@ -59,7 +59,8 @@ boot() { # NUMBER
     SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_LOCK=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network exec setsid unshare --mount sh -c \
       'mkdir -p /run/systemd; mount -t tmpfs run /run/systemd; exec "$@"' - systemd-nspawn --quiet --boot --keep-unit \
       --register=no --console=pipe --capability=all --resolv-conf=off --link-journal=no --machine "machine$1" \
-      --directory "$dir/$host/root" --network-namespace-path "/run/netns/$name" ${DOTNET_ROOT:+--bind-ro "$DOTNET_ROOT"}
+      --directory "$dir/$host/root" --network-namespace-path "/run/netns/$name" \
+      ${DOTNET_ROOT:+--bind-ro "$DOTNET_ROOT"} ${backups:+--bind "$dir/backups:$backups"}
   ) </dev/null >>"$dir/$host/log" 2>&1 &
   disown
   await "ssh to machine $1" on "$1" 'systemctl is-active multi-user.target'

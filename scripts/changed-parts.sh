@@ -9,8 +9,9 @@ marks_in() { grep -rhosE --include='*.cs' 'Slow\(Part\.\w+' "$1" | cut -d. -f2 |
 # A file that no rule names concerns all parts, so a new project is never left out.
 parts_of() { # FILE
   case ${1/Orchestrator./} in
+    docs/tutorial.md) echo release ;;
     README.md | docs/* | manifests/*) echo cluster ;;
-    *.md | bench/* | scripts/bench-* | tests/Lint/*) ;;
+    *.md | site/* | bench/* | scripts/bench-* | tests/Lint/*) ;;
     src/*.csproj) echo shipped release ;;
     src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;
     src/Protos/* | src/Daemon/*) echo shipped cluster release ;;

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
-#   scripts/images.sh busybox|debian|flask|nginx|redis|postgres|guest|storage|server|worker|trixie ...
+#   scripts/images.sh busybox|debian|flask|nginx|redis|postgres|tutorial|guest|storage|server|worker|trixie ...
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -51,11 +51,13 @@ make_flask() { debian "$1" python3-flask,python3-redis; }
 
 # Debian with a directory of packages, from which a build can install programs without the internet: a web server at
 # the address in sources.list must serve /srv/packages.
-make_debian() {
+offering() { # FILE PACKAGES
   local source='deb [trusted=yes] http://10.99.0.254:8099/ ./'
-  debian "$1" ca-certificates --customize-hook="$0 packages-of \"\$1\" fortunes cowsay" \
+  debian "$1" ca-certificates --customize-hook="$0 packages-of \"\$1\" $2" \
     --customize-hook="rm -f \"\$1\"/etc/apt/sources.list.d/*; echo '$source' >\"\$1\"/etc/apt/sources.list"
 }
+make_debian() { offering "$1" "fortunes cowsay"; }
+make_tutorial() { offering "$1" "gunicorn python3-flask python3-psycopg2"; }
 download_packages() { # ROOT PACKAGE...
   local file directory=$1/srv/packages
   shift

@@ -58,23 +58,7 @@ public sealed class ExampleTests(Lab lab) : LabTest
         var program = Path.Combine(tree, "usr/local/bin/docker-entrypoint.sh");
         var image = Path.Combine(lab.Laptop, "postgres.tar");
         Directory.CreateDirectory(Path.GetDirectoryName(program)!);
-        await File.WriteAllTextAsync(program, """
-            #!/bin/sh -e
-            [ "$1" = postgres ] || exec "$@"
-            data=/var/lib/postgresql/data
-            as_postgres="/usr/bin/setpriv --reuid 70 --regid 70 --clear-groups"
-            chown postgres "$data"
-            chmod 700 "$data"
-            if [ ! -s "$data/PG_VERSION" ]; then
-              cp "$POSTGRES_PASSWORD_FILE" /tmp/password
-              chown postgres /tmp/password
-              $as_postgres initdb -D "$data" -U postgres --pwfile /tmp/password --auth trust --locale C
-              rm /tmp/password
-              echo 'host all all all scram-sha-256' >>"$data/pg_hba.conf"
-            fi
-            exec $as_postgres "$@" -D "$data" -h '*' -k /tmp -c jit=off
-            """);
-        File.SetUnixFileMode(program, (UnixFileMode)0x1ED);
+        File.Copy(Path.Combine(SourceTree.Root, "integration/postgres-entrypoint.sh"), program, overwrite: true);
         File.Copy(Lab.ImageFile("postgres"), image);
         string[] append = ["-C", tree, "--owner=0", "--group=0", "--append", "-f", image, "./usr/local"];
         (await TestCommands.RunAsync("tar", append)).Succeeded();
