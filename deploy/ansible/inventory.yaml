@@ -2,7 +2,7 @@
 all:
   vars:
     ansible_user: root
-    # Where `make package` has put the packages, on your machine.
+    # The directory on your machine that has the Debian packages for the architectures of all hosts.
     packages: ../../out/packages
     version: 0.4.0
   children:

@@ -1,7 +1,13 @@
 # Installs the packages on one machine, and starts its server or agent. `kind` says which of them.
+- name: Ask for the architecture
+  ansible.builtin.command: dpkg --print-architecture
+  register: architecture
+  changed_when: false
+  check_mode: false
+
 - name: Copy the packages
   ansible.builtin.copy:
-    src: "{{ packages }}/{{ item }}_{{ version }}_amd64.deb"
+    src: "{{ packages }}/{{ item }}_{{ version }}_{{ architecture.stdout }}.deb"
     dest: /var/tmp/
     mode: "0644"
   loop: [orchestrator-cli, orchestrator]
@@ -9,8 +15,8 @@
 - name: Install them
   ansible.builtin.command:
     argv: [apt-get, install, -y, -o, "Dpkg::Options::=--force-confold",
-      "/var/tmp/orchestrator-cli_{{ version }}_amd64.deb",
-      "/var/tmp/orchestrator_{{ version }}_amd64.deb"]
+      "/var/tmp/orchestrator-cli_{{ version }}_{{ architecture.stdout }}.deb",
+      "/var/tmp/orchestrator_{{ version }}_{{ architecture.stdout }}.deb"]
   environment: { DEBIAN_FRONTEND: noninteractive }
   register: installed
   changed_when: installed.stdout is not search("\n0 upgraded, 0 newly installed")

@@ -3,7 +3,8 @@
 runcmd:
   - [mkdir, -p, /var/tmp/orchestrator]
   - [sh, -ec, 'cd /var/tmp/orchestrator && for package in orchestrator orchestrator-cli; do
-      /usr/lib/apt/apt-helper download-file http://10.99.0.254/${package}_0.4.0_amd64.deb $package.deb; done']
+      /usr/lib/apt/apt-helper download-file http://10.99.0.254/${package}_0.4.0_$(dpkg --print-architecture).deb
+      $package.deb; done']
   - [sh, -ec, 'DEBIAN_FRONTEND=noninteractive apt-get install -y /var/tmp/orchestrator/*.deb']
   - [systemctl, enable, --now, orcd-server]
 # `orc cluster info --tokens` on this machine then prints the token for agent.yaml.
