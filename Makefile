@@ -20,9 +20,13 @@ publish: ## Make the three programs: out/bin/{orcd,orc,orc-runtime}
 	@scripts/setup.sh build
 	@scripts/publish.sh
 
-package: ## Debian packages and an archive for other distributions, in out/packages: VERSION=1.2.3 names another version
+package: ## Debian and RPM packages and an archive, in out/packages: VERSION=1.2.3 names another version
 	@scripts/publish.sh
 	@scripts/package.sh
+
+.PHONY: release
+release: ## All that is published, as a tree for a web server in out/release: SIGNING_KEY=FILE OPENPGP_KEY=FILE
+	@scripts/make-release.sh
 
 install: ## Install the programs and their units on this machine: PREFIX=/usr/local DESTDIR=
 	@scripts/publish.sh

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what the given uses need from Debian, and nothing that is already there.
-# Uses: build, test, site, peers, machines, v2, demo, bench.
+# Uses: build, test, site, release, peers, machines, v2, demo, bench.
 set -euo pipefail
 
 declare -A packages=(
@@ -9,11 +9,13 @@ declare -A packages=(
     btrfs-progs"
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
     curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
-    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq mmdebstrap"
+    chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs jq mmdebstrap
+    rpm createrepo-c apt-utils gnupg gpgv sqv wget"
   [peers]="postgresql-15 docker.io skopeo podman conmon nginx-light mmdebstrap libcap2-bin zsh fish
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
   [site]="mkdocs-material python3-pygments"
-  [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"
+  [release]="rpm createrepo-c apt-utils gnupg openssl make"
+  [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump dnf"
   [cross-arm64]="clang gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
   [cross-amd64]="clang gcc-x86-64-linux-gnu libc6-dev-amd64-cross"
   [headers]="libc6-dev-amd64-cross libc6-dev-arm64-cross linux-libc-dev-armhf-cross"
