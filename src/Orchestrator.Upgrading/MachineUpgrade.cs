@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Upgrading;
 
 namespace Orchestrator.Upgrading;
 
@@ -49,6 +50,8 @@ public sealed class MachineUpgrade(
 
     private static string Version { get; } = typeof(MachineUpgrade).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
+
+    private static string Architecture => Oci.Platform.Current.Architecture;
 
     public async Task<UpgradeAnswer> AnswerAsync(UpgradeCall call, CancellationToken cancellation)
     {
@@ -140,6 +143,8 @@ public sealed class MachineUpgrade(
         if (_directory.StagedDigest != digest || !Directory.Exists(_directory.Release))
             await UnpackAsync(digest, cancellation);
         foreach (var name in ProgramFiles.Names)
+            RefuseOtherArchitecture(name);
+        foreach (var name in ProgramFiles.Names)
             await TryAsync(name, cancellation);
         if (await new Installation(_directory.Release, options.Programs).FindObstacleAsync() is { } obstacle)
             throw new UpgradeException(obstacle);
@@ -159,11 +164,23 @@ public sealed class MachineUpgrade(
         _directory.StagedDigest = digest;
     }
 
-    // Runs a program of the new release. This fails if the release is for another processor, or needs a newer C library
-    // than this machine has.
-    private async Task<string> TryAsync(string name, CancellationToken cancellation) =>
+    private void RefuseOtherArchitecture(string name)
+    {
+        using var program = File.OpenRead(StagedProgram(name));
+        var start = new byte[ProgramArchitecture.HeaderBytes];
+        var length = program.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        if (ProgramArchitecture.Of(start.AsSpan(0, length)) is { } found && found != Architecture)
+            throw new UpgradeException(
+                $"the program {name} in the archive is for {found}, but this machine needs one for {Architecture}");
+    }
+
+    // Runs a program of the new release. This fails if the release needs a newer C library than this machine has.
+    private Task<string> TryAsync(string name, CancellationToken cancellation) =>
+        OtherProgram.RunAsync(s_start, StagedProgram(name), ["--version"], cancellation);
+
+    private string StagedProgram(string name) =>
         Path.Combine(StagedPrograms, name) is var program && File.Exists(program)
-            ? await OtherProgram.RunAsync(s_start, program, ["--version"], cancellation)
+            ? program
             : throw new UpgradeException($"the archive has no program {name} in its directory bin");
 
     private async Task ReplaceAsync(ReplacePrograms call)
@@ -218,6 +235,7 @@ public sealed class MachineUpgrade(
         Place = Place(),
         Directory = options.Programs,
         Version = Version,
+        Architecture = Architecture,
         Obstacle = FindObstacle() ?? "",
         FreeBytes = FreeBytes(options.DataDirectory),
         FreeProgramBytes = FreeBytes(options.Programs),

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
@@ -6,7 +7,7 @@ using Orchestrator.Model.Upgrading;
 namespace Orchestrator.Cli.Upgrading;
 
 /// <summary>Upgrades all machines of the cluster, one after the other.</summary>
-internal sealed class ClusterUpgrade(Session session, ReleaseFile release, TimeSpan limit)
+internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, TimeSpan limit)
 {
     private const int StagedAtOnce = 4;
     private readonly UpgradeCalls _calls = new(session);
@@ -40,24 +41,48 @@ internal sealed class ClusterUpgrade(Session session, ReleaseFile release, TimeS
     private async Task<PreparedUpgrade> PrepareAsync(CancellationToken cancellation)
     {
         var found = await FoundMachines.FindAsync(session, _calls, cancellation);
-        Refuse([.. found.Obstacles, .. UpgradeObstacles.Of(found.Machines, release.Bytes)]);
+        RefuseMissingArchives(found);
+        var groups = found.Machines.GroupBy(ArchiveOf).ToList();
+        Refuse([.. found.Obstacles, .. groups.SelectMany(group => UpgradeObstacles.Of(group, group.Key.Bytes))]);
         var problems = await _calls.ExamineAsync(cancellation);
         session.Warn(found.Skipped.Select(s => $"{s}; it keeps its release. Run the command again when it is back")
             .Concat(problems.Select(p => $"{(p.Machine.Length > 0 ? $"{p.Machine}: " : "")}{p.Problem}")));
-        var staged = await StageAsync(found.Machines, cancellation);
+        var staged = new ConcurrentDictionary<UpgradeMachine, MachinePrograms>();
+        // The leader stores one archive at a time, so its machines must have unpacked it before the next one is sent.
+        foreach (var group in groups)
+            await StageAsync(group.Key, [.. group], staged, cancellation);
+        RefuseSeveralVersions(staged);
         // Each server reports the changes of the release that concern this cluster. All servers have the same state, so
         // one report is enough.
         session.Warn(staged.Values.Select(s => s.Notes).FirstOrDefault(n => n.Count > 0) ?? []);
         return new(found.Machines, staged, problems);
     }
 
+    private ReleaseFile ArchiveOf(UpgradeMachine machine) => archives.Find(machine.Architecture)!;
+
+    private void RefuseMissingArchives(FoundMachines found)
+    {
+        var missing = UpgradeObstacles.MissingArchives(
+            found.Machines, found.Absent, architecture => archives.Find(architecture) is not null).ToList();
+        if (missing.Count > 0)
+            Refuse([.. archives.Describe(), .. missing]);
+    }
+
+    private void RefuseSeveralVersions(IReadOnlyDictionary<UpgradeMachine, MachinePrograms> staged)
+    {
+        if (staged.Values.DistinctBy(programs => programs.StagedVersion).Count() == 1)
+            return;
+        var versions = staged.Select(s => $"{ArchiveOf(s.Key).Name} has release {s.Value.StagedVersion}");
+        Refuse([.. versions.Distinct().Order(StringComparer.Ordinal), "all archives must be of the same release"]);
+    }
+
     private async Task UpgradeAsync(PreparedUpgrade prepared, CancellationToken cancellation)
     {
         var (machines, version) = (prepared.Left, prepared.Version);
-        var trial = new MachineTrial(_calls, release.Digest, limit, session.Time);
         foreach (var (done, machine) in machines.Index())
         {
             Progress.WriteLine($"{machine.Hostname}: restarts with release {version}");
+            var trial = new MachineTrial(_calls, ArchiveOf(machine).Digest, limit, session.Time);
             try
             {
                 if (await trial.RunAsync(machine, prepared.Problems, cancellation) is { Length: > 0 } warning)
@@ -73,13 +98,13 @@ internal sealed class ClusterUpgrade(Session session, ReleaseFile release, TimeS
         }
     }
 
-    private async Task<IReadOnlyDictionary<UpgradeMachine, MachinePrograms>> StageAsync(
-        IReadOnlyList<UpgradeMachine> machines, CancellationToken cancellation)
+    private async Task StageAsync(
+        ReleaseFile release, IReadOnlyList<UpgradeMachine> machines,
+        ConcurrentDictionary<UpgradeMachine, MachinePrograms> staged, CancellationToken cancellation)
     {
         Progress.WriteLine($"{release.Name}: {Amount.Bytes(release.Bytes)} go to {machines.Count} machines");
         await _calls.UploadAsync(release, cancellation);
-        var staged = new System.Collections.Concurrent.ConcurrentDictionary<UpgradeMachine, MachinePrograms>();
-        var refused = new System.Collections.Concurrent.ConcurrentBag<string>();
+        var refused = new ConcurrentBag<string>();
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = StagedAtOnce, CancellationToken = cancellation };
         await Parallel.ForEachAsync(machines, parallel, async (machine, stop) =>
         {
@@ -91,7 +116,6 @@ internal sealed class ClusterUpgrade(Session session, ReleaseFile release, TimeS
                 staged[machine] = answer.Programs;
         });
         Refuse([.. refused.Order(StringComparer.Ordinal)]);
-        return staged;
     }
 
     private async Task<UpgradeMachine> AgainAsync(UpgradeMachine machine, CancellationToken cancellation)
@@ -112,15 +136,16 @@ internal sealed class ClusterUpgrade(Session session, ReleaseFile release, TimeS
         ["role"] = RoleOf(machine),
         ["version"] = machine.Primary.Programs.Version,
         ["directory"] = machine.Primary.Programs.Directory,
+        ["architecture"] = machine.Architecture,
     };
 
     private static Table Table(PreparedUpgrade prepared)
     {
-        var table = new Table("MACHINE", "ROLE", "VERSION", "PROGRAMS", "UPGRADE");
+        var table = new Table("MACHINE", "ROLE", "VERSION", "PROGRAMS", "UPGRADE", "ARCH");
         foreach (var machine in prepared.Machines)
             table.Add(
                 machine.Hostname, RoleOf(machine), machine.Primary.Programs.Version, machine.Primary.Programs.Directory,
-                prepared.Left.Contains(machine) ? $"to {prepared.Version}" : "not needed");
+                prepared.Left.Contains(machine) ? $"to {prepared.Version}" : "not needed", machine.Architecture);
         return table;
     }
 

@@ -9,8 +9,10 @@ namespace Orchestrator.Cli.Upgrading;
 /// <param name="Obstacles">The reasons why servers cannot be upgraded. If there are any, the upgrade must not
 /// begin.</param>
 /// <param name="Skipped">The reasons why nodes are left out of the upgrade.</param>
+/// <param name="Absent">The nodes that are left out.</param>
 internal sealed record FoundMachines(
-    IReadOnlyList<UpgradeMachine> Machines, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Skipped)
+    IReadOnlyList<UpgradeMachine> Machines, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Skipped,
+    IReadOnlyList<Node> Absent)
 {
     public static async Task<FoundMachines> FindAsync(
         Session session, UpgradeCalls calls, CancellationToken cancellation)
@@ -24,8 +26,9 @@ internal sealed record FoundMachines(
         var answering = servers.Concat(agents).Where(m => m.Error.Length == 0).Select(m => m.Member);
         var down = nodes.Nodes.Where(n => n.Status != NodeStatus.NodeReady).Select(n =>
             $"{n.Hostname}: the node is down");
-        return new(
-            UpgradeOrder.Of(UpgradeMachine.Group(answering)), [.. Failed(servers)], [.. Failed(agents), .. down]);
+        return new FoundMachines(
+            UpgradeOrder.Of(UpgradeMachine.Group(answering)), [.. Failed(servers)], [.. Failed(agents), .. down],
+            [.. nodes.Nodes.ExceptBy(agents.Where(m => m.Error.Length == 0).Select(m => m.Member.Id), n => n.Id)]);
     }
 
     private static IEnumerable<string> Failed(IEnumerable<(UpgradeMember Member, string Error)> members) =>

@@ -10,6 +10,8 @@ public sealed record UpgradeMachine(IReadOnlyList<UpgradeMember> Members)
 
     public string Hostname => Primary.Hostname;
 
+    public string Architecture => ProgramArchitecture.OfReported(Primary.Programs.Architecture);
+
     public UpgradeRole Role => Primary.Role;
 
     public static IReadOnlyList<UpgradeMachine> Group(IEnumerable<UpgradeMember> members) =>

@@ -26,6 +26,24 @@ public static class UpgradeObstacles
         where obstacle is not null
         select $"{machine.Hostname}: {obstacle}";
 
+    /// <summary>
+    /// Names the machines for which no archive is there. Nodes that are down count too, because they could not follow
+    /// the others when they return.
+    /// </summary>
+    /// <param name="machines">The machines that answer.</param>
+    /// <param name="absent">The nodes that do not answer.</param>
+    /// <param name="hasArchive">Tells whether there is an archive for an architecture.</param>
+    public static IEnumerable<string> MissingArchives(
+        IEnumerable<UpgradeMachine> machines, IEnumerable<Node> absent, Func<string, bool> hasArchive) =>
+        from machine in machines.Select(m => (Name: m.Hostname, m.Architecture))
+            .Concat(absent.Select(node => (Name: $"{node.Hostname} (down)", Architecture: ArchitectureOf(node))))
+        where !hasArchive(machine.Architecture)
+        group machine.Name by machine.Architecture into names
+        select $"no archive has programs for {names.Key}, the architecture of {string.Join(", ", names)}; "
+            + $"add orchestrator-VERSION-linux-{names.Key}.tar.gz to the command";
+
+    public static string ArchitectureOf(Node node) => ProgramArchitecture.OfReported(node.Description?.Architecture);
+
     private static string? Room(long free, long needed, string place) => free >= needed ? null
         : $"{place} has {Amount.Bytes(free)} of free space, and the upgrade needs {Amount.Bytes(needed)}";
 }

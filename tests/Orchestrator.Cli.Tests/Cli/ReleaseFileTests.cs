@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Cli;
+using Orchestrator.Cli.Packages;
 using Orchestrator.Cli.Upgrading;
 using Xunit;
 
@@ -30,33 +31,35 @@ public sealed class ReleaseFileTests : IDisposable
     public async Task A_signature_of_the_key_is_enough()
     {
         await SignAsync(_key);
-        (await ReadAsync()).Verify(Key, null);
+        (await ReadAsync()).Verify(ReleaseKey.Read(Key));
     }
 
     [Fact]
     public async Task Other_keys_and_changed_archives_are_refused()
     {
         var release = await ReadAsync();
-        Assert.Contains(".sig is missing", Refusal(() => release.Verify(Key, null)), StringComparison.Ordinal);
+        Assert.Contains(".sig is missing", RefusalByKey(release), StringComparison.Ordinal);
         using (var other = ECDsa.Create(ECCurve.NamedCurves.nistP256))
             await SignAsync(other);
-        Assert.Contains("signature", Refusal(() => release.Verify(Key, null)), StringComparison.Ordinal);
+        Assert.Contains("signature", RefusalByKey(release), StringComparison.Ordinal);
         await SignAsync(_key);
         await File.WriteAllTextAsync(Archive, "other programs", TestContext.Current.CancellationToken);
         var changed = await ReadAsync();
-        Assert.Contains("signature", Refusal(() => changed.Verify(Key, null)), StringComparison.Ordinal);
+        Assert.Contains("signature", RefusalByKey(changed), StringComparison.Ordinal);
         await File.WriteAllTextAsync(Key, "no key", TestContext.Current.CancellationToken);
-        Assert.Contains(Key, Refusal(() => changed.Verify(Key, null)), StringComparison.Ordinal);
+        Assert.Contains(Key, RefusalByKey(changed), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Without_a_signature_the_user_must_name_the_digest()
     {
         var release = await ReadAsync();
-        Assert.Contains(release.Digest, Refusal(() => release.Verify(null, null)), StringComparison.Ordinal);
+        Assert.Contains(release.Digest, Refusal(() => release.Verify(null)), StringComparison.Ordinal);
         release.Verify(null, release.Digest.ToUpperInvariant());
         Assert.Contains(release.Digest, Refusal(() => release.Verify(null, "12")), StringComparison.Ordinal);
     }
+
+    private string RefusalByKey(ReleaseFile release) => Refusal(() => release.Verify(ReleaseKey.Read(Key)));
 
     private static string Refusal(Action action) => Assert.Throws<RefusedException>(action).Message;
 
