@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
-#   scripts/images.sh busybox|debian|flask|nginx|redis|postgres|tutorial|guest|storage|server|worker|trixie ...
+#   scripts/images.sh busybox|debian|flask|nginx|redis|postgres|tutorial|guest|storage|server|worker|dnf|trixie ...
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -89,6 +89,7 @@ make_guest() {
 server=systemd,libnftables1,libssl3,ca-certificates,openssh-server,sudo,iproute2
 make_server() { debian "$1" $server; }
 make_worker() { debian "$1" $server,btrfs-progs,wireguard-go; }
+make_dnf() { debian "$1" $server,dnf,rpm; }
 make_storage() { debian "$1" "$machine,nfs-kernel-server,samba,apparmor"; }
 make_trixie() { release=trixie debian "$1" "$machine"; }
 make_redis() { debian "$1" redis-server; }

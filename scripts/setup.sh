@@ -15,7 +15,7 @@ declare -A packages=(
     lego knot python3-grpcio python3-h2 nghttp2-client openssh-server openssh-client"
   [site]="mkdocs-material python3-pygments"
   [release]="rpm createrepo-c apt-utils gnupg openssl make"
-  [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump dnf"
+  [machines]="systemd-container openssh-client mmdebstrap wireguard-go tcpdump"
   [cross-arm64]="clang gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
   [cross-amd64]="clang gcc-x86-64-linux-gnu libc6-dev-amd64-cross"
   [headers]="libc6-dev-amd64-cross libc6-dev-arm64-cross linux-libc-dev-armhf-cross"
