@@ -47,6 +47,7 @@ fetch_for_parts() {
       cluster) scripts/setup.sh peers && scripts/images.sh debian postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server worker &&
+        scripts/images.sh dnf && scripts/conda.sh release &&
         scripts/images.sh nginx postgres tutorial && scripts/release.sh 90d4c25 >/dev/null &&
         scripts/release.sh cd175a1b --single-files >/dev/null &&
         scripts/release.sh 80023c7f --single-files >/dev/null ;;
