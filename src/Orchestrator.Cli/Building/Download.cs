@@ -20,12 +20,7 @@ internal static class Download
             FileOptions.DeleteOnClose);
         try
         {
-            using var client = OutsideClient.Create(new OutsideOptions
-            {
-                RateLimitPatience = TimeSpan.FromMinutes(1),
-                Trust = OperatingSystem.IsLinux() ? SystemCertificates.ReadPolicy() : null,
-                Adjust = UseSystemProxy,
-            });
+            using var client = DownloadClient.Create(TimeSpan.FromMinutes(1));
             using var answer = await client.GetAsync(
                 new Uri(url), HttpCompletionOption.ResponseHeadersRead, limit.Token);
             if (!answer.IsSuccessStatusCode)
@@ -44,13 +39,6 @@ internal static class Download
                     ? new RefusedException($"the download of {shown} took over {s_patience.TotalMinutes:0} min")
                     : failed;
         }
-    }
-
-    // macOS and Windows have settings for a proxy, which .NET reads if no variable names one.
-    private static void UseSystemProxy(SocketsHttpHandler handler)
-    {
-        if (!OperatingSystem.IsLinux() && !EnvironmentProxy.Current.IsSet)
-            handler.Proxy = null;
     }
 
     private static async Task CopyAsync(Stream from, Stream to, string url, CancellationToken cancellation)

@@ -10,9 +10,14 @@ internal sealed record ReleaseKey(string Place, string Pem)
     public const int SignatureBytesMost = 1000;
     private const int CharactersMost = 10_000;
 
-    public static ReleaseKey Read(string path) => new FileInfo(path).Length <= CharactersMost
-        ? new ReleaseKey(path, File.ReadAllText(path))
-        : throw new RefusedException($"{path} is too large for a public key");
+    public static ReleaseKey Read(string path)
+    {
+        using var reader = File.OpenText(path);
+        var text = new char[CharactersMost];
+        return reader.ReadBlock(text) is var length and < CharactersMost
+            ? new ReleaseKey(path, new string(text, 0, length))
+            : throw new RefusedException($"{path} is too large for a public key");
+    }
 
     /// <summary>Checks a signature of <c>openssl dgst -sha256 -sign</c>.</summary>
     public bool HasSigned(byte[] sha256, byte[] signature)

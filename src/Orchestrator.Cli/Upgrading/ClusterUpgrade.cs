@@ -12,22 +12,17 @@ internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, 
     private const int StagedAtOnce = 4;
     private readonly UpgradeCalls _calls = new(session);
 
+    private TextWriter Progress => ProgressOf(session);
+
     // With `-o json`, progress is written to the standard error, because the standard output must contain only JSON.
-    private TextWriter Progress => session.Json ? session.Error : session.Out;
+    public static TextWriter ProgressOf(Session session) => session.Json ? session.Error : session.Out;
 
-    /// <summary>
-    /// Checks whether the cluster can be upgraded, and lists the machines in the order of the upgrade. The machines
-    /// unpack the release, but keep their programs.
-    /// </summary>
-    public async Task<int> CheckAsync(CancellationToken cancellation)
-    {
-        var prepared = await PrepareAsync(cancellation);
-        return session.Show(() => JsonOutput.List(prepared.Machines, ToJson), () => Table(prepared));
-    }
+    /// <summary>Lists the machines in the order of the upgrade.</summary>
+    public int Show(PreparedUpgrade prepared) =>
+        session.Show(() => JsonOutput.List(prepared.Machines, ToJson), () => Table(prepared));
 
-    public async Task<int> RunAsync(CancellationToken cancellation)
+    public async Task<int> RunAsync(PreparedUpgrade prepared, CancellationToken cancellation)
     {
-        var prepared = await PrepareAsync(cancellation);
         await UpgradeAsync(prepared, cancellation);
         Progress.WriteLine($"all {prepared.Machines.Count} machines run release {prepared.Version}");
         if (session.Json)
@@ -36,16 +31,17 @@ internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, 
         return ExitCode.Done;
     }
 
+    /// <summary>Lets all machines unpack and check the release. They keep their programs.</summary>
     /// <exception cref="RefusedException">A machine or the release has a problem, so the upgrade must not
     /// begin.</exception>
-    private async Task<PreparedUpgrade> PrepareAsync(CancellationToken cancellation)
+    public async Task<PreparedUpgrade> PrepareAsync(CancellationToken cancellation)
     {
         var found = await FoundMachines.FindAsync(session, _calls, cancellation);
         RefuseMissingArchives(found);
         var groups = found.Machines.GroupBy(ArchiveOf).ToList();
         Refuse([.. found.Obstacles, .. groups.SelectMany(group => UpgradeObstacles.Of(group, group.Key.Bytes))]);
         var problems = await _calls.ExamineAsync(cancellation);
-        session.Warn(found.Skipped.Select(s => $"{s}; it keeps its release. Run the command again when it is back")
+        session.Warn(found.Warnings
             .Concat(problems.Select(p => $"{(p.Machine.Length > 0 ? $"{p.Machine}: " : "")}{p.Problem}")));
         var staged = new ConcurrentDictionary<UpgradeMachine, MachinePrograms>();
         // The leader stores one archive at a time, so its machines must have unpacked it before the next one is sent.
@@ -92,7 +88,7 @@ internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, 
             {
                 throw new RefusedException(
                     $"{e.Message}\n{done} of {machines.Count} machines were upgraded before. Run the command again to "
-                    + "continue, or run it with the archive of the old release to go back");
+                    + "continue, or run it with the old release to go back");
             }
             Progress.WriteLine($"{machine.Hostname}: runs release {version}");
         }

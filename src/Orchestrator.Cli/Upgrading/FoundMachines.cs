@@ -14,6 +14,11 @@ internal sealed record FoundMachines(
     IReadOnlyList<UpgradeMachine> Machines, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Skipped,
     IReadOnlyList<Node> Absent)
 {
+    public IEnumerable<string> Warnings =>
+        Skipped.Select(reason => $"{reason}; it keeps its release. Run the command again when it is back");
+
+    public bool AllRun(string version) => Obstacles.Count == 0 && Machines.All(machine => machine.Runs(version));
+
     public static async Task<FoundMachines> FindAsync(
         Session session, UpgradeCalls calls, CancellationToken cancellation)
     {

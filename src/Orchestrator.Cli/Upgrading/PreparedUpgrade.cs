@@ -11,6 +11,13 @@ internal sealed record PreparedUpgrade(
     IReadOnlyList<UpgradeMachine> Machines, IReadOnlyDictionary<UpgradeMachine, MachinePrograms> Staged,
     IReadOnlyList<Finding> Problems)
 {
+    /// <summary>Returns an upgrade with nothing left to do, for machines that run this version.</summary>
+    public static PreparedUpgrade Needless(IReadOnlyList<UpgradeMachine> machines, string version)
+    {
+        var programs = new MachinePrograms { StagedVersion = version, Installed = true };
+        return new PreparedUpgrade(machines, machines.ToDictionary(machine => machine, _ => programs), []);
+    }
+
     public string Version => Staged.Values.First().StagedVersion;
 
     /// <summary>The machines that do not run the release yet.</summary>

@@ -14,6 +14,15 @@ public sealed record UpgradeMachine(IReadOnlyList<UpgradeMember> Members)
 
     public UpgradeRole Role => Primary.Role;
 
+    /// <summary>True if all daemons run this version, and no trial can take it back.</summary>
+    public bool Runs(string version) => Members.All(member =>
+        member.Programs is { Current: true } programs && programs.Version == version
+        && programs.Trial?.Phase != TrialPhase.TrialRuns);
+
+    /// <summary>Returns the version of a daemon that is newer than the given one, or null.</summary>
+    public string? FindNewerThan(string version) => Members.Select(member => member.Programs.Version)
+        .FirstOrDefault(own => ReleaseVersion.IsValid(own) && ReleaseVersion.Order.Compare(own, version) > 0);
+
     public static IReadOnlyList<UpgradeMachine> Group(IEnumerable<UpgradeMember> members) =>
         [.. members.GroupBy(m => m.Programs.Place).Select(m => new UpgradeMachine([.. m]))];
 }
