@@ -1,46 +1,101 @@
+using Orchestrator.Cli.Packages;
+using Orchestrator.Model.Upgrading;
+
 namespace Orchestrator.Cli.Setup;
 
-/// <summary>The files of <c>make package</c> that are installed on new machines.</summary>
-internal sealed class ReleasePackages(string directory)
+/// <summary>
+/// Finds the files that a new machine installs. The working directory is not searched, because its files would run as
+/// root on the machine.
+/// </summary>
+/// <param name="settings">The places of this program.</param>
+/// <param name="named">The directory that the user has named, or null.</param>
+/// <param name="version">The release that the machine should get.</param>
+/// <param name="progress">Receives a line for each download.</param>
+internal sealed class ReleasePackages(ReleaseSettings settings, string? named, string version, TextWriter progress)
 {
-    private const string Server = "orchestrator_*_amd64.deb", Client = "orchestrator-cli_*_amd64.deb";
-    private const string Portable = "orchestrator-*-linux-amd64.tar.gz";
+    public string Version => version;
 
-    private static string Remembered => Path.Combine(UserDirectories.Cache, "packages", Release.Version);
+    private string Remembered => Path.Combine(settings.Cache, "packages");
 
-    /// <summary>The Debian packages that the directory has.</summary>
-    public IReadOnlyList<string> Debian => [.. new[] { Server, Client }.Select(FindFile).OfType<string>()];
+    private PackageDirectory Beside => new(Path.GetFullPath(Path.Combine(settings.Programs, "..", "packages")));
 
-    public string Archive => FindFile(Portable) ?? throw new RefusedException(
-        $"{directory} has no {Portable}, and the machine cannot use {Server} and {Client} from there");
-
-    /// <summary>Finds the packages in the named directory, beside this program, or where an earlier command has kept
-    /// them. The working directory is not searched, because its files would run as root on the machine.</summary>
-    public static ReleasePackages Find(string? named)
+    /// <summary>
+    /// Prefers the wanted release on this machine, and then that at the address of the releases. Another release is
+    /// taken only if there is no address, or if the user has named its directory.
+    /// </summary>
+    /// <param name="architecture">The machine's architecture.</param>
+    /// <param name="kinds">The kinds that the machine can install, beginning with the best one.</param>
+    /// <param name="cancellation">Ends a download.</param>
+    public async Task<(PackageSet Set, IReadOnlyList<string> Files)> FindAsync(
+        string architecture, IReadOnlyList<PackageKind> kinds, CancellationToken cancellation)
     {
-        var beside = Path.Combine(AppContext.BaseDirectory, "..", "packages");
-        string[] places = named is null ? [beside, Remembered] : [named];
-        return places.Where(Directory.Exists).Select(place => new ReleasePackages(Path.GetFullPath(place)))
-            .FirstOrDefault(release => release.Files.Any()) ?? throw new RefusedException(
-                named is null ? "the machine needs the packages; name the directory that has them with --packages"
-                    : $"--packages {named}: expected a directory with {Server} and {Client}, or with {Portable}",
-                ExitCode.Usage);
+        var choices = kinds.Select(kind => new PackageSet(kind, architecture, version)).ToList();
+        var places = PlacesFor(architecture);
+        foreach (var place in places)
+            if (choices.Find(place.Has) is { } set)
+                return (set, place.FilesOf(set));
+        if (named is null && settings.FindSite(null, progress) is { } site)
+            return await site.FetchAsync(choices, cancellation);
+        foreach (var place in places)
+            if (FindOtherRelease(place, architecture, kinds) is { } set)
+                return (set, place.FilesOf(set));
+        var expected = string.Join(", or ", choices);
+        throw new RefusedException(
+            named is not null ? $"--packages {named}: the machine has {architecture}, so it needs {expected}"
+                : $"the machine needs {expected}\nname the directory that has these files with --packages\n"
+                    + $"or {ReleaseSettings.Advice}",
+            ExitCode.Usage);
     }
 
-    /// <summary>Keeps a copy, so that the next machine needs no <c>--packages</c>.</summary>
-    public void Remember()
+    /// <summary>Keeps a copy of the named release, so that the next machine needs no <c>--packages</c>.</summary>
+    public void Remember(PackageSet used)
     {
-        if (directory == Path.GetFullPath(Remembered))
-            return;
-        var unfinished = $"{Remembered}.{Environment.ProcessId}";
+        var source = named is null ? Beside : new PackageDirectory(named);
+        foreach (var architecture in source.Has(used) ? ProgramArchitecture.All : [])
+        {
+            var sets = Enum.GetValues<PackageKind>().Select(kind => new PackageSet(kind, architecture, used.Version));
+            if (sets.Where(source.Has).SelectMany(source.FilesOf).ToList() is { Count: > 0 } files)
+                Copy(files, Path.Combine(Remembered, Release.Version, architecture));
+        }
+    }
+
+    // Each release of orc remembers files under its own version. Release 0.3.0 has no directories for architectures.
+    private List<PackageDirectory> PlacesFor(string architecture) => named is not null
+        ? [new PackageDirectory(Path.GetFullPath(named))]
+        : [.. new[]
+        {
+            Beside, settings.Installed, new PackageDirectory(Path.Combine(Remembered, Release.Version, architecture)),
+            new PackageDirectory(Path.Combine(Remembered, version, architecture)),
+            new PackageDirectory(Path.Combine(Remembered, version)),
+        }.OfType<PackageDirectory>()];
+
+    private PackageSet? FindOtherRelease(PackageDirectory place, string architecture, IEnumerable<PackageKind> kinds)
+    {
+        var sets = kinds.SelectMany(kind => place.List(kind, architecture)).DistinctBy(set => set.Version).ToList();
+        if (sets.Count < 2)
+            return sets.FirstOrDefault();
+        return sets.Find(set => set.Version == Release.Version) ?? throw new RefusedException(
+            $"{place.Path} has several releases for {architecture}, but not {version}; remove all but one",
+            ExitCode.Usage);
+    }
+
+    private static void Copy(IEnumerable<string> files, string directory)
+    {
+        var unfinished = $"{directory}.{Environment.ProcessId}";
         try
         {
             Directory.CreateDirectory(unfinished);
-            foreach (var file in Files)
-                File.Copy(file, Path.Combine(unfinished, Path.GetFileName(file)), overwrite: true);
-            if (Directory.Exists(Remembered))
-                Directory.Delete(Remembered, recursive: true);
-            Directory.Move(unfinished, Remembered);
+            try
+            {
+                foreach (var file in files)
+                    File.Copy(file, Path.Combine(unfinished, Path.GetFileName(file)), overwrite: true);
+                Remove(directory);
+                Directory.Move(unfinished, directory);
+            }
+            finally
+            {
+                Remove(unfinished);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -48,18 +103,9 @@ internal sealed class ReleasePackages(string directory)
         }
     }
 
-    private IEnumerable<string> Files => new[] { Server, Client, Portable }.Select(FindFile).OfType<string>();
-
-    private string? FindFile(string pattern)
+    private static void Remove(string directory)
     {
-        var own = Path.Combine(directory, pattern.Replace("*", Release.Version, StringComparison.Ordinal));
-        return File.Exists(own) ? own : Directory.GetFiles(directory, pattern) switch
-        {
-            [] => null,
-            [var only] => only,
-            _ => throw new RefusedException(
-                $"{directory} has several files {pattern}, and none of this program's release; remove all but one",
-                ExitCode.Usage),
-        };
+        if (Directory.Exists(directory))
+            Directory.Delete(directory, recursive: true);
     }
 }

@@ -1,7 +1,9 @@
 using Google.Protobuf;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Packages;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Model;
+using Orchestrator.Model.Upgrading;
 
 namespace Orchestrator.Cli.Setup;
 
@@ -13,9 +15,8 @@ internal sealed class RemoteSetup(Session session, string destination)
         [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null && echo root=yes;
         command -v sudo >/dev/null && echo sudo=yes;
         [ -d /run/systemd/system ] && echo systemd=yes;
-        command -v apt-get >/dev/null && echo apt=yes;
-        v=$(dpkg-query -W libnftables1 2>/dev/null | cut -f 2);
-        [ -n "$v" ] && dpkg --compare-versions "$v" lt 1.0.3 && echo "old-nftables=$v";
+        command -v apt-get >/dev/null && dpkg-query -W dpkg >/dev/null 2>&1 && echo apt=yes;
+        command -v dnf >/dev/null && echo dnf=yes;
         PATH=$PATH:/usr/local/bin; command -v orcd >/dev/null && echo "orcd=$(orcd --version)";
         true
         """;
@@ -27,17 +28,6 @@ internal sealed class RemoteSetup(Session session, string destination)
         true
         """;
 
-    private const string Begin = """set -e; d=$(mktemp -d); trap "rm -rf $d" EXIT; chmod 755 $d; cd $d;""";
-
-    // A new machine may be installing its own updates. Without package lists, apt would skip recommended packages.
-    private const string InstallPackages = """
-        cat >2.deb; export DEBIAN_FRONTEND=noninteractive;
-        get() { apt-get -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "$@" >log 2>&1; };
-        apt-cache show btrfs-progs >/dev/null 2>&1 || get update || true;
-        get install ./1.deb ./2.deb || { get update || true; get install ./1.deb ./2.deb; } ||
-        { tail -n 8 log >&2; echo "orcd: apt-get cannot install the packages" >&2; exit 1; }
-        """;
-
     private readonly SshMachine _machine =
         new(destination, line => session.Error.WriteLine($"{Text.OneLine(destination)}: {line}"));
 
@@ -46,22 +36,22 @@ internal sealed class RemoteSetup(Session session, string destination)
     public Task<string?> FindHostAsync(CancellationToken cancellation) => _machine.FindHostAsync(cancellation);
 
     /// <summary>Checks the machine, and installs the release unless the machine has one.</summary>
-    /// <param name="packages">The directory that the user has named, or null.</param>
-    public async Task InstallAsync(string? packages, CancellationToken cancellation)
+    public async Task InstallAsync(ReleasePackages packages, CancellationToken cancellation)
     {
         var facts = ReadFacts(await _machine.RunScriptAsync(Probe, [], cancellation));
         if (FindObstacle(facts) is { } obstacle)
             throw new RefusedException($"{destination}: {obstacle}");
+        var kinds = KindsOf(facts);
+        // A machine that has orcd gets nothing, and a server without an agent does not need all libraries.
+        await CheckRequirementsAsync(kinds[0] != PackageKind.Archive || facts.ContainsKey("orcd"), cancellation);
         _machine.UsesSudo = facts["user"] != "0";
         if (!facts.ContainsKey("root"))
             await AskPasswordAsync(cancellation);
-        if (facts.ContainsKey("orcd"))
-            return;
-        var release = ReleasePackages.Find(packages);
-        var files = facts.ContainsKey("apt") && release.Debian is [_, _] ? release.Debian : [release.Archive];
-        session.Error.WriteLine($"{Text.OneLine(destination)}: installing {Path.GetFileName(files[0])}");
-        await SendAsync(files, cancellation);
-        release.Remember();
+        var version = facts.GetValueOrDefault("orcd")?.Split('+')[0]
+            ?? await InstallAsync(packages, FindArchitecture(facts)!, kinds, cancellation);
+        if (version != packages.Version)
+            session.Warn([$"{destination} has release {version}, and not {packages.Version}; `orc upgrade` gives all "
+                + "machines the same release"]);
     }
 
     public async Task<SetupResult> RunAsync(SetupRequest request, CancellationToken cancellation)
@@ -90,17 +80,62 @@ internal sealed class RemoteSetup(Session session, string destination)
         .Select(line => line.Trim().Split('=', 2)).Where(pair => pair.Length == 2).Reverse()
         .DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => Text.OneLine(pair[1]));
 
-    internal static string? FindObstacle(IReadOnlyDictionary<string, string> facts) =>
-        facts.GetValueOrDefault("system", "unknown") is not "Linux x86_64" and var system
-            ? $"the system is {system}, but Orchestrator needs Linux on x86_64"
-        : !facts.ContainsKey("systemd") ? "the machine runs no systemd; install and start orcd by hand"
-        : facts.TryGetValue("old-nftables", out var old)
-            ? $"the machine has libnftables {old}, but Orchestrator needs 1.0.3 or later, as in Debian 12"
-        : !(facts.ContainsKey("root") || facts.ContainsKey("sudo")) || !facts.ContainsKey("user")
-            ? "this user is not root, and the machine has no sudo; log in as root"
-        : facts.GetValueOrDefault("orcd") is { } version && version.Split('.') is ["0", "1" or "2", ..]
+    internal static string? FindObstacle(IReadOnlyDictionary<string, string> facts)
+    {
+        if (FindArchitecture(facts) is null)
+            return $"the system is {facts.GetValueOrDefault("system", "unknown")}, but Orchestrator needs Linux on "
+                + "x86_64 or aarch64";
+        if (!facts.ContainsKey("systemd"))
+            return "the machine runs no systemd; install and start orcd by hand";
+        if (!(facts.ContainsKey("root") || facts.ContainsKey("sudo")) || !facts.ContainsKey("user"))
+            return "this user is not root, and the machine has no sudo; log in as root";
+        return facts.GetValueOrDefault("orcd") is { } version && version.Split('.') is ["0", "1" or "2", ..]
             ? $"the machine has the release {version}, which this command cannot set up; upgrade its packages first"
-        : null;
+            : null;
+    }
+
+    internal static string? FindArchitecture(IReadOnlyDictionary<string, string> facts) =>
+        facts.GetValueOrDefault("system") switch
+        {
+            "Linux x86_64" => ProgramArchitecture.Amd64,
+            "Linux aarch64" => ProgramArchitecture.Arm64,
+            _ => null,
+        };
+
+    /// <summary>Returns the kinds of files that the machine can install, beginning with the best one.</summary>
+    internal static IReadOnlyList<PackageKind> KindsOf(IReadOnlyDictionary<string, string> facts)
+    {
+        if (facts.ContainsKey("apt"))
+            return [PackageKind.Debian, PackageKind.Archive];
+        return facts.ContainsKey("dnf") ? [PackageKind.Rpm, PackageKind.Archive] : [PackageKind.Archive];
+    }
+
+    private async Task CheckRequirementsAsync(bool withPackages, CancellationToken cancellation)
+    {
+        await using var input = MachineRequirements.OpenInput();
+        var output = await _machine.RunScriptAsync(MachineRequirements.Script(withPackages), [input], cancellation);
+        if (MachineRequirements.ReadMisses(output) is { Count: > 0 } misses)
+            throw new RefusedException(
+                string.Join('\n', misses.Select(miss => $"{destination}: {miss}").Append("nothing was installed")));
+    }
+
+    /// <returns>The version of the installed files.</returns>
+    private async Task<string> InstallAsync(
+        ReleasePackages packages, string architecture, IReadOnlyList<PackageKind> kinds, CancellationToken cancellation)
+    {
+        var (set, files) = await packages.FindAsync(architecture, kinds, cancellation);
+        // A package manager refuses the wrong architecture by itself, and installs libraries that are absent.
+        if (set.Kind == PackageKind.Archive && ArchivePrograms.FindArchitecture(files[0]) is { } found
+            && found != architecture)
+            throw new RefusedException(
+                $"{files[0]} has programs for {found}, but {destination} has {architecture}; nothing was installed");
+        if (set.Kind != kinds[0])
+            await CheckRequirementsAsync(withPackages: false, cancellation);
+        session.Error.WriteLine($"{Text.OneLine(destination)}: installing {set.Names[0]}");
+        await SendAsync(set.Kind, files, cancellation);
+        packages.Remember(set);
+        return set.Version;
+    }
 
     // The password is tried alone first. After a wrong one, sudo would take the lines of the input for further ones.
     private async Task AskPasswordAsync(CancellationToken cancellation)
@@ -121,12 +156,10 @@ internal sealed class RemoteSetup(Session session, string destination)
         }
     }
 
-    private async Task SendAsync(IReadOnlyList<string> files, CancellationToken cancellation)
+    private async Task SendAsync(PackageKind kind, IReadOnlyList<string> files, CancellationToken cancellation)
     {
         await using var first = File.OpenRead(files[0]);
         await using var second = files.Count > 1 ? File.OpenRead(files[1]) : Stream.Null;
-        var script = files.Count > 1 ? $"{Begin} head -c {first.Length} >1.deb; {InstallPackages}"
-            : $"{Begin} tar -xzf -; sh ./*/install.sh >/dev/null";
-        await _machine.RunScriptAsync(script, [first, second], cancellation);
+        await _machine.RunScriptAsync(InstallScript.For(kind, [first, second]), [first, second], cancellation);
     }
 }

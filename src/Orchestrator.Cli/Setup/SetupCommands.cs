@@ -5,8 +5,10 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Packages;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Upgrading;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Setup;
@@ -22,8 +24,9 @@ internal sealed class SetupCommands
     {
         Description = "the machine, as for ssh; the user must be root, or have sudo",
     };
-    private readonly Option<string?> _packages =
-        Flag.Text("--packages", "DIR", "directory with the files of `make package` [those that were used last]");
+    private readonly Option<string?> _packages = Flag.Text(
+        "--packages", "DIR",
+        "directory with the files of `make package` [those that came with orc or were used last, else a download]");
     private readonly Option<string?> _advertise =
         Flag.Text("--advertise", "IP", "address at which other machines reach this one [found by itself]");
     private readonly Option<bool> _noWorker = Flag.Switch("--no-worker", "this server runs no containers");
@@ -60,11 +63,16 @@ internal sealed class SetupCommands
     private SetupRequest Request(ParseResult parse) =>
         new() { Advertise = parse.GetValue(_advertise) ?? "", NoWorker = parse.GetValue(_noWorker) };
 
+    // The version may come from a server, and becomes a part of paths.
+    private ReleasePackages PackagesOf(Session session, ParseResult parse, string version) => new(
+        ReleaseSettings.OfProcess(), parse.GetValue(_packages),
+        ReleaseVersion.IsValid(version) ? version : Release.Version, session.Error);
+
     private async Task<int> InitAsync(Session session, ParseResult parse, string? name, CancellationToken cancellation)
     {
         var wanted = name is null ? null : SavedContexts.CheckName(name);
         var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
-        await remote.InstallAsync(parse.GetValue(_packages), cancellation);
+        await remote.InstallAsync(PackagesOf(session, parse, Release.Version), cancellation);
         var (request, pending) = (Request(parse), new PendingCredentials());
         request.Context = new()
         {
@@ -144,7 +152,7 @@ internal sealed class SetupCommands
             throw new RefusedException($"--outbound-only needs WireGuard between the workers: {WorkerPaths.TurnOn}");
         request.TakenHostnames.Add(await ListHostnamesAsync(session.Api, info, cancellation));
         var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
-        await remote.InstallAsync(parse.GetValue(_packages), cancellation);
+        await remote.InstallAsync(PackagesOf(session, parse, info.Version), cancellation);
         var joins = isServer ? CredentialKind.CredentialServer : CredentialKind.CredentialAgent;
         await using var token = await TemporaryToken.CreateAsync(session.Access, joins, s_token, cancellation);
         request.Token = token.Token.ToString();
