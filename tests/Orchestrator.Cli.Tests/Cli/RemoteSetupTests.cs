@@ -8,15 +8,25 @@ public sealed class RemoteSetupTests
     private const string Good = "Welcome! user=7\nuser=7\nsystem=Linux x86_64\nuser=0\nroot=yes\nsystemd=yes\n";
 
     [Theory]
-    [InlineData("x86_64", "aarch64", "the system is Linux aarch64")]
+    [InlineData("x86_64", "armv7l", "the system is Linux armv7l")]
     [InlineData("systemd=yes", "", "no systemd")]
     [InlineData("root=yes", "", "has no sudo")]
-    [InlineData("root=yes", "root=yes\nold-nftables=1.0.2-1ubuntu3", "needs 1.0.3 or later")]
     [InlineData("root=yes", "root=yes\norcd=0.2.0+cd175a1b", "the release 0.2.0")]
     public void A_machine_that_cannot_be_set_up_gets_its_reason(string part, string other, string reason)
     {
         var facts = RemoteSetup.ReadFacts(Good.Replace(part, other, StringComparison.Ordinal));
         Assert.Contains(reason, RemoteSetup.FindObstacle(facts), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Linux x86_64", "apt=yes\ndnf=yes", "amd64 Debian Archive")]
+    [InlineData("Linux aarch64", "dnf=yes", "arm64 Rpm Archive")]
+    [InlineData("Linux aarch64", "", "arm64 Archive")]
+    public void The_processor_and_the_package_manager_choose_the_files(string system, string manager, string choice)
+    {
+        var facts = RemoteSetup.ReadFacts($"{Good}system={system}\n{manager}\n");
+        Assert.Null(RemoteSetup.FindObstacle(facts));
+        Assert.Equal(choice, $"{RemoteSetup.FindArchitecture(facts)} {string.Join(' ', RemoteSetup.KindsOf(facts))}");
     }
 
     [Fact]
