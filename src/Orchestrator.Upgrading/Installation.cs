@@ -8,36 +8,57 @@ internal sealed class Installation(string release, string programs)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2), s_query = TimeSpan.FromSeconds(20);
 
+    public IReadOnlyList<PackageTool> Tools { get; init; } = [PackageTool.Dpkg, PackageTool.Rpm];
+
     /// <summary>Returns the reason why a release cannot be installed here, or null if it can.</summary>
-    public async Task<string?> FindObstacleAsync() => await IsPackageAsync() && Packages.Length == 0
-        ? "apt has installed the programs of this machine, and the archive has no Debian packages; install them by apt"
-        : null;
+    public async Task<string?> FindObstacleAsync() =>
+        await FindOwnerAsync() is { } owner && PackagesFor(owner).Length == 0
+            ? $"{owner.Name} has installed the programs of this machine, and the archive has no .{owner.Ending} "
+                + "packages; use an archive that has them, or install them by hand"
+            : null;
+
+    /// <summary>Lets the release check the kernel and the libraries. Earlier releases have no script for it.</summary>
+    /// <exception cref="UpgradeException">This machine is too old for the release.</exception>
+    public async Task CheckRequirementsAsync()
+    {
+        // A server without an agent does not need all libraries, so those that are absent do not count.
+        if (Path.Combine(release, "requirements.sh") is var script && File.Exists(script))
+            await OtherProgram.RunAsync(s_query, "sh", [script, "--with-packages"]);
+    }
 
     public async Task RunAsync()
     {
-        if (await IsPackageAsync())
-            await OtherProgram.RunAsync(s_limit, "dpkg", ["--install", "--force-confold", .. Packages]);
+        if (await FindOwnerAsync() is { } owner)
+            await OtherProgram.RunAsync(s_limit, owner.Name, [.. owner.Install.Skip(1), .. PackagesFor(owner)]);
         else if (Path.GetFileName(programs) == "bin" && File.Exists(Script))
             await OtherProgram.RunAsync(s_limit, "env", [$"PREFIX={Path.GetDirectoryName(programs)}", Script]);
     }
 
     private string Script => Path.Combine(release, "install.sh");
 
-    private string[] Packages => Directory.Exists(Path.Combine(release, "packages"))
-        ? Directory.GetFiles(Path.Combine(release, "packages"), "*.deb")
+    private string[] PackagesFor(PackageTool tool) => Directory.Exists(Path.Combine(release, "packages"))
+        ? Directory.GetFiles(Path.Combine(release, "packages"), $"*.{tool.Ending}")
         : [];
 
-    private async Task<bool> IsPackageAsync()
+    private async Task<PackageTool?> FindOwnerAsync()
+    {
+        foreach (var tool in Tools)
+            if (await IsOwnerAsync(tool))
+                return tool;
+        return null;
+    }
+
+    private async Task<bool> IsOwnerAsync(PackageTool tool)
     {
         try
         {
             var owner = await OtherProgram.RunAsync(
-                s_query, "dpkg-query", ["--search", Path.Combine(programs, "orcd")]);
+                s_query, tool.Query[0], [.. tool.Query.Skip(1), Path.Combine(programs, "orcd")]);
             return owner.Length > 0;
         }
         catch (UpgradeException)
         {
-            // The query fails if this machine has no dpkg, or if the program does not belong to a Debian package.
+            // The query fails if this machine lacks the manager, or if the program belongs to none of its packages.
             return false;
         }
     }

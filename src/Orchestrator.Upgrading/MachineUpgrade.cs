@@ -144,9 +144,13 @@ public sealed class MachineUpgrade(
             await UnpackAsync(digest, cancellation);
         foreach (var name in ProgramFiles.Names)
             RefuseOtherArchitecture(name);
+        var installation = new Installation(_directory.Release, options.Programs);
+        // The requirements include systemd, which a machine with its own program for restarts does not need.
+        if (options.RestartProgram is null)
+            await installation.CheckRequirementsAsync();
         foreach (var name in ProgramFiles.Names)
             await TryAsync(name, cancellation);
-        if (await new Installation(_directory.Release, options.Programs).FindObstacleAsync() is { } obstacle)
+        if (await installation.FindObstacleAsync() is { } obstacle)
             throw new UpgradeException(obstacle);
     }
 

@@ -30,6 +30,10 @@ internal sealed class UpgradesEndpoint(MachineUpgrade own, MachineCalls machines
         {
             throw Refusals.Invalid(e.Message);
         }
+        catch (IOException e) when (!context.CancellationToken.IsCancellationRequested)
+        {
+            throw Refusals.Invalid($"the leader cannot store the archive, so nothing was upgraded: {e.Message}");
+        }
         return new UploadReleaseResponse();
     }
 

@@ -16,7 +16,7 @@ public sealed class UpgraderTests : IDisposable
     private readonly UpgradeOptions _options;
     private readonly UpgradeDirectory _files;
     private readonly MachineUpgrade _machine;
-    private readonly byte[] _release = PackedRelease.Of("2.0");
+    private byte[] _release = PackedRelease.Of("2.0");
 
     public UpgraderTests()
     {
@@ -142,6 +142,17 @@ public sealed class UpgraderTests : IDisposable
             new() { Stage = new() { Digest = new string('0', 64) } }, TestContext.Current.CancellationToken);
         Assert.Contains(Digest, answer.Error, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(_files.Path));
+    }
+
+    [Fact]
+    public async Task A_program_for_another_processor_is_refused_before_it_runs()
+    {
+        // The machine 3 in an ELF header is the 80386.
+        var program = $"\u007fELF{new string('\0', 14)}\u0003\0";
+        _release = PackedRelease.Pack(ProgramFiles.Names.Select(n => PackedRelease.File($"release/bin/{n}", program)));
+        var answer = await _machine.AnswerAsync(
+            new() { Stage = new() { Digest = Digest } }, TestContext.Current.CancellationToken);
+        Assert.Contains("is for an unknown processor, but this machine needs", answer.Error, StringComparison.Ordinal);
     }
 
     [Theory]
