@@ -68,7 +68,9 @@ public static class MachineChecks
                 + "(cloud images: linux-image-amd64 instead of -cloud-)",
             "nftables" => "install libnftables1 (Debian, Ubuntu) or nftables, and a kernel with nf_tables, nf_nat and nft_fib: modprobe nf_tables nft_fib_ipv4 nft_nat",
             "overlay" => "modprobe overlay; its file system must be ext4, or xfs made with ftype=1: not NFS, and not an overlay itself",
-            "cgroups" => "start the machine with the kernel parameters cgroup_enable=memory swapaccount=1",
+            "cgroups" => "start the machine with the kernel parameters cgroup_enable=memory swapaccount=1; "
+                + "Raspberry Pi OS turns the memory cgroup off, so add them to the one line of "
+                + "/boot/firmware/cmdline.txt there, and reboot",
             _ => "use a kernel with CONFIG_SECCOMP_FILTER, such as the standard kernel of each distribution",
         }));
 

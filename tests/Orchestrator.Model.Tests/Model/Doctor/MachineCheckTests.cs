@@ -26,6 +26,7 @@ public sealed class MachineCheckTests
     {
         Says(f => f.Privileged = false, "privilege", "root");
         Says(f => f.Parts[0].Error = "add vxlan: not supported", "kernel: vxlan", "modprobe vxlan");
+        Says(f => f.Parts.Add(new KernelPart { Name = "cgroups", Error = "memory" }), "kernel: cgroups", "cmdline.txt");
         Says(f => f.Disks[0].FreeBytes = 4L << 30, "disk", "orc image prune");
         Says(f => f.Disks[0].FreeFiles = 10, "disk", "df -i");
         Says(f => f.DataInMemory = "/var/lib/orchestrator", "disk", "mount that disk");
