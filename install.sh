@@ -25,8 +25,8 @@ need_packages() { # PACKAGE...
   done
   [ -n "$missing" ] || return 0
   echo "Installing$missing"
-  # shellcheck disable=SC2086
-  set -- env DEBIAN_FRONTEND=noninteractive apt-get install -qq -o DPkg::Lock::Timeout=300 --no-install-recommends $missing
+  set -- env DEBIAN_FRONTEND=noninteractive apt-get install -qq -o DPkg::Lock::Timeout=300 \
+    --no-install-recommends $missing
   as_root "$@" >/dev/null 2>&1 || { as_root apt-get -qq update && as_root "$@" >/dev/null; }
 }
 
@@ -50,7 +50,8 @@ get_sdk() {
   echo "Installing the .NET SDK into $sdk"
   if has micromamba; then
     micromamba create --quiet --yes --prefix "$sdk" --override-channels --channel conda-forge \
-      "dotnet-sdk >=${band}00,<${band%.*}.999" "dotnet-aspnetcore ${band%.*}.*" || refuse "micromamba cannot install the SDK"
+      "dotnet-sdk >=${band}00,<${band%.*}.999" "dotnet-aspnetcore ${band%.*}.*" ||
+      refuse "micromamba cannot install the SDK"
   else
     need_packages curl ca-certificates
     curl --fail --silent --show-error --location --max-time 300 --max-filesize 10000000 --output "$work/dotnet.sh" \

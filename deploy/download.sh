@@ -66,7 +66,8 @@ choose_way() {
   fi
   way=archive
   # orc and orcd of one machine must stay at the same release.
-  [ -z "$client" ] || [ ! -e "$prefix/bin/orcd" ] || refuse "$prefix/bin also has orcd; run this as root, without --client"
+  [ -z "$client" ] || [ ! -e "$prefix/bin/orcd" ] ||
+    refuse "$prefix/bin also has orcd; run this as root, without --client"
   [ $system = linux ] && [ -z "$client" ] || way='file'
 }
 
@@ -186,7 +187,8 @@ install_by_dnf() {
     download_verified "$package-$version-1.$processor.rpm"
     set -- "$@" "$work/$package-$version-1.$processor.rpm"
   done
-  dnf install -y --setopt=localpkg_gpgcheck=0 "$@" || { echo "install.sh: dnf cannot install the packages" >&2; exit 1; }
+  dnf install -y --setopt=localpkg_gpgcheck=0 "$@" ||
+    { echo "install.sh: dnf cannot install the packages" >&2; exit 1; }
 }
 
 install_by_archive() {
@@ -222,7 +224,10 @@ conclude() {
   else
     echo "Orchestrator $version is in $prefix/bin. To begin a cluster on this machine, run: orcd init"
   fi
-  case :$PATH: in *:"$prefix/bin":*) ;; *) echo "Add that directory to your PATH: export PATH=$prefix/bin:\$PATH" ;; esac
+  case :$PATH: in
+    *:"$prefix/bin":*) ;;
+    *) echo "Add that directory to your PATH: export PATH=$prefix/bin:\$PATH" ;;
+  esac
 }
 
 main() {
