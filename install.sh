@@ -49,9 +49,9 @@ get_sdk() {
   rm -rf "$sdk"
   echo "Installing the .NET SDK into $sdk"
   if has micromamba; then
-    micromamba create --quiet --yes --prefix "$sdk" --override-channels --channel conda-forge \
-      "dotnet-sdk >=${band}00,<${band%.*}.999" "dotnet-aspnetcore ${band%.*}.*" ||
-      refuse "micromamba cannot install the SDK"
+    micromamba create --yes --prefix "$sdk" --override-channels --channel conda-forge \
+      "dotnet-sdk >=${band}00,<${band%.*}.999" >"$work/log" 2>&1 ||
+      refuse "micromamba cannot install the SDK: $(tail -n 8 "$work/log")"
   else
     need_packages curl ca-certificates
     curl --fail --silent --show-error --location --max-time 300 --max-filesize 10000000 --output "$work/dotnet.sh" \
