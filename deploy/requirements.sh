@@ -89,8 +89,9 @@ later (the package libnftables1 or nftables)."
   [ -z "$found" ] || ! is_older "$found" 0.9.8 || miss "$(too_old libnftables "$found" 0.9.8)"
 }
 
+# During `orc upgrade`, orcd runs already, and its user may have started it without systemd.
 check_systemd() {
-  [ -n "$allow_image" ] || runs_systemd ||
+  [ -n "$allow_image${ORCHESTRATOR_UPGRADE:-}" ] || runs_systemd ||
     miss "This machine runs no systemd, but Orchestrator needs it to start orcd."
 }
 

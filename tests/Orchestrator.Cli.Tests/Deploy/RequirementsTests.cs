@@ -63,6 +63,16 @@ public sealed class RequirementsTests : IDisposable
         Assert.Contains("Linux 5.10.0", result.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("1", 0)]
+    public async Task Only_an_upgrade_needs_no_systemd(string upgrade, int exitCode)
+    {
+        _machine.AddCommand("systemd-detect-virt", "true");
+        var result = await _machine.RunAsync($"ORCHESTRATOR_UPGRADE={upgrade} sh $root/deploy/requirements.sh");
+        Assert.Equal(exitCode, result.ExitCode);
+    }
+
     public void Dispose() => _machine.Dispose();
 
     private void SetVersions(string glibc, string nftables)
