@@ -15,7 +15,7 @@ public sealed class SpecFieldTests
         ServiceSpec: replicas container ports networks depends_on limits reservations constraints restart labels
         ServiceSpec: platform update rollback mode spread max_replicas_per_node affinity anti_affinity strategy job http
         ServiceSpec: stable_identity fence_after_ms volume_overlap drain_ms autoscale min_available allow sticky
-        ServiceSpec: min_available_percent dns_round_robin prefer_local
+        ServiceSpec: min_available_percent dns_round_robin prefer_local image_platforms partner_platforms
         ContainerSpec: entrypoint entrypoint_set command command_set environment working_dir user mounts healthcheck
         ContainerSpec: stop_signal stop_grace_period_ms labels cap_drop read_only init ulimits devices group_add tty
         ContainerSpec: shm_size_bytes extra_hosts dns_search dns_options stdin_open domainname log annotations probes

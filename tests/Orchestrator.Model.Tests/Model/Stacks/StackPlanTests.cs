@@ -102,7 +102,9 @@ public sealed class StackPlanTests
         everything.Container.PostStart.Add(new Hook());
         everything.Container.PreStop.Add(new Hook());
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything).Where(f => f != "healthcheck.test: added").ToList();
-        var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 3 + ContainerSpec.Descriptor.Fields.InDeclarationOrder().Count - 3;
+        // The two lists of platforms follow from the images, whose changes are shown.
+        var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 5
+            + ContainerSpec.Descriptor.Fields.InDeclarationOrder().Count - 3;
         Assert.Equal(fields, shown.Count);
     }
 
