@@ -32,6 +32,9 @@ internal sealed record Explanation
     public static Explanation NoneFits(string refusals) => new Explanation(
         ReplicaReason.NoNode, $"no node fits: {refusals}");
 
+    public static Explanation NoPlatform(string refusals) => new Explanation(
+        ReplicaReason.NoPlatform, $"no node fits: {refusals}");
+
     public static Explanation NoAddress(string networks) => new(ReplicaReason.NoAddress, $"no address: {networks}");
 
     public static Explanation RoomIsMade(Node node) =>

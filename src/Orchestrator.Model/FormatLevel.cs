@@ -25,7 +25,8 @@ public static class FormatLevel
     public const int Third = 3;
 
     /// <summary>
-    /// The fourth level. It adds the identity of data, the announced stops of nodes, and the host names of slots.
+    /// The fourth level. It adds the identity of data, the announced stops of nodes, the host names of slots, and the
+    /// platforms of images.
     /// </summary>
     public const int Fourth = 4;
 

@@ -31,7 +31,8 @@ public static class ReplicaReasons
 
     /// <summary>Returns whether the replica waits because no node can take it.</summary>
     public static bool HasNoPlace(this Replica replica) =>
-        !replica.IsPlaced() && replica.WhyWaiting() is ReplicaReason.NoNode or ReplicaReason.NoAddress;
+        !replica.IsPlaced()
+        && replica.WhyWaiting() is ReplicaReason.NoNode or ReplicaReason.NoAddress or ReplicaReason.NoPlatform;
 
     /// <summary>Returns whether the cluster stopped the replica although no replacement was running.</summary>
     public static bool WasStopped(this Replica replica) => replica.WhyWaiting()

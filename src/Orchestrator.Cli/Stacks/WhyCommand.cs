@@ -21,9 +21,17 @@ internal static class WhyCommand
             if (!session.Json)
                 session.Out.Write(Headline(answer) + "\n");
             session.Show(() => JsonOutput.Of(answer), () => Table(answer));
+            if (!session.Json)
+                session.Out.Write(Remedies(answer));
             return ExitCode.Done;
         });
     }
+
+    private static string Remedies(WhyReplicaResponse answer) => string.Concat(
+        from node in answer.Nodes
+        where node.Remedy.Length > 0
+        group node.Hostname by node.Remedy into nodes
+        select Text.OneLine($"to run it on {string.Join(", ", nodes)}: {nodes.Key}") + "\n");
 
     private static string Headline(WhyReplicaResponse answer)
     {

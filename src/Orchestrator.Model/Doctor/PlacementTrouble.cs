@@ -39,6 +39,8 @@ internal static class PlacementTrouble
                 && name.StartsWith(Label, StringComparison.Ordinal)
                 ? $"run `orc node label NODE {name[Label.Length..]}={value}`, or change the constraint"
                 : $"change the constraint {unmet}, or add a worker that meets it";
+        if (waiting.WhyWaiting() == ReplicaReason.NoPlatform)
+            return $"use an image for the platform of the workers, or add a worker that can run it; {why}";
         if (waiting.WhyWaiting() == ReplicaReason.NoAddress)
             return "give the network a larger subnet, or run fewer replicas on it";
         if (homes.Count > 0)

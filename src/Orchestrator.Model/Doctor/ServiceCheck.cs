@@ -23,6 +23,9 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
     private Node? LostHome => service.Spec.Mode != ServiceMode.Global || _asked.Count > 0 ? null
         : state.Nodes.Values.FirstOrDefault(n => SlotCheck.IsLost(n) && AskedSlots.Suits(service, n, state.Cluster));
 
+    private bool LacksPlatform => state.Nodes.Values.Any(node => NodeRules.Asks(service.Spec, node, state.Cluster))
+        && !state.Nodes.Values.Any(node => NodeRules.Suits(service.Spec, node, state.Cluster));
+
     private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0
         && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null || IsReachedInVain);
 
@@ -54,6 +57,9 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
             {
                 Lost = home,
             });
+        if (_asked.Count == 0 && LacksPlatform)
+            return Describe(new SlotTrouble(
+                "no node can run its image", "use an image for the platform of the workers, or add a worker for it"));
         if (_asked.Count == 0)
             return Describe(new SlotTrouble(
                 "no active node meets its constraints", "label or activate a node for it, or change its constraints"));

@@ -32,7 +32,8 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
 
     public SlotTrouble? FindTrouble(Service service, bool isDown) => Newest.WhyWaiting() switch
     {
-        ReplicaReason.NoNode or ReplicaReason.NoAddress => PlacementTrouble.Of(state, service, slot),
+        ReplicaReason.NoNode or ReplicaReason.NoAddress or ReplicaReason.NoPlatform =>
+            PlacementTrouble.Of(state, service, slot),
         ReplicaReason.BackOff => DescribeCrash(service),
         ReplicaReason.NotRestarted when Newest.State() != ReplicaState.Complete => DescribeEnd(service),
         ReplicaReason.Dependency when nowMs - Newest.CreatedMs > StartMs => DescribeStart(service),

@@ -17,6 +17,11 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     /// another reason.</summary>
     public string FullNetwork { get; init; } = "";
 
+    public ReplicaReason Reason { get; init; } = ReplicaReason.NoNode;
+
+    /// <summary>Returns a change after which a refused node passes, or an empty text if none is known.</summary>
+    public Func<Node, string> Remedy { get; init; } = _ => "";
+
     public static Filter Ready { get; } = new("not ready", c => c.Node.Status == NodeStatus.NodeReady);
 
     public static Filter NotDrained { get; } = new("drained", c => c.Node.Availability == Availability.Active);
@@ -55,6 +60,10 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
         if (spec.Platform.Length > 0)
             filters.Add(OfPlatform(spec.Platform));
         filters.AddRange(spec.Constraints.Select(OfConstraint));
+        if (spec.ImagePlatforms.Count > 0)
+            filters.Add(OfImage(spec));
+        if (spec.PartnerPlatforms.Count > 0)
+            filters.Add(OfPartners(spec));
         if (spec.Reservations is { NanoCpus: > 0 } cpus)
             filters.Add(OfCpus(cpus.NanoCpus));
         if (spec.Reservations is { MemoryBytes: > 0 } memory)
@@ -86,6 +95,23 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
 
     public static Filter OfHostPort(PortSpec port) =>
         new($"has port {Ports.Name(port)} taken", c => c.HasFreePort(port));
+
+    private static Filter OfImage(ServiceSpec spec) => new Filter(
+        $"cannot run the image, which is {SpecPlatforms.Describe(spec.ImagePlatforms)}",
+        c => SpecPlatforms.RunsImage(spec, c.Node))
+    {
+        Reason = ReplicaReason.NoPlatform,
+        Remedy = node => $"use an image that is also for {SpecPlatforms.Of(node)}; if the service has `build:`, the "
+            + "next `orc apply` builds it",
+    };
+
+    private static Filter OfPartners(ServiceSpec spec) => new Filter(
+        $"cannot run the image of a sidecar or owner, which is {SpecPlatforms.Describe(spec.PartnerPlatforms)}",
+        c => SpecPlatforms.RunsPartners(spec, c.Node))
+    {
+        Reason = ReplicaReason.NoPlatform,
+        Remedy = node => $"use images for {SpecPlatforms.Of(node)} in all services that share a node with this one",
+    };
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

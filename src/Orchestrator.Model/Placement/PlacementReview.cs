@@ -30,8 +30,19 @@ public static class PlacementReview
                 .ThenBy(c => placing.Fails(c.Node))
                 .ThenBy(c => c.Paths, Comparer<string[]>.Create(groups.Compare))
                 .ThenBy(c => placing.RankOf(c.Node))
-                .Select(c => Verdict(c.Node, Words(c.Refusal, preemption, c.Node, placing), placing, groups, c.Paths, replica)),
+                .Select(c => Typed(
+                    Verdict(c.Node, Words(c.Refusal, preemption, c.Node, placing), placing, groups, c.Paths, replica),
+                    c.Refusal, c.Node.Node)),
         ];
+    }
+
+    private static NodeVerdict Typed(NodeVerdict verdict, Filter? refusal, Node node)
+    {
+        if (refusal is null)
+            return verdict;
+        verdict.Reason = refusal.FullNetwork.Length > 0 ? ReplicaReason.NoAddress : refusal.Reason;
+        verdict.Remedy = refusal.Remedy(node);
+        return verdict;
     }
 
     private static string Words(Filter? refusal, Preemption preemption, Candidate candidate, Placing placing) => refusal is null ? ""

@@ -38,6 +38,7 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
         ? null
         : string.Join('\n', [
             spec.Platform, $"{spec.Reservations}", spec.Container?.Gpus.Length > 0 ? Filter.Gpu : "",
+            string.Join(' ', spec.ImagePlatforms), string.Join(' ', spec.PartnerPlatforms),
             .. spec.Constraints, .. Candidate.HostPortsOf(spec).Select(p => p.ToString()),
             .. scheduler.Networks.IdsOf(serviceId, spec)]);
 

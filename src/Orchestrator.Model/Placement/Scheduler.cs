@@ -146,7 +146,10 @@ internal sealed class Scheduler(ClusterState state)
             return Networks.Explain(refusals.ConvertAll(r => (r.Node, r.Filter!.FullNetwork)));
         var reasons = refusals.CountBy(r => r.Filter!.Predicate)
             .OrderByDescending(r => r.Value).ThenBy(r => r.Key, StringComparer.Ordinal);
-        return Explanation.NoneFits(string.Join("; ", reasons.Select(r => Filter.Count(r.Value, r.Key))));
+        var text = string.Join("; ", reasons.Select(r => Filter.Count(r.Value, r.Key)));
+        return refusals.Exists(r => r.Filter!.Reason == ReplicaReason.NoPlatform)
+            && !state.Nodes.Values.Any(node => NodeRules.Suits(placing.Spec, node, state.Cluster))
+                ? Explanation.NoPlatform(text) : Explanation.NoneFits(text);
     }
 
     /// <summary>Returns the nodes that have already pulled the image for a waiting replica of the service. The

@@ -21,6 +21,7 @@ internal static class PlacementRules
     public static void Clear(ServiceSpec spec)
     {
         spec.Constraints.Clear();
+        spec.PartnerPlatforms.Clear();
         spec.Spread.Clear();
         spec.MaxReplicasPerNode = 0;
         spec.Affinity.Clear();
@@ -33,6 +34,7 @@ internal static class PlacementRules
     private static ServiceSpec Of(ServiceSpec spec) => new()
     {
         Constraints = { spec.Constraints },
+        PartnerPlatforms = { spec.PartnerPlatforms },
         Spread = { spec.Spread },
         MaxReplicasPerNode = spec.MaxReplicasPerNode,
         Affinity = { spec.Affinity },

@@ -33,6 +33,7 @@ internal static class SpecDifference
         part.DependsOn.Clear();
         part.Job = null;
         part.Http.Clear();
+        part.ImagePlatforms.Clear();
         PlacementRules.Clear(part);
         part.DnsRoundRobin = part.PreferLocal = part.Sticky = false;
         part.Allow = null;

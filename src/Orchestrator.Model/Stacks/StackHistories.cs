@@ -18,6 +18,9 @@ internal static class StackHistories
     {
         var applies = draft.Histories.GetValueOrDefault(stack.Name)?.Applies.ToList()
             ?? (before is null ? [] : [ApplyOf(before, 1, "")]);
+        if (applies is [.., var same] && !same.Spec.Equals(stack.Spec) && draft.Level >= FormatLevel.Fourth
+            && RecordedPlatforms.AreAlike(same.Spec, stack.Spec))
+            applies[^1] = new StackApply(same) { Spec = stack.Spec };
         if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec))
         {
             if (stack.Series is { HasApply: true })

@@ -49,7 +49,7 @@ public static class StackMerge
     {
         foreach (var service in part.Services)
             if (state.Services.GetValueOrDefault(ServiceIds.Of(part.Name, service.Name)) is { Removing: false } present)
-                KeepVersions(service, present.Spec.Container);
+                KeepVersions(service, present.Spec);
     }
 
     /// <summary>Lets services keep the stack's own secrets to which a rollback has returned. Clients send these as
@@ -78,15 +78,17 @@ public static class StackMerge
     internal static bool IsOfRoutes(ServiceSpec service, SecretSpec secret) => secret.Kind == SecretKind.Secret
         && service.Http.Any(r => r.Certificate == secret.Name || r.OptionSecrets().Any(s => s.Name == secret.Name));
 
-    private static void KeepVersions(ServiceSpec service, ContainerSpec present)
+    private static void KeepVersions(ServiceSpec service, ServiceSpec stored)
     {
-        var container = service.Container;
+        var (container, present) = (service.Container, stored.Container);
         foreach (var mount in container.Secrets)
             mount.Version = present.Secrets.FirstOrDefault(old => (old.Kind, old.Source) == (mount.Kind, mount.Source))
                 ?.Version ?? mount.Version;
         if (container.Image != present.Image || container.ImageDigest == present.ImageDigest)
             return;
         container.ImageDigest = present.ImageDigest;
+        service.ImagePlatforms.Clear();
+        service.ImagePlatforms.Add(stored.ImagePlatforms);
         UnnamedVolumes.Resolve(service, present.UnnamedVolumes.Except(UnnamedVolumes.Targets(service)).ToList());
     }
 

@@ -23,7 +23,9 @@ public static class StackPlan
         if (known is null)
             return Action(PlannedVerb.Create, "service", spec.Name, []);
         spec = Autoscaler.Keep(known.Spec, spec);
-        if (known.Spec.Equals(spec))
+        // The first apply after an upgrade records the platforms, which is no change for the user.
+        if (SpecPlatforms.Without(known.Spec).Equals(SpecPlatforms.Without(spec))
+            && (known.Spec.PartnerPlatforms.Equals(spec.PartnerPlatforms) || !MovesReplicas(state, known, spec)))
             return Action(PlannedVerb.Unchanged, "service", spec.Name, []);
         var replaces = SpecDifference.ReplacesReplicas(known.Spec, spec) || MovesReplicas(state, known, spec);
         return Action(replaces ? PlannedVerb.Replace : PlannedVerb.Update, "service", spec.Name, ServiceFields.Differences(known.Spec, spec));
@@ -34,7 +36,8 @@ public static class StackPlan
         var constraints = spec.Constraints.Select(Constraint.Parse).ToList();
         return state.ReplicasOf(known.Id).All.Where(r => r.IsLive())
             .Select(r => state.Nodes.GetValueOrDefault(r.NodeId)).OfType<Node>()
-            .Any(node => constraints.Exists(c => c?.Allows(node, state.Cluster) == false));
+            .Any(node => constraints.Exists(c => c?.Allows(node, state.Cluster) == false)
+                || !SpecPlatforms.RunsPartners(spec, node));
     }
 
     private static IEnumerable<PlannedAction> Networks(ClusterState state, StackSpec spec)

@@ -19,6 +19,7 @@ public static class WrittenSettings
         var written = spec.Clone();
         written.Container.ImageDigest = "";
         written.Container.UnnamedVolumes.Clear();
+        SpecPlatforms.Clear(written);
         foreach (var mount in written.Container.Mounts)
             mount.KeptVolumes.Clear();
         foreach (var mount in written.Container.Secrets)

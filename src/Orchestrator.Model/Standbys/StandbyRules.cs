@@ -43,7 +43,7 @@ public static class StandbyRules
 
     private static IEnumerable<string> Warnings(string stack, ServiceSpec service, ClusterState state)
     {
-        var allowed = state.Nodes.Values.Where(node => NodeRules.Allows(new() { Spec = service }, node, state.Cluster));
+        var allowed = state.Nodes.Values.Where(node => NodeRules.Suits(service, node, state.Cluster));
         if (allowed.Count(node => node.Description.KeepsStandbys) < 2)
             yield return "its volumes get no standby until a second node can run the service";
         else if (LoneServer.Warning(state, service, [.. allowed]) is { } warning)

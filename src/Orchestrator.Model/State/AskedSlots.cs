@@ -1,5 +1,3 @@
-using Orchestrator.Model.Specs;
-
 namespace Orchestrator.Model.State;
 
 /// <summary>The slots that the spec of a service asks for. A slot is the numbered place of a replica, such as web.1. A
@@ -45,7 +43,7 @@ public sealed class AskedSlots
     internal static int SlotOf(Node node) => NodeNumbers.SlotOf(node);
 
     /// <summary>Returns whether a global service runs a replica on the node. It runs none if the node is down or
-    /// drained, or if the service's constraints or platform exclude it.</summary>
+    /// drained, or if the service's constraints, platform or image exclude it.</summary>
     internal static bool MayRun(Service service, Node node, Cluster? cluster) => IsHere(node) && Suits(service, node, cluster);
 
     /// <summary>Returns the number of nodes that are down or drained now, and will run a replica of this global service
@@ -57,6 +55,5 @@ public sealed class AskedSlots
     private static bool IsHere(Node node) => node.Status != NodeStatus.NodeDown && node.Availability == Availability.Active;
 
     internal static bool Suits(Service service, Node node, Cluster? cluster) =>
-        (service.Spec.Platform.Length == 0 || Platform.Fits(service.Spec.Platform, node.Description))
-        && service.Spec.Constraints.All(text => Constraint.Parse(text)?.Allows(node, cluster) ?? false);
+        NodeRules.Suits(service.Spec, node, cluster);
 }

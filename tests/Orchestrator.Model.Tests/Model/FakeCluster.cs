@@ -67,6 +67,12 @@ internal sealed class FakeCluster
         Do(new Operation { PutNode = put }, Status(name, NodeStatus.NodeReady));
     }
 
+    public void SetArchitecture(string node, string architecture)
+    {
+        var description = new NodeDescription(State.Nodes[node].Description) { Architecture = architecture };
+        Do(new Operation { PutNode = new PutNode { Id = node, Hostname = node, Description = description } });
+    }
+
     /// <summary>Applies the stack "shop", and waits until nothing changes any more.</summary>
     public void Apply(params IEnumerable<ServiceSpec> services)
     {
