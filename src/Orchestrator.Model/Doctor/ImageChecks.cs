@@ -40,8 +40,8 @@ public static class ImageChecks
         where !service.Removing && !service.IsEndedRun()
         from container in NamedImages.ContainersOf(service).DistinctBy(c => c.ImageDigest)
         let repository = RegistryNames.Find(state, container.Image)?.Repository
-        let manifest = state.Registry.Find(MadeImages.Repository, container.ImageDigest)
-            ?? state.Registry.Find(repository ?? "", container.ImageDigest)
+        from manifest in MadeImages.RecordsOf(state, container.ImageDigest)
+            .DefaultIfEmpty(state.Registry.Find(repository ?? "", container.ImageDigest))
         where manifest is not null
         select (service.Id, container.Image, manifest);
 

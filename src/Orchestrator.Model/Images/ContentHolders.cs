@@ -10,5 +10,9 @@ public static class ContentHolders
     public static IReadOnlySet<string> Of(RegistryRecords registry, string digest) =>
         registry.Repositories.Values
             .SelectMany(r => r.Naming.Of(digest).Append(digest).Select(d => r.Manifests.GetValueOrDefault(d)))
+            .Where(m => !LacksMember(m, digest))
             .SelectMany(m => m?.NodeIds ?? []).ToHashSet(StringComparer.Ordinal);
+
+    private static bool LacksMember(RegistryManifest? index, string digest) =>
+        index is { MediaType: MadeImages.MediaType } && index.References.Any(r => r.Optional && r.Digest == digest);
 }

@@ -40,6 +40,14 @@ public static class ImageNames
          orderby node.Key
          select new FoundImage(image, node.Key)).FirstOrDefault();
 
+    /// <summary>Returns whether nodes have an image, and have it for each platform if it is an index.</summary>
+    public static bool HasAll(IReadOnlyDictionary<string, SharingNode> nodes, string digest) =>
+        FindCopy(nodes, digest, "", "") is { } found && (found.Image.Digest != digest
+            || !found.Image.Members.Except(CopiesOf(nodes, digest).Select(image => image.ManifestDigest)).Any());
+
+    internal static IEnumerable<NodeImage> CopiesOf(IReadOnlyDictionary<string, SharingNode> nodes, string digest) =>
+        nodes.Values.SelectMany(node => node.Images).Where(image => image.Digest == digest);
+
     private static bool Fits(NodeImage image, string platform) =>
         platform.Length == 0 || image.Platform == platform
         || image.Platform.StartsWith(platform + "/", StringComparison.Ordinal);

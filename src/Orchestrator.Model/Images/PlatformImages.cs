@@ -21,6 +21,11 @@ public static class PlatformImages
                 .FirstOrDefault(m => m is not null && Fits(m, platform));
     }
 
+    /// <summary>Returns the platforms of a manifest, or of the manifests that it names.</summary>
+    public static IEnumerable<string> PlatformsOf(ClusterState state, string repository, string digest) =>
+        (state.Registry.Find(repository, digest)?.References ?? []).Select(part => part.Digest).Append(digest)
+            .Select(part => state.Registry.Find(repository, part)?.Platform ?? "").Where(text => text.Length > 0);
+
     // Returns whether a manifest is for the platform. An index is for none, because only the manifests in it have a
     // platform.
     private static bool Fits(RegistryManifest manifest, string platform) =>

@@ -6,6 +6,7 @@ public sealed class SharingNode
     /// <summary>Limits for the images that a node reports, because they are in the leader's memory. A node does not
     /// share images beyond these limits.</summary>
     public const int ImagesMost = 500, BlobsMost = 300, NamesMost = 50, VolumesMost = 50, TextMost = 500;
+    public const int MembersMost = 64;
 
     private readonly Dictionary<string, NodeImage> _images = new(StringComparer.Ordinal);
     private readonly HashSet<string> _blobs;
@@ -48,8 +49,8 @@ public sealed class SharingNode
         && _images.Values.Any(i => (i.Digest == image || i.ManifestDigest == image) && i.Blobs.Contains(blob));
 
     private static bool IsWithinLimits(NodeImage image) =>
-        image.BlobSizes.Count <= BlobsMost
+        image.BlobSizes.Count <= BlobsMost && image.Members.Count <= MembersMost
         && image.Blobs.Count <= BlobsMost && image.Names.Count <= NamesMost && image.Volumes.Count <= VolumesMost
-        && image.Blobs.Concat(image.Volumes).Concat(image.Names.Select(n => n.Name))
+        && image.Blobs.Concat(image.Volumes).Concat(image.Members).Concat(image.Names.Select(n => n.Name))
             .Append(image.Digest).Append(image.ManifestDigest).Append(image.Platform).All(t => t.Length <= TextMost);
 }

@@ -22,6 +22,7 @@ public static class UnneededManifests
         var named = state.Services.Values.SelectMany(NamedImages.Of).ToHashSet(StringComparer.Ordinal);
         named.UnionWith(state.Histories.Values.SelectMany(history => history.Applies)
             .SelectMany(apply => apply.Spec.Services).Select(service => service.Container.ImageDigest));
+        named.UnionWith([.. named.SelectMany(image => MadeImages.RecordsOf(state, image), (_, part) => part.Digest)]);
         return [.. due.Where(m => !named.Contains(m.Digest)).Take(OperationsMost).Select(Remove)];
     }
 
