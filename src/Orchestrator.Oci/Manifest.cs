@@ -68,10 +68,14 @@ public sealed record ImageIndex : IJsonOnDeserialized
         Manifests.Where(m => m.Platform is { Os: not ("" or "unknown") } && (m.MediaType.Length == 0 || MediaTypes.IsManifest(m.MediaType)));
 
     /// <summary>Returns the manifest for a platform, or null if there is none. An exact match comes first, and then a
-    /// compatible platform. A single entry without a platform is accepted, too.</summary>
+    /// compatible platform. For arm64, the newest variant of arm comes last, as in Docker. A single entry without a
+    /// platform is accepted, too.</summary>
     public Descriptor? Choose(Platform platform) =>
         Images.FirstOrDefault(m => m.Platform!.Platform == platform)
         ?? Images.FirstOrDefault(m => platform.Accepts(m.Platform!.Platform))
+        ?? Images.Where(m => (platform.Architecture, m.Platform!.Architecture) is ("arm64", "arm"))
+            .Where(m => m.Platform!.Os == platform.Os)
+            .MaxBy(m => m.Platform!.Variant ?? "v7", StringComparer.Ordinal)
         ?? (Manifests is [{ Platform: null } only] ? only : null);
 
     void IJsonOnDeserialized.OnDeserialized() => JsonNulls.RefuseItems(Manifests, "manifests");

@@ -8,6 +8,21 @@ public static class OciDocuments
     public static FetchedManifest Write(ImageConfig config) =>
         Document(MediaTypes.OciConfig, JsonSerializer.SerializeToUtf8Bytes(config, OciJson.Default.ImageConfig));
 
+    /// <summary>Writes an index. Equal manifests give the same digest, whatever their order is.</summary>
+    public static FetchedManifest WriteIndex(IEnumerable<(Platform Platform, Digest Digest, long Size)> manifests)
+    {
+        var entries = manifests.OrderBy(m => m.Platform.ToString(), StringComparer.Ordinal).Select(m => new Descriptor
+        {
+            MediaType = MediaTypes.OciManifest, Digest = m.Digest, Size = m.Size,
+            Platform = new PlatformDescription
+            {
+                Os = m.Platform.Os, Architecture = m.Platform.Architecture, Variant = m.Platform.Variant,
+            },
+        });
+        var index = new ImageIndex { MediaType = MediaTypes.OciIndex, Manifests = [.. entries] };
+        return Document(MediaTypes.OciIndex, JsonSerializer.SerializeToUtf8Bytes(index, OciJson.Default.ImageIndex));
+    }
+
     /// <summary>Describes the blob of a layer.</summary>
     public static Descriptor Layer(LayerCompression compression, Digest digest, long size) => new()
     {

@@ -11,6 +11,7 @@ internal sealed class FetchedDocuments
 
     private readonly Lock _lock = new Lock();
     private readonly OrderedDictionary<(string Image, string Digest), byte[]> _documents = [];
+    private readonly OrderedDictionary<Digest, IReadOnlyList<Platform>> _platforms = [];
 
     public void Add(ResolvedImage image)
     {
@@ -22,7 +23,17 @@ internal sealed class FetchedDocuments
                 _documents[(image.Digest.ToString(), document.Digest.ToString())] = document.Content;
             while (_documents.Count > DocumentsMost)
                 _documents.RemoveAt(0);
+            _platforms[image.Digest] = image.Platforms;
+            if (_platforms.Count > DocumentsMost)
+                _platforms.RemoveAt(0);
         }
+    }
+
+    /// <summary>Returns the platforms of an image, or null if it was not fetched lately.</summary>
+    public IReadOnlyList<Platform>? FindPlatforms(Digest image)
+    {
+        lock (_lock)
+            return _platforms.GetValueOrDefault(image);
     }
 
     /// <summary>Returns a document of an image, or nothing.</summary>

@@ -1,8 +1,3 @@
-using Orchestrator.Model;
-using Orchestrator.Model.Images;
-using Orchestrator.Model.Stacks;
-using Orchestrator.Oci;
-
 namespace Orchestrator.Control.Images;
 
 /// <summary>The image of a service, or the reason why there is none.</summary>
@@ -21,9 +16,6 @@ internal sealed record ImageAnswer(string Digest, IEnumerable<string> Volumes)
     /// </summary>
     public string? Error { get; init; }
 
-    public static ImageAnswer Of(FoundImage found, ServiceSpec service, string? warning) =>
-        new(found.Image.Digest, ImageConfig.VolumesBeside(found.Image.Volumes, UnnamedVolumes.Targets(service)))
-        {
-            Warning = warning,
-        };
+    /// <summary>The platforms of the image; empty if they are unknown.</summary>
+    public IReadOnlyList<string> Platforms { get; init; } = [];
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -31,8 +32,8 @@ internal sealed class ImageResolver(RegistryClient registry)
     public FetchedDocuments Fetched { get; } = new FetchedDocuments();
 
     /// <summary>
-    /// Adds the digests of the images to <paramref name="spec"/>, and the volumes that these images declare. Returns
-    /// warnings.
+    /// Adds the digests of the images to <paramref name="spec"/>, their platforms, and the volumes that they declare.
+    /// Returns warnings.
     /// </summary>
     /// <param name="spec">The spec of a stack.</param>
     /// <param name="state">The cluster's state. It has the digests of images that are in use already.</param>
@@ -48,7 +49,7 @@ internal sealed class ImageResolver(RegistryClient registry)
         // Registries are not asked for images with the pull policy "never", because each node uses the image that it
         // has under this name.
         var pulled = spec.Services.Where(s => s.Container.PullPolicy != "never").ToList();
-        var questions = new ImageQuestions(registry, Fetched, cancellation);
+        var questions = new ImageQuestions(registry, Fetched, SpecPlatforms.Of(state.Nodes.Values), cancellation);
         var nodes = new ImagesOfNodes(Nodes() ?? new Dictionary<string, SharingNode>(), state);
         var answers = await Task.WhenAll(
             pulled.Select(s =>
@@ -57,11 +58,15 @@ internal sealed class ImageResolver(RegistryClient registry)
         foreach (var (service, answer) in pulled.Zip(answers).Where(a => a.Second.Error is null))
         {
             service.Container.ImageDigest = answer.Digest;
+            RecordedPlatforms.Resolve(state, spec.Name, service, answer.Platforms);
             if (!isRun)
                 warnings.AddRange(UnnamedVolumes.Resolve(service, answer.Volumes));
             if (answer.Warning is not null)
                 warnings.Add($"service {service.Name}: image {service.Container.Image} {answer.Warning}");
         }
+        if (!isRun)
+            RecordedPlatforms.Link(spec);
+        warnings.AddRange(RecordedPlatforms.Warnings(state, spec));
         // These checks come last, because the volumes of a service are known only after its image was read.
         if (!isRun)
             warnings.AddRange([.. OverlapWarnings.Resolve(spec), .. VolumeOwner.Warnings(state, spec)]);
@@ -81,7 +86,7 @@ internal sealed class ImageResolver(RegistryClient registry)
     {
         var started = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(started) < Patience && Nodes() is { } nodes
-            && digests.Any(digest => ImageNames.FindCopy(nodes, digest, "", "") is null))
+            && digests.Any(digest => !ImageNames.HasAll(nodes, digest)))
             await Task.Delay(s_reportPause, cancellation);
     }
 
@@ -92,12 +97,12 @@ internal sealed class ImageResolver(RegistryClient registry)
         if (!ImageReference.TryParse(service.Container.Image, out var reference, out var error))
             return new ImageAnswer("", []) { Error = error };
         if (hints.Built.Contains(service.Container.ImageDigest))
-            return nodes.FindBuilt(service);
+            return nodes.FindBuilt(service, known);
         if (nodes.FindInRegistry(reference, service) is { } registered)
             return registered;
         // If a user gave this name to an image on a node, that image is used and not the registry's, as in Docker.
         if (!hints.FromRegistry.Contains(service.Name) && nodes.FindMade(reference, service.Platform) is { } made)
-            return ImageAnswer.Of(made.Found, service, made.Warning);
+            return nodes.AnswerWith(made.Found, service, made.Warning);
         if (hints.Unbuilt.Contains(service.Name))
             return new ImageAnswer("", []);
         var copy = nodes.FindCopy(reference, service.Platform);
@@ -112,7 +117,8 @@ internal sealed class ImageResolver(RegistryClient registry)
         }
         catch (RegistryException e)
         {
-            return copy is not null && e.IsTransient ? ImageAnswer.Of(copy, service, nodes.ReasonFor(copy, e.Message))
+            return copy is not null && e.IsTransient
+                ? nodes.AnswerWith(copy, service, nodes.ReasonFor(copy, e.Message))
                 : new ImageAnswer("", []) { Error = e.Message };
         }
         catch (Grpc.Core.RpcException e) when (known is not null)
@@ -125,7 +131,7 @@ internal sealed class ImageResolver(RegistryClient registry)
             var reason = registry.FindRateLimit(reference.Registry, Patience)?.Message
                 ?? $"registry {reference.Registry} did not answer within {Patience.TotalSeconds:0.#} s";
             return known is not null ? KeepKnownDigest(service, known, reason)
-                : ImageAnswer.Of(copy!, service, nodes.ReasonFor(copy!, reason));
+                : nodes.AnswerWith(copy!, service, nodes.ReasonFor(copy!, reason));
         }
     }
 
@@ -133,10 +139,17 @@ internal sealed class ImageResolver(RegistryClient registry)
         ImageQuestions questions)
     {
         var digest = await questions.DigestOf(reference);
+        var pinned = reference.WithDigest(digest);
         if (known is not null && known.Container.ImageDigest == digest.ToString() && HasSameVolumes(service, known))
-            return KeepKnownDigest(service, known);
-        var config = await questions.ConfigOf(reference.WithDigest(digest), service.Platform);
-        return new ImageAnswer(digest.ToString(), config.VolumesBeside(UnnamedVolumes.Targets(service)));
+            return KeepKnownDigest(service, known) with
+            {
+                Platforms = await questions.PlatformsOf(pinned, service.Platform, known.ImagePlatforms),
+            };
+        var image = await questions.ConfigOf(pinned, service.Platform);
+        return new ImageAnswer(digest.ToString(), image.Config.VolumesBeside(UnnamedVolumes.Targets(service)))
+        {
+            Platforms = [.. image.Platforms.Select(platform => platform.ToString())],
+        };
     }
 
     /// <summary>Returns the digest that the cluster already uses for the same image.</summary>
@@ -146,6 +159,7 @@ internal sealed class ImageResolver(RegistryClient registry)
     private static ImageAnswer KeepKnownDigest(ServiceSpec service, ServiceSpec known, string? reason = null) =>
         new(known.Container.ImageDigest, known.Container.UnnamedVolumes.Except(UnnamedVolumes.Targets(service)))
         {
+            Platforms = known.ImagePlatforms,
             Warning = reason is null ? null
                 : $"is not updated and stays at {known.Container.ImageDigest}, because its newest version could not be "
                     + $"looked up: {reason}",

@@ -17,7 +17,10 @@ internal sealed class ImagesOfNodes(IReadOnlyDictionary<string, SharingNode> nod
         if (RegistryNames.Find(state, reference.ToString()) is not { } name)
             return null;
         if (PlatformImages.Find(state, name, service.Platform) is { } image)
-            return new(name.Digest, ImageConfig.VolumesBeside(image.Volumes, UnnamedVolumes.Targets(service)));
+            return new(name.Digest, ImageConfig.VolumesBeside(image.Volumes, UnnamedVolumes.Targets(service)))
+            {
+                Platforms = [.. PlatformImages.PlatformsOf(state, name.Repository, name.Digest)],
+            };
         if (FindMade(reference, service.Platform) is not null)
             return null;
         var platform = service.Platform.Length > 0 ? $" for platform {service.Platform}" : "";
@@ -42,16 +45,28 @@ internal sealed class ImagesOfNodes(IReadOnlyDictionary<string, SharingNode> nod
     public FoundImage? FindCopy(ImageReference reference, string platform) =>
         ImageNames.FindCopy(nodes, reference.Digest?.ToString(), reference.ToString(), platform);
 
-    /// <summary>Finds the image that a node has built for the service.</summary>
-    public ImageAnswer FindBuilt(ServiceSpec service)
+    /// <summary>Describes an image of a node. It can run on the platforms for which some node has it.</summary>
+    public ImageAnswer AnswerWith(FoundImage found, ServiceSpec service, string? warning) => new ImageAnswer(
+        found.Image.Digest, ImageConfig.VolumesBeside(found.Image.Volumes, UnnamedVolumes.Targets(service)))
+    {
+        Warning = warning,
+        Platforms = MadeImages.PlatformsOf(state, nodes, found.Image.Digest),
+    };
+
+    /// <summary>Finds the image that nodes have built for the service.</summary>
+    /// <param name="known">A stored service with the same name of its image, or null.</param>
+    public ImageAnswer FindBuilt(ServiceSpec service, ServiceSpec? known)
     {
         var digest = service.Container.ImageDigest;
-        return ImageNames.FindCopy(nodes, digest, "", "") is { } found ? ImageAnswer.Of(found, service, warning: null)
-            : new("", [])
+        if (ImageNames.FindCopy(nodes, digest, "", "") is not { } found || !ImageNames.HasAll(nodes, digest))
+            return new ImageAnswer("", [])
             {
                 Error = $"no connected node has the image {service.Container.Image} with {digest}, which was just "
                     + "built; is the machine that built it a worker of this cluster?",
             };
+        var answer = AnswerWith(found, service, warning: null);
+        return known is not null && MadeImages.StandsFor(state, known, service, found.Image)
+            ? answer with { Digest = known.Container.ImageDigest, Platforms = known.ImagePlatforms } : answer;
     }
 
     /// <summary>Tells whether a node has the image that a service uses.</summary>

@@ -5,6 +5,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
@@ -66,6 +67,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             throw Refusals.Invalid("run: spec.container is missing");
         if (SentMounts.Of(spec).Any() || container.Secrets.Any(s => !store.State.Secrets.ContainsKey(s.Version)))
             throw Refusals.Invalid("run: it gets secrets and files of a project only from its service");
+        SpecPlatforms.Clear(spec);
         if (!caller.Rights.OwnsCluster)
             container.ImageDigest = "";
     }
@@ -115,7 +117,10 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         if (own.Container.CommandSet || own.Container.EntrypointSet)
             spec.Container.Command.Clear();
         if (own.Container.Image.Length > 0)
+        {
             spec.Container.ImageDigest = "";
+            spec.ImagePlatforms.Clear();
+        }
         spec.Container.MergeFrom(own.Container);
         (spec.Reservations ??= new()).MergeFrom(own.Reservations);
         (spec.Limits ??= new()).MergeFrom(own.Limits);

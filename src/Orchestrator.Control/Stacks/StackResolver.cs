@@ -10,6 +10,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -62,6 +63,8 @@ internal sealed class StackResolver(
         var confinement = Confine(caller, store.State);
         var spec = confinement.Copy(sent, StackSpec.Parser);
         confinement.LimitDigests(spec, hints.Built);
+        foreach (var service in spec.Services)
+            SpecPlatforms.Clear(service);
         if (spec.Services.Count <= SpecRules.ServicesMax)
             confinement.CheckEarly(spec, offer);
         TimeZones.Resolve(spec);

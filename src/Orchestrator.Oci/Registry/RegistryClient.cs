@@ -56,8 +56,15 @@ public sealed partial class RegistryClient : IDisposable
     /// of the document is -1 if it is not known.</param>
     /// <param name="cancellation">Stops the requests.</param>
     /// <exception cref="RegistryException"/>
-    public async Task<ResolvedImage> ResolveAsync(
-        ImageReference image, Platform? platform, Func<BlobSource, BlobSource> share, CancellationToken cancellation)
+    public Task<ResolvedImage> ResolveAsync(
+        ImageReference image, Platform? platform, Func<BlobSource, BlobSource> share, CancellationToken cancellation) =>
+        ResolveFirstAsync(image, [platform ?? Platform.Current], share, cancellation);
+
+    /// <summary>Finds an image with its config for the first of the platforms that it has.</summary>
+    /// <exception cref="RegistryException"/>
+    public async Task<ResolvedImage> ResolveFirstAsync(
+        ImageReference image, IReadOnlyList<Platform> wanted, Func<BlobSource, BlobSource> share,
+        CancellationToken cancellation)
     {
         var top = await ReadManifestAsync(image, share, cancellation);
         var documents = new List<FetchedManifest> { top };
@@ -66,9 +73,9 @@ public sealed partial class RegistryClient : IDisposable
         {
             var index = Parse(image, top, OciJson.Default.ImageIndex);
             platforms = index.Platforms;
-            var entry = index.Choose(platform ?? Platform.Current)
+            var entry = wanted.Select(index.Choose).FirstOrDefault(found => found is not null)
                 ?? throw new RegistryException(RegistryFailure.Unsupported, image, null,
-                    $"it does not support the platform {platform ?? Platform.Current}; "
+                    $"it does not support the platform {string.Join(" or ", wanted)}; "
                         + $"it supports {string.Join(", ", platforms)}");
             documents.Add(await ReadManifestAsync(image.WithDigest(entry.Digest), share, cancellation));
             if (MediaTypes.IsIndex(documents[^1].MediaType))

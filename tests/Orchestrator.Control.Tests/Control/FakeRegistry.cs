@@ -8,6 +8,8 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Orchestrator.Oci;
+using OciDigest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Tests.Control;
 
@@ -36,6 +38,14 @@ internal sealed class FakeRegistry : IAsyncDisposable
     public string Image => $"{Address}/app:1";
 
     public string Digest { get; private set; } = "";
+
+    /// <summary>The architectures for which an index under the tag "index" lists the image.</summary>
+    public IReadOnlyList<string> Architectures { get; set; } = [];
+
+    public string IndexDigest => DigestOf(Index.Content);
+
+    private FetchedManifest Index => OciDocuments.WriteIndex(Architectures.Select(
+        name => (new Platform("linux", name), OciDigest.Of(Manifest), Manifest.LongLength)));
 
     public static async Task<FakeRegistry> StartAsync()
     {
@@ -78,6 +88,8 @@ internal sealed class FakeRegistry : IAsyncDisposable
             return;
         }
         var (found, type) = IsEmpty ? (null, "")
+            : path == "/v2/app/manifests/index" || path.EndsWith(IndexDigest, StringComparison.Ordinal)
+                ? (Index.Content, Index.MediaType)
             : path.StartsWith("/v2/app/manifests/", StringComparison.Ordinal) ? (Manifest, ManifestType)
             : path == $"/v2/app/blobs/{DigestOf(Config)}" ? (Config, "application/octet-stream")
             : (null, "");

@@ -91,6 +91,23 @@ public sealed class ImagesOfNodesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_loaded_image_runs_on_the_platforms_for_which_nodes_have_it()
+    {
+        AddMember("worker-1", "linux/arm64/v8");
+        Assert.Equal(["linux/arm64"], (await ResolveAsync()).Spec.ImagePlatforms);
+
+        AddMember("worker-2", "linux/amd64");
+        Assert.Equal(["linux/amd64", "linux/arm64"], (await ResolveAsync()).Spec.ImagePlatforms);
+    }
+
+    [Fact]
+    public async Task A_built_index_must_be_on_nodes_for_all_of_its_platforms()
+    {
+        AddMember("worker-1", "linux/amd64");
+        await Assert.ThrowsAsync<RpcException>(() => ResolveAsync(new ImageHints(["sha256:1"], [], [])));
+    }
+
+    [Fact]
     public async Task A_plan_needs_no_image_that_the_apply_will_build()
     {
         var (service, _) = await ResolveAsync(new ImageHints([], [], ["web"]));
@@ -112,6 +129,14 @@ public sealed class ImagesOfNodesTests : IDisposable
         var warnings = await images.ResolveAsync(
             stack, _cluster.State, TestContext.Current.CancellationToken, hints: hints);
         return (stack.Services[0], warnings);
+    }
+
+    private void AddMember(string node, string platform)
+    {
+        Add(node, "sha256:1", madeMs: 1);
+        var image = _nodes[node].Images.Single();
+        (image.Platform, image.ManifestDigest) = (platform, platform);
+        image.Members.Add(["linux/amd64", "linux/arm64/v8"]);
     }
 
     private void Add(string node, string digest, long madeMs, params string[] volume)
