@@ -15,6 +15,7 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
     private readonly List<string> _keys = [];
     private StageFiles _files = StageFiles.None;
     private CacheFillers _fillers = CacheFillers.None;
+    private Platform _platform = Platform.Current;
     private DateTimeOffset? _created;
     private int _number = 1;
     private int _count = session.Plan.Dockerfile.Stages[stage.Index].Instructions.Count + 1;
@@ -25,7 +26,7 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
     public async Task<StageResult> RunAsync()
     {
         var origin = await GetBaseAsync();
-        (_files, _fillers, _created) = (origin.Files, origin.Fillers, origin.Created);
+        (_files, _fillers, _created, _platform) = (origin.Files, origin.Fillers, origin.Created, origin.Platform);
         _history.AddRange(origin.History);
         _keys.AddRange(origin.StepKeys);
         if (session.IsContext(stage.Base))
@@ -79,7 +80,8 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
             session.Stop.ThrowIfCancellationRequested();
             step = session.Request.Scope?.Confine(step) ?? step;
             var runs = session.Machine.Runs;
-            var prepared = await new StepWork(session, _files, !IgnoresCache, reporter).PrepareAsync(step, config);
+            var work = new StepWork(session, _files, !IgnoresCache, reporter) { Platform = _platform };
+            var prepared = await work.PrepareAsync(step, config);
             var found = IgnoresCache ? null : runs.Find(prepared.Key, session.Holds)
                 ?? await session.CacheImages.FindAsync(step, prepared, _files, _history);
             var outcome = found ?? await ExecuteAsync(step, prepared, reporter);

@@ -18,6 +18,9 @@ namespace Orchestrator.Engine.Building;
 /// <param name="reporter">Receives the progress.</param>
 internal sealed class StepWork(BuildSession session, StageFiles files, bool usesCache, StepReporter reporter)
 {
+    /// <summary>The platform of the stage.</summary>
+    public required Platform Platform { get; init; }
+
     private ImageStore Images => session.Machine.Images;
 
     private DateTimeOffset Now => session.Epoch ?? session.Machine.Options.Clock.GetUtcNow();
@@ -124,6 +127,7 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
         {
             Step = step,
             Layers = files.DirectoriesIn(Images),
+            Platform = Platform,
             Sources = sources,
             Network = session.Request.Network,
             Hosts = session.Request.Hosts,

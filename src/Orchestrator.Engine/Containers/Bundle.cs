@@ -34,6 +34,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
         {
             Id = options.Id,
             ImageDigest = options.Image.Digest.ToString(),
+            ForeignPlatform = StartFailure.FindForeign(options.Image.Config.Platform),
             State = ContainerState.Created,
             StopSignal = process.StopSignal,
             StopGraceMs = options.StopGraceMs,

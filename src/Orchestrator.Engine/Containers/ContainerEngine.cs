@@ -177,7 +177,10 @@ public sealed class ContainerEngine : IDisposable
         }
         catch (ContainerException e) when (container.State == ContainerState.Starting)
         {
-            container.End(new ContainerExit(127, 0, false, Now, e.Message + await FailureToDeleteAsync(container)));
+            var message = StartFailure.Explain(e.Message, container.Record.ForeignPlatform);
+            container.End(new ContainerExit(127, 0, false, Now, message + await FailureToDeleteAsync(container)));
+            if (message != e.Message)
+                throw new ContainerException(message);
             throw;
         }
         finally

@@ -34,6 +34,10 @@ public sealed record ContainerRecord
 {
     public required string Id { get; init; }
     public required string ImageDigest { get; init; }
+
+    /// <summary>The platform of the image if it is for another processor than this machine's, and else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ForeignPlatform { get; init; }
     public required ContainerState State { get; init; }
     public required int StopSignal { get; init; }
 

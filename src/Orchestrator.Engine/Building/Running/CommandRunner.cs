@@ -174,7 +174,7 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
         return new ContainerOptions
         {
             Id = id,
-            Image = ImageOf(step, layers),
+            Image = ImageOf(step, layers, request.Platform),
             Entrypoint = step.Arguments,
             Environment = mounts.Variables,
             User = step.User.Length > 0 ? step.User : "0",
@@ -197,12 +197,12 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
 
     // Returns the image for the step's container. It declares no volumes, because files that the step writes into a
     // volume would be missing in the layer.
-    private static StoredImage ImageOf(RunStep step, IReadOnlyList<string> layers)
+    private static StoredImage ImageOf(RunStep step, IReadOnlyList<string> layers, Platform platform)
     {
         var config = new ImageConfig
         {
-            Architecture = Platform.Current.Architecture,
-            Os = Platform.Current.Os,
+            Architecture = platform.Architecture,
+            Os = platform.Os,
             Execution = new ExecutionParameters { Env = [.. step.Environment, .. step.Proxies] },
             RootFs = new RootFs { DiffIds = [] },
         };

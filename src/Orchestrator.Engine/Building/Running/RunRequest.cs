@@ -1,4 +1,5 @@
 using Orchestrator.Dockerfiles.Steps;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building.Running;
 
@@ -9,6 +10,9 @@ internal sealed record RunRequest
 
     /// <summary>The layers of the stage, the top layer first.</summary>
     public required IReadOnlyList<string> Layers { get; init; }
+
+    /// <summary>The platform of the programs in the layers.</summary>
+    public required Platform Platform { get; init; }
 
     /// <summary>The sources of the bind and cache mounts, in the order of the step's mounts; null: the mount has
     /// none.</summary>
