@@ -56,6 +56,7 @@ internal sealed class ImageReports(ImageStore images, SharingProcess? sharing)
         var unknown = record.IsPullable ? 0 : 1;
         var names = record.References.Take(SharingNode.NamesMost)
             .Select(n => new NodeImageName { Name = n, MadeMs = record.MadeNames?.GetValueOrDefault(n) ?? unknown });
+        var members = record.MadeNames is null ? [] : images.MembersOf(record).Take(SharingNode.MembersMost);
         return new NodeImage
         {
             Digest = record.Digest.ToString(),
@@ -64,6 +65,7 @@ internal sealed class ImageReports(ImageStore images, SharingProcess? sharing)
             BlobSizes = { record.MadeNames is null ? [] : blobs.Select(images.SizeOf) },
             IsMade = record is { IsPullable: false, MadeNames: not null },
             Names = { names },
+            Members = { members.Select(member => member.ToString()) },
             Volumes = { image.Config.Volumes.Order(StringComparer.Ordinal).Take(SharingNode.VolumesMost) },
             Platform = image.Config.Platform.ToString(),
         };

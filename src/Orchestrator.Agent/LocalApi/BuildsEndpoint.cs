@@ -32,6 +32,7 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
                 Digest = image.Digest.ToString(),
                 Config = images.ConfigDigestOf(image).ToString(),
                 Image = images.Inspect(image.Digest.ToString()),
+                ManifestSize = images.ManifestSizeOf(image),
             },
         }, stop);
     }

@@ -36,6 +36,9 @@ internal sealed class ImagesEndpoint(
     public override Task<LocalImage> Tag(TagImageRequest request, ServerCallContext context) =>
         Task.FromResult(images.Tag(request.Source, request.Target));
 
+    public override Task<LocalImage> Join(JoinImagesRequest request, ServerCallContext context) =>
+        images.JoinAsync(request);
+
     public override Task<ListImagesResponse> List(ListImagesRequest request, ServerCallContext context) =>
         Task.FromResult(new ListImagesResponse { Images = { images.List(request.Filters) }, KnowsFilters = true });
 

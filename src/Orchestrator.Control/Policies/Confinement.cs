@@ -76,6 +76,9 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
         return image.ToString();
     }
 
+    /// <summary>Returns whether the caller may put an image into an index.</summary>
+    public bool MayJoin(string digest) => !IsOn || HasOwnName(digest);
+
     /// <exception cref="Grpc.Core.RpcException">The stack lacks a permit.</exception>
     public void Demand(Func<IEnumerable<Need?>> needs)
     {

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Images;
 
 namespace Orchestrator.Control.Relaying;
 
@@ -9,11 +10,14 @@ namespace Orchestrator.Control.Relaying;
 /// </summary>
 internal sealed class RelayedImages(NodeRelay relay)
 {
+    private static readonly TimeSpan s_reportTime = TimeSpan.FromSeconds(5), s_pause = TimeSpan.FromMilliseconds(20);
+
     public void Bind(MethodBinder api)
     {
         api.Unary<ImageName, LocalImage>("LocalImages/Inspect", InspectAsync);
         api.Upload<CopyChunk, ListImagesResponse>("LocalImages/Load", LoadAsync);
         api.Unary<TagImageRequest, LocalImage>("LocalImages/Tag", TagAsync);
+        api.Unary<JoinImagesRequest, LocalImage>("LocalImages/Join", JoinAsync);
         api.Stream<PushImageRequest, PushImageResponse>("LocalImages/Push", PushAsync);
         api.Stream<SaveImagesRequest, CopyChunk>("LocalImages/Save", SaveAsync);
         api.Stream<ImageName, CopyChunk>("LocalImages/ExportImage", ExportImageAsync);
@@ -31,6 +35,26 @@ internal sealed class RelayedImages(NodeRelay relay)
 
     private async Task<LocalImage> TagAsync(TagImageRequest request, ServerCallContext context) =>
         await relay.AskAsync<LocalImage>(await relay.FindNamedAsync(context), NodeRelay.Only(request), context);
+
+    // Nodes copy the images that an index names, so a deployer may name only its own. The nodes report these a moment
+    // after their builds.
+    private async Task<LocalImage> JoinAsync(JoinImagesRequest request, ServerCallContext context)
+    {
+        if (request.Members.Count > SharingNode.MembersMost || request.Names.Count > SharingNode.NamesMost)
+            throw Refusals.Invalid(
+                $"an index may have {SharingNode.MembersMost} images and {SharingNode.NamesMost} names");
+        var node = await relay.FindBuilderAsync(context);
+        var names = request.Names.Select(relay.Confine(context).CheckImage);
+        var join = new JoinImagesRequest { Names = { names }, Members = { request.Members } };
+        var started = TimeProvider.System.GetTimestamp();
+        while (join.Members.FirstOrDefault(member => !relay.Confine(context).MayJoin(member.Digest)) is { } foreign)
+        {
+            if (TimeProvider.System.GetElapsedTime(started) > s_reportTime)
+                throw Refusals.Denied($"permission denied: image {foreign.Digest} was not built for this stack");
+            await Task.Delay(s_pause, context.CancellationToken);
+        }
+        return await relay.AskAsync<LocalImage>(node, NodeRelay.Only(join), context);
+    }
 
     private Task PushAsync(
         PushImageRequest request, IServerStreamWriter<PushImageResponse> responses, ServerCallContext context)

@@ -79,6 +79,8 @@ internal static class MethodTable
         OnStack<BuildInput>("LocalBuilds/Build", Deploy, (r, of) => of.Images(r.Options?.Tags ?? []),
             r => $"build image {string.Join(", ", r.Options?.Tags ?? [])}"),
         OnStack<ImageName>("LocalImages/Inspect", Deploy, (r, of) => of.Images([r.Name])),
+        OnStack<JoinImagesRequest>("LocalImages/Join", Deploy, (r, of) => of.Images(r.Names),
+            r => $"join the platforms of image {string.Join(", ", r.Names)}"),
         OnStack<PushImageRequest>("LocalImages/Push", Deploy, (r, of) => of.Images([r.Reference]),
             r => $"push image {r.Reference}"),
         OnStack<SaveImagesRequest>("LocalImages/Save", Deploy, (r, of) => of.Images(r.Names),

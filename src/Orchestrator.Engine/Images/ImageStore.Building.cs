@@ -52,7 +52,9 @@ public sealed partial class ImageStore
     {
         var image = BuiltImageDocuments.Write(config, layers);
         var references = names.Select(n => n.ToString()).ToList();
-        if (FindIntact(image.Digest) is { } known && _catalog.Change(known.Digest, r => r with { IsReleased = false }))
+        // An index that contains the image is another image, although it is found by the same digest.
+        if (FindIntact(image.Digest) is { } known && known.Digest == image.Digest
+            && _catalog.Change(known.Digest, r => r with { IsReleased = false }))
             return references.Except(known.References).Any() ? NameAgain(known, names) : known;
         var stored = await StoreAsync(
             image, references, image.Digest.ToString(), RefuseMissing, null, cancellation, isMadeHere: true,

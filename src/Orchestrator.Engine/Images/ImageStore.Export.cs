@@ -45,7 +45,7 @@ public sealed partial class ImageStore
 
     /// <summary>Pushes an image for this machine's platform.</summary>
     /// <param name="image">The image.</param>
-    /// <param name="target">The repository and the tag.</param>
+    /// <param name="target">The repository, and the tag if the image shall get one.</param>
     /// <param name="registry">The client with the user's login.</param>
     /// <param name="progress">Receives the progress of each blob.</param>
     /// <param name="cancellation">Stops the push.</param>

@@ -88,7 +88,7 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
         if (platforms.Count > 1)
             throw LocalRefusal.Invalid(
                 $"platforms {string.Join(", ", platforms)}: one build makes an image for one platform; "
-                    + "build once for each");
+                    + "`orc build --platform` builds each on a node of its own, and joins the images");
         try
         {
             return platforms.Count == 0 ? Platform.Current : Platform.Parse(platforms[0]);

@@ -26,7 +26,10 @@ internal sealed class ImagePushes(ImageStore images, RegistryOptions registries)
             $"there is no image \"{reference}\" on this machine; `orc tag` gives this name to an image");
         ImagePlatforms.Check(image, request.Platform);
         using var registry = new RegistryClient(Options(request, reference));
-        return await images.PushAsync(image, reference, registry, progress, cancellation);
+        if (request.Part == PushPart.Index)
+            return await images.PushIndexAsync(image, reference, registry, cancellation);
+        var target = request.Part == PushPart.Member ? reference.WithoutTag() : reference;
+        return await images.PushAsync(image, target, registry, progress, cancellation);
     }
 
     private RegistryOptions Options(PushImageRequest request, ImageReference reference)

@@ -7,6 +7,7 @@ using Orchestrator.Oci;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Registry;
 using Digest = Orchestrator.Oci.Digest;
+using SharingNode = Orchestrator.Model.Images.SharingNode;
 
 namespace Orchestrator.Local.UseCases;
 
@@ -118,6 +119,24 @@ internal sealed class MachineImages(
         events.Tell("image", "tag", tagged.Digest, ("name", newName));
         return tagged;
     }
+
+    /// <summary>Makes an index of images that machines of several platforms have built.</summary>
+    public async Task<LocalImage> JoinAsync(JoinImagesRequest request)
+    {
+        if (request is not { Names.Count: > 0, Members.Count: > 0 and <= SharingNode.MembersMost }
+            || request.Members.Any(member => member.Size <= 0))
+            throw LocalRefusal.Invalid($"an index needs a name, and 1 to {SharingNode.MembersMost} images with sizes");
+        var names = request.Names.Select(Parse).ToList();
+        if (names.Find(name => name.Digest is not null) is { } pinned)
+            throw LocalRefusal.Invalid($"tag \"{pinned}\": a new image cannot be named by a digest; use a tag");
+        var members = request.Members.Select(m => (Platform.Parse(m.Platform), Digest.Parse(m.Digest), m.Size));
+        var joined = Show(await images.JoinAsync(OciDocuments.WriteIndex(members), names));
+        events.Tell("image", "tag", joined.Digest, ("name", request.Names[0]));
+        return joined;
+    }
+
+    /// <summary>Returns the size of the image's manifest, by which an index names it.</summary>
+    public long ManifestSizeOf(StoredImage image) => images.SizeOf(image.ManifestDigest);
 
     /// <summary>Removes a name, even the last one, and keeps the image.</summary>
     public void Untag(string name)

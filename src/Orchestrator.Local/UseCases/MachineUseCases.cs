@@ -66,7 +66,7 @@ internal sealed class MachineUseCases(
     public CancellationToken Stopping { get; } = table.Around.Stopping;
 
     private static bool IsKept(KeptImages registry, StoredImage image) =>
-        registry.MadeImages().Contains(image.Digest.ToString());
+        registry.MadeImages().Intersect([image.Digest.ToString(), image.ManifestDigest.ToString()]).Any();
 
     private static IEnumerable<string> VolumeUsers(LocalTable table, string volume)
     {

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.Images;
 
 /// <summary>Chooses the node that builds images for a client.</summary>
@@ -16,14 +18,17 @@ public static class BuildNodes
     /// <param name="nodes">All nodes of the cluster.</param>
     /// <param name="reports">The images of the connected nodes, by node id.</param>
     /// <param name="images">The complete names of the images that will be built.</param>
+    /// <param name="platform">The platform that the node must have, or null for any.</param>
     public static Node? Choose(
-        IEnumerable<Node> nodes, IReadOnlyDictionary<string, SharingNode> reports, IReadOnlyCollection<string> images)
+        IEnumerable<Node> nodes, IReadOnlyDictionary<string, SharingNode> reports, IReadOnlyCollection<string> images,
+        string? platform = null)
     {
         var all = nodes.ToList();
         var isReserved = all.Exists(node => LabelOf(node) == "true");
         return (from node in all
                 where FindObstacle(node) is null && node.Availability == Availability.Active
                 where isReserved ? LabelOf(node) == "true" : LabelOf(node) != "false"
+                where platform is null || SpecPlatforms.Of(node) == platform
                 let times = BuildTimes(reports.GetValueOrDefault(node.Id, SharingNode.Empty), images)
                 orderby times.Count descending, times.DefaultIfEmpty().Max() descending,
                     node.Description.NanoCpus descending, node.Id

@@ -39,7 +39,7 @@ internal static class MethodCases
           ProjectUploads/Upload 'stack':'shop'; LocalBuilds/Build 'options':{'tags':['shop-web']}
           LocalImages/Inspect 'name':'shop-web'; LocalImages/Push 'reference':'shop-web'
           LocalImages/Save 'names':['shop-web']; LocalImages/ExportImage 'name':'shop-web'
-          Api/StartRun 'service':'shop/web','spec':{}
+          LocalImages/Join 'names':['shop-web']; Api/StartRun 'service':'shop/web','spec':{}
         owner any
           Accounts/ListAudit; Accounts/RotateToken
         owner shop

@@ -17,7 +17,7 @@ public sealed class PermitPathTests
     private const string Harmless = """
         Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun
         ProjectUploads/Upload Api/MoveVolume Api/BackupVolume Api/VerifyVolumeBackup Alerting/SetSilence
-        LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage
+        LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage LocalImages/Join
         """;
 
     private static readonly (string Method, string Request)[] s_entries =
