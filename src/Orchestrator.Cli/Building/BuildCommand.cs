@@ -2,7 +2,6 @@ using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
-using Orchestrator.Cli.Registries;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Building;
@@ -42,13 +41,17 @@ internal static class BuildCommand
             if (pushes && request.Options.Tags.Count == 0)
                 throw new RefusedException(
                     "--push needs a name for the image; add -t REGISTRY/REPOSITORY:TAG", ExitCode.Usage);
+            var isJoined = request.Options.Platforms.Distinct().Count() > 1;
+            if (isJoined)
+                CheckJoined(request, exports);
             var kind = isQuiet ? "quiet" : parse.GetValue(progress)!;
             var place = new BuildPlace(parse.GetValue(node), kind);
             // The connection is opened while the Dockerfile is read, because it takes much of an unchanged build.
-            var choosing = Task.Run(() => place.ChooseAsync(session, request.Options.Tags, cancellation), cancellation);
-            var built = await RunAsync(session, request, kind, choosing, cancellation);
+            var routing = Task.Run(() => place.RouteAsync(session, request.Options, cancellation), cancellation);
+            var built = isJoined ? await (await routing).BuildAsync(request, cancellation)
+                : await RunAsync(session, request, kind, routing, cancellation);
             if (pushes)
-                await PushAsync(session, request.Options.Tags, !isQuiet && !session.Json, cancellation);
+                await (await routing).PushAsync(request.Options.Tags, !isQuiet && !session.Json, cancellation);
             foreach (var export in exports)
                 await BuildExports.WriteAsync(session, export, built, request.Options.Tags, cancellation);
             if (parse.GetValue(idFile) is { } path)
@@ -80,19 +83,6 @@ internal static class BuildCommand
     /// <summary>Creates the option <c>--push</c>, which pushes the new images to their registries.</summary>
     public static Option<bool> Push() => Flag.Switch("--push", "push the image under its names after the build");
 
-    /// <summary>Pushes an image under each of its names.</summary>
-    public static async Task PushAsync(
-        Session session, IEnumerable<string> names, bool showsProgress, CancellationToken cancellation)
-    {
-        foreach (var name in names)
-        {
-            var request = new PushImageRequest { Reference = name };
-            var digest = await StoredImagePush.RunAsync(session, request, showsProgress, cancellation);
-            if (showsProgress)
-                session.Error.WriteLine($"pushed {Text.OneLine(name)} {digest}");
-        }
-    }
-
     /// <param name="connecting">Completes when the session knows where it builds.</param>
     /// <exception cref="RefusedException">The build failed.</exception>
     public static async Task<BuiltImage> RunAsync(
@@ -104,6 +94,18 @@ internal static class BuildCommand
         build.Job.Options.Quiet = progress == "quiet";
         using var view = BuildView.Of(session, progress);
         return await BuildCall.RunAsync(session, build.Job, view, cancellation);
+    }
+
+    private static void CheckJoined(BuildRequest request, List<BuildExport> exports)
+    {
+        const string subject = "a build for several platforms";
+        if (request.Options.Tags.Count == 0)
+            throw new RefusedException($"{subject} needs a name for the image; add -t NAME", ExitCode.Usage);
+        if (request.Context == "-" || request.Dockerfile == "-")
+            throw new RefusedException($"{subject} cannot read standard input; name a file", ExitCode.Usage);
+        if (exports.Exists(export => export.Destination is not null))
+            throw new RefusedException(
+                $"{subject} cannot write files; use --push, or build once for each platform", ExitCode.Usage);
     }
 
     private static string Summary(BuiltImage built) => $"built {built.Digest}"

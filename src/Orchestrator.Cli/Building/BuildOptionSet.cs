@@ -24,7 +24,7 @@ internal sealed class BuildOptionSet
         Flag.Many("--ssh", "default|ID=SOCKET", "SSH agent for RUN --mount=type=ssh");
     private readonly Option<string[]> _labels = Flag.Many("--label", "NAME=VALUE", "label of the image");
     private readonly Option<string[]> _platforms =
-        Flag.Many("--platform", "OS/ARCH", "platform of the image [this machine's]");
+        Flag.Many("--platform", "OS/ARCH", "platforms of the image, each built on such a node [the builder's]");
     private readonly Option<bool> _noCache = Flag.Switch("--no-cache", "run all steps again");
     private readonly Option<string[]> _noCacheFilter =
         Flag.Many("--no-cache-filter", "STAGE", "run the steps of this stage again");

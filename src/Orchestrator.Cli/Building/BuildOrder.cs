@@ -52,7 +52,8 @@ internal static class BuildOrder
     private static IEnumerable<string> ServicesOf(ServiceBuild build) =>
         build.Contexts.Values.Where(IsService).Select(ServiceOf);
 
-    private static List<ServiceBuild> NeededBy(ServiceBuild build, List<ServiceBuild> all)
+    /// <summary>Returns the builds whose images a build uses.</summary>
+    public static List<ServiceBuild> NeededBy(ServiceBuild build, List<ServiceBuild> all)
     {
         var contexts = build.Contexts.Values.Where(c => c.StartsWith(ImagePrefix, StringComparison.Ordinal));
         var images = ImagesOf(build).Concat(contexts.Select(c => c[ImagePrefix.Length..]))

@@ -36,7 +36,7 @@ internal static class BuilderCommands
             foreach (var filter in Flag.Each(parse, filters, ReadFilter))
                 request.MergeFrom(filter);
             if (parse.GetValue(node) is { } name)
-                await new BuildPlace(name, "quiet").ChooseAsync(session, [], cancellation);
+                await new BuildPlace(name, "quiet").ChooseAsync(session, cancellation);
             var answer = await session.Builds.PruneCacheAsync(request, cancellationToken: cancellation);
             session.Out.WriteLine($"{answer.Count} removed, {Amount.Bytes(answer.Bytes)} freed");
             return ExitCode.Done;

@@ -85,7 +85,7 @@ internal sealed class PreparedBuild : IDisposable
     {
         try
         {
-            var platforms = options.Platforms.Select(p => PlatformNames.Parse(p)).ToList();
+            var platforms = options.Platforms.Select(p => PlatformNames.Parse(p)).Distinct().ToList();
             options.Platforms.Clear();
             options.Platforms.Add(platforms.Select(p => p.ToString()));
             var plan = BuildPlan.Create(Dockerfile.Parse(options.Dockerfile, options.DockerfileName), new BuildSettings

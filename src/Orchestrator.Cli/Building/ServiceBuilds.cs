@@ -19,7 +19,7 @@ internal static class ServiceBuilds
         Session session, ComposeResult result, bool isForced, BuildPlace place, CancellationToken cancellation)
     {
         var digests = new List<string>();
-        var obstacle = await ChooseAsync(session, result.Builds, isForced, place, cancellation);
+        var (routes, obstacle) = await ChooseAsync(session, result, isForced, place, cancellation);
         foreach (var build in BuildOrder.Of(result.Builds))
         {
             if (obstacle is not null)
@@ -27,7 +27,7 @@ internal static class ServiceBuilds
                 WarnOfSkipped(session, build, obstacle);
                 continue;
             }
-            if (!isForced && !await IsNeededAsync(session, build, cancellation))
+            if (routes is null || (!isForced && build.PullPolicy is "never" or "always"))
                 continue;
             // The file may have been copied to this machine without the sources, because a registry has the image.
             if (!isForced && build.IsNamed && FindMissingFile(build) is { } missing)
@@ -37,7 +37,10 @@ internal static class ServiceBuilds
             }
             try
             {
-                var built = await RunAsync(session, build, result.Builds, new(), place.Progress, cancellation);
+                var route = routes.Find(build);
+                if (!isForced && !await IsNeededAsync(session, route, build, cancellation))
+                    continue;
+                var built = await RunAsync(route, build, result.Builds, new(), cancellation);
                 result.Spec!.Services.First(s => s.Name == build.Service).Container.ImageDigest = built.Digest;
                 digests.Add(built.Digest);
             }
@@ -51,19 +54,18 @@ internal static class ServiceBuilds
 
     // If no machine can build, images with a name are skipped. Earlier releases never built images, and such files
     // must still work.
-    private static async Task<string?> ChooseAsync(
-        Session session, IReadOnlyList<ServiceBuild> builds, bool isForced, BuildPlace place,
-        CancellationToken cancellation)
+    private static async Task<(ServiceRoutes? Routes, string? Obstacle)> ChooseAsync(
+        Session session, ComposeResult file, bool isForced, BuildPlace place, CancellationToken cancellation)
     {
+        if (!file.Builds.Any(b => isForced || b.PullPolicy is not ("never" or "always")))
+            return (null, null);
         try
         {
-            if (builds.Any(b => isForced || b.PullPolicy is not ("never" or "always")))
-                await place.ChooseAsync(session, builds.Select(b => b.Image), cancellation);
-            return null;
+            return (await ServiceRoutes.ChooseAsync(session, file, place, needsCluster: true, cancellation), null);
         }
-        catch (RefusedException e) when (!isForced && place.Node is null && builds.All(b => b.IsNamed))
+        catch (RefusedException e) when (!isForced && place.Node is null && file.Builds.All(b => b.IsNamed))
         {
-            return e.Message;
+            return (null, e.Message);
         }
     }
 
@@ -73,13 +75,12 @@ internal static class ServiceBuilds
     /// <param name="options">Further settings for the builder. They have priority over those of the file.</param>
     /// <exception cref="RefusedException">The build failed.</exception>
     public static async Task<BuiltImage> RunAsync(
-        Session session, ServiceBuild build, IReadOnlyList<ServiceBuild> all, BuildOptions options, string progress,
+        BuildRoute route, ServiceBuild build, IReadOnlyList<ServiceBuild> all, BuildOptions options,
         CancellationToken cancellation)
     {
         try
         {
-            return await BuildCommand.RunAsync(
-                session, Request(build, all, options), progress, Task.CompletedTask, cancellation);
+            return await route.BuildAsync(Request(build, all, options), cancellation);
         }
         catch (RefusedException failed)
         {
@@ -108,22 +109,11 @@ internal static class ServiceBuilds
             : build.Dockerfile is { } file ? $"there is no file {file}" : $"there is no Dockerfile in {build.Context}";
     }
 
-    private static async Task<bool> IsNeededAsync(Session session, ServiceBuild build, CancellationToken cancellation)
-    {
-        if (build.PullPolicy is "" or "build" or "never" or "always")
-            return IsNeeded(build.PullPolicy, null);
-        try
-        {
-            var image = await session.Images.InspectAsync(
-                new ImageName { Name = build.Image }, cancellationToken: cancellation);
-            return IsNeeded(
-                build.PullPolicy, session.Time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(image.CreatedMs));
-        }
-        catch (RpcException missing) when (missing.StatusCode == StatusCode.NotFound)
-        {
-            return true;
-        }
-    }
+    private static async Task<bool> IsNeededAsync(
+        Session session, BuildRoute route, ServiceBuild build, CancellationToken cancellation) =>
+        build.PullPolicy is "" or "build" || await route.FindAsync(build.Image, cancellation) is not { } image
+        || IsNeeded(
+            build.PullPolicy, session.Time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(image.CreatedMs));
 
     private static TimeSpan Interval(string policy) => policy switch
     {
@@ -155,7 +145,6 @@ internal static class ServiceBuilds
         {
             Tags = { build.Tags.Prepend(build.Image).Distinct() },
             Target = build.Target,
-            Platforms = { PlatformsOf(build) },
             NoCache = build.NoCache,
             NoCacheStages = { build.NoCacheStages },
             Pull = build.Pull,
@@ -173,12 +162,6 @@ internal static class ServiceBuilds
         options.Secrets.Add(build.Secrets);
         return options;
     }
-
-    /// <summary>Returns only this machine's platform if a file lists several, because a build makes an image for
-    /// one.</summary>
-    public static IReadOnlyList<string> PlatformsOf(ServiceBuild build) => build.Platforms
-        .FirstOrDefault(p => $"{p}/".StartsWith($"{Platform.Current}/", StringComparison.Ordinal)) is { } own
-            ? [own] : build.Platforms;
 
     /// <summary>Returns the images whose layers the build can use. A malformed name is left out, because it often has a
     /// variable that is set only elsewhere. The build works without this image, as with Docker.</summary>

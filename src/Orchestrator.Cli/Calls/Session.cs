@@ -93,6 +93,9 @@ internal sealed class Session(
     public void UseClusterAsEngine(Metadata.Entry? header = null) =>
         _engine = header is null ? Servers : Servers.Intercept(headers => [.. headers, header]);
 
+    /// <summary>Sends these calls to this machine's agent again.</summary>
+    public void UseAgentAsEngine() => _engine = null;
+
     /// <summary>Returns whether a call failed because the other side is of an earlier release.</summary>
     public static bool IsUnknownMethod(RpcException e) => e.StatusCode == StatusCode.Unimplemented
         || (e.StatusCode == StatusCode.PermissionDenied
@@ -142,9 +145,8 @@ internal sealed class Session(
 
     private CallInvoker OpenEngine()
     {
-        var channel = EngineChannel.Open(EngineChannel.Path(null));
-        _engineChannel = channel;
-        return channel.CreateCallInvoker();
+        _engineChannel ??= EngineChannel.Open(EngineChannel.Path(null));
+        return _engineChannel.CreateCallInvoker();
     }
 
     private CallInvoker Connect()

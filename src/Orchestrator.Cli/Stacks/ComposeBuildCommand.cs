@@ -31,7 +31,8 @@ internal static class ComposeBuildCommand
         compose.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
-            var builds = compose.Read(session, parse).Builds;
+            var file = compose.Read(session, parse);
+            var builds = file.Builds;
             var names = parse.GetValue(services) ?? [];
             if (names.FirstOrDefault(n => builds.All(b => b.Service != n)) is { } unknown)
                 throw new RefusedException(
@@ -42,18 +43,19 @@ internal static class ComposeBuildCommand
                 a => FlagValues.Variable(a, Environment.GetEnvironmentVariable)).OfType<(string, string)>())
                 options.BuildArgs[name] = value;
             var kind = parse.GetValue(quiet) ? "quiet" : parse.GetValue(progress)!;
-            if (builds.Count > 0)
-                await new BuildPlace(parse.GetValue(node), kind)
-                    .ChooseAsync(session, builds.Select(b => b.Image), cancellation);
+            if (builds.Count == 0)
+                return ExitCode.Done;
+            var routes = await ServiceRoutes.ChooseAsync(
+                session, file, new BuildPlace(parse.GetValue(node), kind), needsCluster: false, cancellation);
             foreach (var build in BuildOrder.Of(builds, names))
             {
-                var built = await ServiceBuilds.RunAsync(session, build, builds, options, kind, cancellation);
+                var route = routes.Find(build);
+                var built = await ServiceBuilds.RunAsync(route, build, builds, options, cancellation);
                 session.Out.WriteLine($"{build.Service}: built {build.Image}@{built.Digest}");
                 // Only images with a name in the compose file are pushed, as with Docker Compose. The others have a
                 // generated name, which belongs to no registry.
                 if (parse.GetValue(push) && build.IsNamed)
-                    await BuildCommand.PushAsync(
-                        session, build.Tags.Prepend(build.Image).Distinct(), kind != "quiet", cancellation);
+                    await route.PushAsync(build.Tags.Prepend(build.Image).Distinct(), kind != "quiet", cancellation);
             }
             return ExitCode.Done;
         });

@@ -85,12 +85,8 @@ internal static class BuildReader
     private static List<string> Words(Field field, string accepted) =>
         [.. field.OneOrMany().Select(i => i.Text(accepted)).OfType<string>().Where(w => w.Length > 0)];
 
-    private static void ReadPlatforms(Field field, BuildDraft draft)
-    {
+    private static void ReadPlatforms(Field field, BuildDraft draft) =>
         draft.Build.Platforms = Words(field, "a platform such as linux/amd64");
-        field.WarnIf(draft.Build.Platforms.Count > 1,
-            "a build makes an image for one platform only: that of the service, or else that of this machine");
-    }
 
     /// <summary>
     /// Reads the images of `cache_from`. Other kinds of caches are ignored, because the file may also be used with

@@ -3,7 +3,6 @@ using Orchestrator.Cli;
 using Orchestrator.Cli.Building;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
-using Orchestrator.Oci;
 using Orchestrator.Tests.Compose;
 using Xunit;
 
@@ -99,14 +98,12 @@ public sealed class BuildReaderTests
         StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("", null)]
+    [InlineData("", "linux/s390x linux/amd64")]
     [InlineData("platform: linux/s390x, ", "linux/s390x")]
-    public void Only_one_of_several_platforms_is_built(string platform, string? expected)
+    public void The_platform_of_a_service_replaces_those_of_its_build(string platform, string expected)
     {
-        var here = Platform.Current.ToString();
-        var result = Load($"services: {{ a: {{ {platform}build: {{ platforms: [linux/s390x, {here}] }} }} }}");
-        Assert.Equal([expected ?? here], ServiceBuilds.PlatformsOf(result.Builds.Single()));
-        Assert.Contains("for one platform only", result.Warnings.Single().Message, StringComparison.Ordinal);
+        var result = Load($"services: {{ a: {{ {platform}build: {{ platforms: [linux/s390x, linux/amd64] }} }} }}");
+        Assert.Equal(expected.Split(' '), result.Builds.Single().Platforms);
     }
 
     [Fact]
