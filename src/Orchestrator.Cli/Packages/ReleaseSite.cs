@@ -50,7 +50,9 @@ internal sealed class ReleaseSite(ReleaseDownload download, ReleaseKey key, stri
     {
         var (sumsPath, signaturePath) = ($"{version}/{Sums}", $"{version}/{Signature}");
         var sums = await download.ReadAsync(sumsPath, SumsBytesMost, cancellation)
-            ?? throw new RefusedException($"{Address} has no release {version}");
+            ?? throw new RefusedException(
+                $"{Address} has no release {version}; if you have its files, name their directory with --packages, or "
+                + "as the argument of `orc upgrade`");
         var signature = await download.ReadAsync(signaturePath, ReleaseKey.SignatureBytesMost, cancellation)
             ?? throw new RefusedException(
                 $"{download.AddressOf(signaturePath)} is missing, so nothing proves that the release is genuine");

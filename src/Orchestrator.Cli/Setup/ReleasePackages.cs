@@ -17,7 +17,8 @@ internal sealed class ReleasePackages(ReleaseSettings settings, string? named, s
 
     private string Remembered => Path.Combine(settings.Cache, "packages");
 
-    private PackageDirectory Beside => new(Path.GetFullPath(Path.Combine(settings.Programs, "..", "packages")));
+    private PackageDirectory Beside =>
+        new PackageDirectory(Path.GetFullPath(Path.Combine(settings.Programs, "..", "packages")));
 
     /// <summary>
     /// Prefers the wanted release on this machine, and then that at the address of the releases. Another release is
@@ -79,7 +80,7 @@ internal sealed class ReleasePackages(ReleaseSettings settings, string? named, s
             ExitCode.Usage);
     }
 
-    private static void Copy(IEnumerable<string> files, string directory)
+    private static void Copy(List<string> files, string directory)
     {
         var unfinished = $"{directory}.{Environment.ProcessId}";
         try

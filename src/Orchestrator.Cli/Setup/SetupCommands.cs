@@ -64,7 +64,7 @@ internal sealed class SetupCommands
         new() { Advertise = parse.GetValue(_advertise) ?? "", NoWorker = parse.GetValue(_noWorker) };
 
     // The version may come from a server, and becomes a part of paths.
-    private ReleasePackages PackagesOf(Session session, ParseResult parse, string version) => new(
+    private ReleasePackages PackagesOf(Session session, ParseResult parse, string version) => new ReleasePackages(
         ReleaseSettings.OfProcess(), parse.GetValue(_packages),
         ReleaseVersion.IsValid(version) ? version : Release.Version, session.Error);
 

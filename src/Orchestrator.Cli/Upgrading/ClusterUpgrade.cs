@@ -64,7 +64,7 @@ internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, 
             Refuse([.. archives.Describe(), .. missing]);
     }
 
-    private void RefuseSeveralVersions(IReadOnlyDictionary<UpgradeMachine, MachinePrograms> staged)
+    private void RefuseSeveralVersions(ConcurrentDictionary<UpgradeMachine, MachinePrograms> staged)
     {
         if (staged.Values.DistinctBy(programs => programs.StagedVersion).Count() == 1)
             return;

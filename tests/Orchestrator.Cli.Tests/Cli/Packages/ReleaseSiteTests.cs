@@ -81,7 +81,7 @@ public sealed class ReleaseSiteTests : IAsyncLifetime
         _site.Faults[Archive] = context =>
         {
             context.Response.ContentLength = announced;
-            return context.Response.WriteAsync("the start");
+            return context.Response.WriteAsync("the start", context.RequestAborted);
         };
         await AssertRefusedAsync(reason);
     }
@@ -102,7 +102,7 @@ public sealed class ReleaseSiteTests : IAsyncLifetime
     {
         _site.Faults[Archive] = async context =>
         {
-            await context.Response.WriteAsync("the start");
+            await context.Response.WriteAsync("the start", context.RequestAborted);
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
         };
         var download = new ReleaseDownload(new Uri($"{_site.Address}/"))
