@@ -25,9 +25,10 @@ internal sealed record FoundMachines(
         var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
         var nodes = await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation);
         var servers = await Task.WhenAll(info.Servers.Select(s => calls.FindAsync(
-            s.Id, s.Hostname, s.Id == info.LeaderId ? UpgradeRole.Leader : UpgradeRole.Server, cancellation)));
+            s.Id, s.Hostname, HostOf(s), s.Id == info.LeaderId ? UpgradeRole.Leader : UpgradeRole.Server,
+            cancellation)));
         var agents = await Task.WhenAll(nodes.Nodes.Where(n => n.Status == NodeStatus.NodeReady).Select(n =>
-            calls.FindAsync(n.Id, n.Hostname, UpgradeRole.Agent, cancellation)));
+            calls.FindAsync(n.Id, n.Hostname, n.Description?.Address ?? "", UpgradeRole.Agent, cancellation)));
         var answering = servers.Concat(agents).Where(m => m.Error.Length == 0).Select(m => m.Member);
         var down = nodes.Nodes.Where(n => n.Status != NodeStatus.NodeReady).Select(n =>
             $"{n.Hostname}: the node is down");
@@ -35,6 +36,9 @@ internal sealed record FoundMachines(
             UpgradeOrder.Of(UpgradeMachine.Group(answering)), [.. Failed(servers)], [.. Failed(agents), .. down],
             [.. nodes.Nodes.ExceptBy(agents.Where(m => m.Error.Length == 0).Select(m => m.Member.Id), n => n.Id)]);
     }
+
+    private static string HostOf(ServerMember server) =>
+        server.ApiAddress[..Math.Max(server.ApiAddress.LastIndexOf(':'), 0)].Trim('[', ']');
 
     private static IEnumerable<string> Failed(IEnumerable<(UpgradeMember Member, string Error)> members) =>
         members.Where(m => m.Error.Length > 0).Select(m => $"{m.Member.Hostname}: {m.Error}");

@@ -37,10 +37,10 @@ internal sealed class UpgradeCalls(Session session)
 
     /// <summary>Asks a server or an agent about its programs. If this fails, the result contains the error.</summary>
     public async Task<(UpgradeMember Member, string Error)> FindAsync(
-        string id, string hostname, UpgradeRole role, CancellationToken cancellation)
+        string id, string hostname, string address, UpgradeRole role, CancellationToken cancellation)
     {
         var answer = await CallAsync(new UpgradeCall { Machine = id, Describe = new() }, cancellation);
-        return (new(id, hostname, role, answer.Programs ?? new()), answer.Error);
+        return (new UpgradeMember(id, hostname, role, answer.Programs ?? new()) { Address = address }, answer.Error);
     }
 
     public async Task UploadAsync(ReleaseFile release, CancellationToken cancellation)

@@ -23,6 +23,11 @@ public sealed record UpgradeMachine(IReadOnlyList<UpgradeMember> Members)
     public string? FindNewerThan(string version) => Members.Select(member => member.Programs.Version)
         .FirstOrDefault(own => ReleaseVersion.IsValid(own) && ReleaseVersion.Order.Compare(own, version) > 0);
 
-    public static IReadOnlyList<UpgradeMachine> Group(IEnumerable<UpgradeMember> members) =>
-        [.. members.GroupBy(m => m.Programs.Place).Select(m => new UpgradeMachine([.. m]))];
+    public static IReadOnlyList<UpgradeMachine> Group(IEnumerable<UpgradeMember> members)
+    {
+        var all = members.ToList();
+        var servers = all.FindAll(member => member.Role != UpgradeRole.Agent);
+        var places = all.GroupBy(member => (servers.Find(member.SharesProgramsWith) ?? member).Programs.Place);
+        return [.. places.Select(place => new UpgradeMachine([.. place]))];
+    }
 }

@@ -35,6 +35,18 @@ public sealed class UpgradeOrderTests
             Assert.DoesNotContain(UpgradeRole.Agent, roles.Skip(2).Take(servers.Count - 1));
         });
 
+    [Theory]
+    [InlineData("10.0.0.1", "container/8/100", 1)]
+    [InlineData("10.0.0.1", "container/8/200", 2)]
+    [InlineData("10.0.0.2", "clone/8/100", 2)]
+    public void Daemons_with_two_boot_ids_are_one_machine_only_at_one_address(string address, string place, int count)
+    {
+        var server = new UpgradeMember("s", "a", UpgradeRole.Leader, new MachinePrograms { Place = "host/8/100" });
+        var agent = new UpgradeMember("n", "a", UpgradeRole.Agent, new MachinePrograms { Place = place });
+        var machines = UpgradeMachine.Group([server with { Address = "10.0.0.1" }, agent with { Address = address }]);
+        Assert.Equal(count, machines.Count);
+    }
+
     private static UpgradeMember Member(string id, int place, UpgradeRole role) =>
         new(id, $"host{place}", role, new MachinePrograms { Place = $"{place}" });
 }
