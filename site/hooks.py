@@ -1,4 +1,5 @@
 """Tells MkDocs to take the pages from their places in the source tree, and to read them as GitHub does."""
+import itertools
 import posixpath
 import re
 import sys
@@ -31,6 +32,10 @@ def on_files(files, config):
 
 def on_page_markdown(markdown, **_):
     return "\n".join(with_plain_bars(line) if line.startswith("|") else line for line in markdown.split("\n"))
+
+
+def on_page_content(html, **_):
+    return re.sub(r"<table>.*?</table>", lambda table: with_labels(table[0]), html, flags=re.DOTALL)
 
 
 def on_post_build(config):
@@ -72,3 +77,10 @@ def anchor(heading, separator):
 def with_plain_bars(row):
     """GitHub needs a backslash before a bar in a table's code, and MkDocs would show it."""
     return CODE.sub(lambda code: code[0].replace("\\|", "|"), row)
+
+
+def with_labels(table):
+    """Gives each cell the heading of its column, because a phone shows the cells below each other."""
+    headings = [re.sub(r"<.*?>", "", cell) for cell in re.findall(r"<th\b.*?>(.*?)</th>", table)]
+    labels = itertools.cycle(heading.replace('"', "&quot;") for heading in headings)
+    return re.sub(r"<td\b", lambda _: f'<td data-label="{next(labels)}"', table)
