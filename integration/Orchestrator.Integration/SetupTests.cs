@@ -22,6 +22,9 @@ public sealed class SetupTests
     public Task Each_recipe_for_a_failure_keeps_the_files_of_a_volume() =>
         RunAsync("recover.sh", "all recipes keep the files");
 
+    [Fact]
+    public Task The_commands_of_the_tutorial_work_as_shown() => RunAsync("tutorial.sh", "the tutorial works as shown");
+
     private static async Task RunAsync(string name, string success)
     {
         Lab.NeedsRoot();

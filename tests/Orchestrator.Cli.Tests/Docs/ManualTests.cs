@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Docs;
 public sealed partial class ManualTests
 {
     private static readonly string[] s_languages =
-        ["yaml", "sh", "console", "csharp", "proto", "text", "ini", "dockerfile", "json", "nginx"];
+        ["yaml", "sh", "console", "csharp", "proto", "text", "ini", "dockerfile", "json", "nginx", "python"];
 
     [Fact]
     public void Every_example_names_a_language_that_a_test_checks_or_leaves_out() =>
