@@ -8,7 +8,7 @@ public static class Manual
     /// <summary>The paths of the pages, relative to the root of the source tree.</summary>
     public static IReadOnlyList<string> Pages { get; } =
     [
-        "README.md", "CONTRIBUTING.md", "deploy/README.md", "manifests/README.md",
+        "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "deploy/README.md", "manifests/README.md",
         .. Directory.GetFiles(Path.Combine(SourceTree.Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Select(f => Path.GetRelativePath(SourceTree.Root, f)).Order(StringComparer.Ordinal),
     ];
