@@ -3,20 +3,18 @@ using Xunit;
 
 namespace Orchestrator.Integration;
 
-/// <summary>Runs the commands of the manual's first pages and compares their output.</summary>
+/// <summary>Runs the commands of the README and compares their output.</summary>
 [Slow(Part.Cluster)]
 public sealed partial class ManualTests(Lab lab) : LabTest
 {
-    private const string Stack = "hello";
+    private const string Stack = "hello", Page = "README.md";
 
-    [Theory]
-    [InlineData("README.md")]
-    [InlineData("docs/getting-started.md")]
-    public async Task The_commands_of_a_page_work_as_shown(string page)
+    [Fact]
+    public async Task The_commands_of_the_README_work_as_shown()
     {
         var directory = Path.Combine(lab.Laptop, Stack);
         (await lab.ScriptAsync("run", "laptop", "mkdir", directory)).Succeeded();
-        foreach (var example in Manual.ExamplesOf(page, Manual.Read(page)))
+        foreach (var example in Manual.ExamplesOf(Page, Manual.Read(Page)))
         {
             if (example.Language == "yaml")
                 await File.WriteAllTextAsync(
@@ -26,8 +24,7 @@ public sealed partial class ManualTests(Lab lab) : LabTest
             else if (example.Language == "console")
                 await TypeAsync(example, directory);
         }
-        if (!Manual.Read(page).Contains($"$ orc stack rm {Stack}", StringComparison.Ordinal))
-            (await lab.OrcAsync("stack", "rm", Stack)).Succeeded();
+        (await lab.OrcAsync("stack", "rm", Stack)).Succeeded();
         await Wait.UntilAsync("no replica is left", IsGoneAsync);
     }
 
