@@ -31,7 +31,7 @@ public sealed partial class ComposeExampleTests
         foreach (var service in result.Spec!.Services.Where(s => s.Job?.Cron is null))
         {
             var replicas = cluster.State.ReplicasOf($"shop/{service.Name}").All;
-            var current = replicas.Where(r => r.IsLive() || Ends(service)).ToList();
+            var current = replicas.Where(r => r.IsLive() || Ends(service, result.Spec)).ToList();
             Assert.NotEmpty(current);
             Assert.All(current, r => Assert.Equal("", r.Message));
         }
@@ -82,7 +82,7 @@ public sealed partial class ComposeExampleTests
             secret.Version = secret.Name;
         foreach (var service in spec.Services)
         {
-            service.Container.Image = Ends(service) ? "once" : "app";
+            service.Container.Image = Ends(service, spec) ? "once" : "app";
             foreach (var mount in service.Container.Secrets)
                 mount.Version = mount.Source;
             foreach (var route in service.Http.Where(r => r.Certificate.Length > 0))
@@ -91,8 +91,10 @@ public sealed partial class ComposeExampleTests
         return spec;
     }
 
-    private static bool Ends(ServiceSpec service) =>
-        service.Job is not null || service.Name.Contains("-pre-start-", StringComparison.Ordinal);
+    private static bool Ends(ServiceSpec service, StackSpec stack) =>
+        service.Job is not null || service.Name.Contains("-pre-start-", StringComparison.Ordinal)
+        || stack.Services.SelectMany(s => s.DependsOn)
+            .Any(d => d.Service == service.Name && d.Condition == DependencyCondition.ServiceCompletedSuccessfully);
 
     [GeneratedRegex(@"^  (?<name>[\w-]+):\s*\{? ?\n? *external: true", RegexOptions.Multiline)]
     private static partial Regex ExternalNetwork();
