@@ -101,7 +101,7 @@ before() { # COMMAND
 
 # Leaves out what differs between runs: ids, numbers, units of time and size, and the widths of columns.
 comparable() {
-  sed -E 's/\b([a-z0-9]{12}|[a-f0-9]{8})\b/ID/g; s/[0-9]+([.][0-9]+)?( ?(ms|s|min|[KMG]i?B)\b)?/N/g
+  sed -E 's/\b([a-z0-9]{12}|[a-f0-9]{8})\b/ID/g; s/[0-9]+([.][0-9]+)?( ?(ms|s|m|min|[KMG]i?B)\b)?/N/g
     s/\s+/ /g; s/^ | $//g'
 }
 
