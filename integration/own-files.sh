@@ -20,7 +20,9 @@ rm -f "$root/etc/resolv.conf"
 echo "nameserver 10.99.0.254" >"$root/etc/resolv.conf"
 for place in dev proc sys; do mount --mkdir --rbind "/$place" "$root/$place"; done
 for place in bin lib lib64 sbin; do ln -sfn "usr/$place" "$root/$place"; done
-for entry in ro:/usr "$@"; do
+# Mounts below /usr count, because they may replace a library for a test.
+mount --mkdir --rbind -o ro /usr "$root/usr"
+for entry; do
   IFS=: read -r mode path target <<<"$entry"
   mount --mkdir --bind -o "$mode" "$path" "$root${target:-$path}"
 done

@@ -17,6 +17,14 @@ public sealed unsafe class Nftables : IDisposable
     private const uint HandleFlag = 8;
     private const int LongestQuote = 4000;
 
+    // Versions before 1.0.3 refuse this, although the kernel has no such limit.
+    private const string CounterInKey =
+        "table ip orchestrator_trial { map m { typeof ip daddr . numgen inc mod 2 : ip daddr; }; }";
+
+    // Old versions keep global data for a context, and corrupt memory if two contexts exist at the same time.
+    private static readonly Lock s_oldLibrary = new Lock();
+    private static bool? s_isOld;
+
     // libnftables aborts the process if its socket has a number that select cannot use. So it runs on a thread with its
     // own table of descriptors. A new thread inherits the network namespace.
     private readonly NetnsThread _thread = new();
@@ -37,6 +45,9 @@ public sealed unsafe class Nftables : IDisposable
         }
     }
 
+    /// <summary>True if the library is older than 1.0.3, and so cannot have a counter as a part of a key.</summary>
+    public bool IsOld { get; private set; }
+
     /// <summary>
     /// Runs commands in the syntax of <c>nft -f</c>, and returns their output. If <paramref name="withHandles"/> is
     /// true, a listing contains the handle of each rule, which is needed to delete the rule.
@@ -46,7 +57,8 @@ public sealed unsafe class Nftables : IDisposable
     public string Run(string commands, bool withHandles = false)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return _thread.RunAsync(() => RunCommands(commands, withHandles)).GetAwaiter().GetResult();
+        return _thread.RunAsync(() => IsOld ? RunAlone(commands, withHandles) : RunIn(_context, commands, withHandles))
+            .GetAwaiter().GetResult();
     }
 
     public void Dispose()
@@ -64,7 +76,9 @@ public sealed unsafe class Nftables : IDisposable
         try
         {
             FileDescriptors.UnshareTable();
-            _context = nft_ctx_new(0);
+            lock (s_oldLibrary)
+                IsOld = s_isOld ??= !Accepts(CounterInKey);
+            _context = IsOld ? 0 : NewContext();
         }
         catch (LinuxException e)
         {
@@ -76,18 +90,55 @@ public sealed unsafe class Nftables : IDisposable
                 $"{Name} is missing: install the package libnftables1 (Debian, Ubuntu) or nftables "
                 + $"({e.Message.Split('\n')[0]})");
         }
-        if (nft_ctx_buffer_output(_context) != 0 || nft_ctx_buffer_error(_context) != 0)
-            throw new NftablesException($"{Name} cannot buffer what it prints");
     }
 
-    private string RunCommands(string commands, bool withHandles)
+    private static nint NewContext()
     {
-        nft_ctx_output_set_flags(_context, withHandles ? HandleFlag : 0);
+        var context = nft_ctx_new(0);
+        if (nft_ctx_buffer_output(context) == 0 && nft_ctx_buffer_error(context) == 0)
+            return context;
+        nft_ctx_free(context);
+        throw new NftablesException($"{Name} cannot buffer what it prints");
+    }
+
+    private static bool Accepts(string commands)
+    {
+        try
+        {
+            RunAlone(commands, withHandles: false, isDry: true);
+            return true;
+        }
+        catch (NftablesException)
+        {
+            return false;
+        }
+    }
+
+    private static string RunAlone(string commands, bool withHandles, bool isDry = false)
+    {
+        lock (s_oldLibrary)
+        {
+            var context = NewContext();
+            try
+            {
+                nft_ctx_set_dry_run(context, isDry);
+                return RunIn(context, commands, withHandles);
+            }
+            finally
+            {
+                nft_ctx_free(context);
+            }
+        }
+    }
+
+    private static string RunIn(nint context, string commands, bool withHandles)
+    {
+        nft_ctx_output_set_flags(context, withHandles ? HandleFlag : 0);
         int result;
         fixed (byte* p = Libc.Z(commands))
-            result = nft_run_cmd_from_buffer(_context, p);
-        var output = Marshal.PtrToStringUTF8((nint)nft_ctx_get_output_buffer(_context)) ?? "";
-        var error = Marshal.PtrToStringUTF8((nint)nft_ctx_get_error_buffer(_context)) ?? "";
+            result = nft_run_cmd_from_buffer(context, p);
+        var output = Marshal.PtrToStringUTF8((nint)nft_ctx_get_output_buffer(context)) ?? "";
+        var error = Marshal.PtrToStringUTF8((nint)nft_ctx_get_error_buffer(context)) ?? "";
         return result == 0
             ? output
             : throw new NftablesException($"nftables refused: {error.Split('\n')[0]}, in:\n{commands[..Math.Min(commands.Length, LongestQuote)]}");
@@ -96,6 +147,7 @@ public sealed unsafe class Nftables : IDisposable
     [DllImport(Name)] private static extern nint nft_ctx_new(uint flags);
     [DllImport(Name)] private static extern void nft_ctx_free(nint context);
     [DllImport(Name)] private static extern void nft_ctx_output_set_flags(nint context, uint flags);
+    [DllImport(Name)] private static extern void nft_ctx_set_dry_run(nint context, bool isDry);
     [DllImport(Name)] private static extern int nft_ctx_buffer_output(nint context);
     [DllImport(Name)] private static extern int nft_ctx_buffer_error(nint context);
     [DllImport(Name)] private static extern byte* nft_ctx_get_output_buffer(nint context);

@@ -85,7 +85,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         var port = new HostPort(Protocol.Tcp, 80, null, IPAddress.Parse("10.160.16.2"), 80);
         var rules = new Ruleset();
         rules.Put("trial", Balancing.OfContainer(new PublishedContainer([port], new Dictionary<string, IPAddress>()), null));
-        return rules.ToWhole();
+        return rules.ToWhole(isPortable: true);
     }
 
     private void TryOverlay()

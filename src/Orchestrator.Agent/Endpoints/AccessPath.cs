@@ -25,6 +25,15 @@ internal sealed record AccessPath(string Map, string Refused, string Backends)
         ? $"dnat to {ip.Name} daddr . {choice.ToText(ip)} map @{Backends}"
         : $"meta l4proto {ProtocolOf(key)} dnat {ip.Name} to {(this == AddressPort ? $"{ip.Name} daddr . " : "")}meta l4proto . th dport . {choice.ToText(ip)} map @{Backends}";
 
+    /// <summary>Returns a rule with the effect of <see cref="RuleText"/>, which has the backends in a map of its own.
+    /// All versions of libnftables understand it.</summary>
+    /// <param name="turns">The elements of the map, such as "0 : 10.160.16.2".</param>
+    public string PortableRuleText(IpVersion ip, string key, Choice choice, IEnumerable<string> turns)
+    {
+        var action = this == VirtualIp ? "dnat" : $"meta l4proto {ProtocolOf(key)} dnat {ip.Name} addr . port";
+        return $"{action} to {choice.ToText(ip)} map {{ {string.Join(", ", turns)} }}";
+    }
+
     /// <summary>Builds the same rule as <see cref="RuleText"/>, but in the binary form that the kernel accepts
     /// directly. The program nft reads the text form.</summary>
     public NftablesRule Rule(IpVersion ip, string key, Choice choice)

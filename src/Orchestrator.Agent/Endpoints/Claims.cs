@@ -28,7 +28,7 @@ internal sealed class Claims<T> where T : class
 
     public void MarkApplied() => _before.Clear();
 
-    private T? Find(Element key) => _claims.TryGetValue(key, out var claims) ? claims.Values[0] : null;
+    public T? Find(Element key) => _claims.TryGetValue(key, out var claims) ? claims.Values[0] : null;
 
     private void Put(Element key, string owner, T? value)
     {

@@ -37,10 +37,22 @@ internal sealed record ElementSet(string Name, ElementPart[] Key, ElementPart[]?
 {
     private const string Separator = " . ";
 
-    public string Declare(IpVersion ip) =>
-        LeadsToChains ? $"map {Name} {{ typeof {Types(ip, Key)} : verdict; }}"
-        : Value is null ? $"set {Name} {{ typeof {Types(ip, Key)}; }}"
-        : $"map {Name} {{ typeof {Types(ip, Key)} : {Types(ip, Value)}; }}";
+    /// <summary>True for a map from the turns of a round robin to backends.</summary>
+    public bool HasTurns => Key.Contains(ElementPart.Turn);
+
+    // Old versions of libnftables do not understand `typeof` with a verdict.
+    public string Declare(IpVersion ip)
+    {
+        if (LeadsToChains)
+            return $"map {Name} {{ type {string.Join(Separator, Key.Select(p => TypeOf(ip, p).Name))} : verdict; }}";
+        return Value is null
+            ? $"set {Name} {{ typeof {Types(ip, Key)}; }}"
+            : $"map {Name} {{ typeof {Types(ip, Key)} : {Types(ip, Value)}; }}";
+    }
+
+    /// <summary>Declares a map straight in the kernel.</summary>
+    public void AddTo(NftablesTransaction transaction, IpVersion ip) =>
+        transaction.AddMap(Name, Describe(ip, Key), Describe(ip, Value!));
 
     /// <summary>Encodes the text of a key or value in the kernel's binary form. Each part has four bytes, except for
     /// IPv6 addresses.</summary>
@@ -84,6 +96,19 @@ internal sealed record ElementSet(string Name, ElementPart[] Key, ElementPart[]?
         else
             BitConverter.TryWriteBytes(bytes, uint.Parse(word, CultureInfo.InvariantCulture));
     }
+
+    // The number of a type tells nft how to print it. Each part of a key or value takes six bits of that number.
+    private static (uint Type, uint Length) Describe(IpVersion ip, ElementPart[] parts) =>
+        (parts.Aggregate(0u, (type, p) => (type << 6) | TypeOf(ip, p).Number), (uint)parts.Sum(p => Length(ip, p)));
+
+    // A turn is described as a mark, which has the same size and byte order.
+    private static (string Name, uint Number) TypeOf(IpVersion ip, ElementPart part) => part switch
+    {
+        ElementPart.Address => ip.IsSix ? ("ipv6_addr", 8u) : ("ipv4_addr", 7u),
+        ElementPart.Protocol => ("inet_proto", 12),
+        ElementPart.Port => ("inet_service", 13),
+        _ => ("mark", 19),
+    };
 
     private static string Types(IpVersion ip, ElementPart[] parts) => string.Join(Separator, parts.Select(p => p switch
     {

@@ -22,7 +22,7 @@ internal sealed record IpVersion(string Name, int AddressLength)
     /// <summary>Refuses SCTP connections by the ICMP message "protocol unreachable". An SCTP client then gives up at
     /// once, but it ignores "port unreachable". ICMPv6 has no such message, so IPv6 clients try again until they time
     /// out.</summary>
-    public string RefuseSctp => IsSix ? "" : "meta l4proto sctp reject with icmp prot-unreachable";
+    public string RefuseSctp => IsSix ? "" : "meta l4proto sctp reject with icmp type prot-unreachable";
 
     /// <summary>Returns a mask that keeps the network part of an address.</summary>
     /// <param name="length">The length of the IPv4 prefix.</param>

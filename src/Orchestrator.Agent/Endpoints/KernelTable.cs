@@ -53,8 +53,7 @@ internal sealed class KernelTable(bool ipv6) : IDisposable
     private void Replace()
     {
         _known = false;
-        using var nftables = new Nftables();
-        nftables.Run(Rules.ToWhole());
+        WholeTable.Replace(Rules, Netfilter);
         var transaction = new NftablesTransaction(Ruleset.Table, ipv6);
         transaction.AddElements(Ruleset.UdpReached, Connections.UdpAnswerers().Select(a => new NftablesElement(a.GetAddressBytes())));
         transaction.Commit(Netfilter);

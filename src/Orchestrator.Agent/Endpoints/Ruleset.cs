@@ -120,10 +120,12 @@ public sealed class Ruleset(bool ipv6 = false)
     /// Writes one nft transaction that replaces the whole table. Open connections survive, because the kernel keeps
     /// their backends in its connection table.
     /// </summary>
-    public string ToWhole()
+    /// <param name="isPortable">True for a text that old versions of libnftables understand. Its chains ignore later
+    /// changes of backends, so <see cref="ToSharedMaps"/> must follow.</param>
+    public string ToWhole(bool isPortable = false)
     {
         var text = new StringBuilder($"add table {_ip.Name} {Table}\ndelete table {_ip.Name} {Table}\ntable {_ip.Name} {Table} {{\n");
-        foreach (var set in s_sets)
+        foreach (var set in s_sets.Where(s => !isPortable || !s.HasTurns))
             text.Append(CultureInfo.InvariantCulture, $"  {set.Declare(_ip)}\n");
         text.Append(Constant(_ip));
         var routes = _routes.All.OrderBy(r => r.Key.Set, StringComparer.Ordinal).ThenBy(r => r.Key.Key, StringComparer.Ordinal).ToList();
@@ -131,11 +133,26 @@ public sealed class Ruleset(bool ipv6 = false)
         {
             var chain = $"{_ip.Name} {Table} {AccessPath.ChainOf(key)}";
             text.Append(CultureInfo.InvariantCulture,
-                $"add chain {chain}\nadd rule {chain} {AccessPath.Of(key).RuleText(_ip, key.Key, choice)}\n");
+                $"add chain {chain}\nadd rule {chain} {RuleText(key, choice, isPortable)}\n");
         }
-        foreach (var set in _elements.All.Concat(routes.Select(r => ElementOf(r.Key, r.Value))).GroupBy(e => e.Key.Set).OrderBy(g => g.Key, StringComparer.Ordinal))
+        var elements = _elements.All.Where(e => !isPortable || !HasTurns(e.Key))
+            .Concat(routes.Select(r => ElementOf(r.Key, r.Value)));
+        foreach (var set in elements.GroupBy(e => e.Key.Set).OrderBy(g => g.Key, StringComparer.Ordinal))
             text.Append(CultureInfo.InvariantCulture, $"add element {_ip.Name} {Table} {set.Key} {{ {string.Join(", ", set.Select(ToText).Order(StringComparer.Ordinal))} }}\n");
         return text.ToString();
+    }
+
+    /// <summary>Builds one transaction that adds the maps of backends, and makes all chains use them.</summary>
+    public NftablesTransaction ToSharedMaps()
+    {
+        var transaction = new NftablesTransaction(Table, _ip.IsSix);
+        foreach (var set in s_sets.Where(s => s.HasTurns))
+            set.AddTo(transaction, _ip);
+        foreach (var set in _elements.All.Where(e => HasTurns(e.Key)).GroupBy(e => e.Key.Set))
+            transaction.AddElements(set.Key, set.Select(e => Encode(e.Key, e.Value)));
+        foreach (var (key, choice) in _routes.All.Where(r => r.Value.Count > 0))
+            PutChain(transaction, key, isNew: false, choice);
+        return transaction;
     }
 
     /// <summary>
@@ -265,6 +282,20 @@ public sealed class Ruleset(bool ipv6 = false)
             snat to {ip} daddr & {mask} map @networks{size}
 
         """;
+
+    private static bool HasTurns(Element element) => s_byName[element.Set].HasTurns;
+
+    private string RuleText(Element route, Choice choice, bool isPortable)
+    {
+        var path = AccessPath.Of(route);
+        if (!isPortable)
+            return path.RuleText(_ip, route.Key, choice);
+        var turns = from turn in Enumerable.Range(0, choice.Count)
+                    let backend = _elements.Find(new Element(path.Backends, $"{route.Key} . {turn}"))
+                    where backend is not null
+                    select $"{turn} : {backend}";
+        return path.PortableRuleText(_ip, route.Key, choice, turns);
+    }
 
     private void PutChain(NftablesTransaction transaction, Element route, bool isNew, Choice choice)
     {

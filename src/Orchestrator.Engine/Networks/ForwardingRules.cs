@@ -35,18 +35,19 @@ internal static class ForwardingRules
     {
         var (networks, closed) = (plan.Networks.OrderBy(n => n.Vni).ToArray(), plan.Closed ?? []);
         var dataPorts = Ports([.. plan.Peers.Select(p => p.DataPort), plan.DataPort]);
+        var words = new Words("ip", "ipv4_addr", "127.0.0.0/8", "icmp type host-unreachable");
         return $$"""
             table ip {{Table}} {
               set peers { type ipv4_addr; {{Elements(plan.Peers.Select(p => p.Address.ToString()).Distinct().Order(StringComparer.Ordinal))}} }
               set closed { type ipv4_addr . inet_service; {{Elements(closed.Select(c => $"{c.Address} . {c.Port}").Distinct().Order(StringComparer.Ordinal))}} }
-            {{Shared(plan, new Words("ip", "ipv4_addr", "127.0.0.0/8", "icmp host-unreachable"), [.. networks.Select(n => (n.Vni, n.Internal, n.Subnet, Addressing.VirtualIps(n)))])}}
+            {{Shared(plan, words, [.. networks.Select(n => (n.Vni, n.Internal, n.Subnet, Addressing.VirtualIps(n)))])}}
               chain forward {
                 type filter hook forward priority filter;
                 iifname "{{Addressing.VethPrefix}}*" udp dport {{dataPorts}} drop
                 iifname "{{Tunnel.Device}}" oifname != "{{Tunnel.Device}}" drop
                 oifname "{{Tunnel.Device}}" iifname != "{{Tunnel.Device}}" drop
                 iifname "orc*" ip daddr . tcp dport @closed reject with tcp reset
-                ip daddr @virtual_ips reject with icmp host-unreachable
+                ip daddr @virtual_ips reject with icmp type host-unreachable
               }
             {{Underlay(plan, networks)}}
             }
@@ -63,11 +64,11 @@ internal static class ForwardingRules
             .Select(n => (n.Vni, n.Internal, Ipv6.Of(n.Ipv6!.Value, n.Subnet), Ipv6.Of(n.Ipv6!.Value, Addressing.VirtualIps(n)))).ToArray();
         return $$"""
             table ip6 {{Table}} {
-            {{Shared(plan, new Words("ip6", "ipv6_addr", "::1", "icmpv6 addr-unreachable"), networks)}}
+            {{Shared(plan, new Words("ip6", "ipv6_addr", "::1", "icmpv6 type addr-unreachable"), networks)}}
               chain forward {
                 type filter hook forward priority filter;
                 iifname "orc*" oifname != "orc*" tcp dport @closed_ports reject with tcp reset
-                ip6 daddr @virtual_ips reject with icmpv6 addr-unreachable
+                ip6 daddr @virtual_ips reject with icmpv6 type addr-unreachable
               }
             }
 
@@ -117,7 +118,9 @@ internal static class ForwardingRules
         var mark = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(rules)))[..16];
         if (Has(nftables, family) && nftables.Run($"list table {family} {Table}").Contains(mark, StringComparison.Ordinal))
             return;
-        nftables.Run($"add table {family} {Table}\ndelete table {family} {Table}\nadd table {family} {Table} {{ comment \"{mark}\"; }}\n{rules}");
+        // Old versions of libnftables crash if the comment and the rules come in two declarations of the table.
+        var marked = rules.Insert(rules.IndexOf('\n', StringComparison.Ordinal), $" comment \"{mark}\";");
+        nftables.Run($"add table {family} {Table}\ndelete table {family} {Table}\n{marked}");
     }
 
     private static void Remove(Nftables nftables, string family) => nftables.Run($"add table {family} {Table}\ndelete table {family} {Table}\n");

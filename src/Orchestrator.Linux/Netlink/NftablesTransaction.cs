@@ -44,6 +44,17 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
     public void AddRule(string chain, NftablesRule rule) => _messages.Add(
         Message(NewRule, NetlinkFlags.Create | NetlinkFlags.Append).Text(RuleTable, table).Text(RuleChain, chain).Nest(RuleExpressions, rule.Write));
 
+    public void AddMap(string name, (uint Type, uint Length) key, (uint Type, uint Length) value)
+    {
+        const ushort newSet = 9, setName = 2, flags = 3, keyType = 4, keyLength = 5, valueType = 6, valueLength = 7;
+        const ushort id = 10;
+        const uint isMap = 8;
+        _messages.Add(Message(newSet, NetlinkFlags.Create).Text(TableName, table).Text(setName, name)
+            .NetworkOrder(flags, isMap).NetworkOrder(id, (uint)_messages.Count + 1)
+            .NetworkOrder(keyType, key.Type).NetworkOrder(keyLength, key.Length)
+            .NetworkOrder(valueType, value.Type).NetworkOrder(valueLength, value.Length));
+    }
+
     public void AddElements(string set, IEnumerable<NftablesElement> elements) => ChangeElements(NewElements, NetlinkFlags.Create, set, elements);
 
     public void DeleteElements(string set, IEnumerable<NftablesElement> elements) => ChangeElements(DelElements, NetlinkFlags.None, set, elements);

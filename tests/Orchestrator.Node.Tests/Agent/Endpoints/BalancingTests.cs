@@ -80,6 +80,18 @@ public sealed class BalancingTests
     }
 
     [Fact]
+    public void For_an_old_library_the_rules_name_their_backends_themselves()
+    {
+        var service = Service("shop/web", 0, "10.160.0.5", ["10.160.16.2", "10.160.17.2"]);
+        service.Ports.Add(new PortSpec { Target = 80, Published = 8080 });
+        var rules = new Ruleset();
+        Put(rules, ([service], 1, false));
+        var text = rules.ToWhole(isPortable: true);
+        Assert.Contains("vip_10_160_0_5 dnat to numgen inc mod 2 map { 0 : 10.160.16.2, 1 : 10.160.17.2 }", text);
+        Assert.Contains("addr . port to numgen inc mod 2 map { 0 : 10.160.16.2 . 80, 1 : 10.160.17.2 . 80 }", text);
+    }
+
+    [Fact]
     public void A_node_that_prefers_its_own_sends_elsewhere_only_without_any()
     {
         var service = Service("shop/web", 0, "10.160.0.5", ["10.160.16.2", "10.160.17.2", "10.160.17.3"]);
@@ -147,9 +159,11 @@ public sealed class BalancingTests
         Whole(moment.Services) == Whole([.. moment.Services.OrderBy(e => HashCode.Combine(seed, e.ServiceId))]));
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Row3_The_kernel_takes_every_change_and_ends_where_a_fresh_start_would(bool ipv6)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task Row3_The_kernel_takes_every_change_and_ends_where_a_fresh_start_would(bool ipv6, bool isPortable)
     {
         Lab.RequireRoot();
         await using var lab = new Lab();
@@ -158,7 +172,7 @@ public sealed class BalancingTests
         {
             var rules = new Ruleset(ipv6);
             Put(rules, moments[0], ipv6);
-            Run(changed, () => Replace(rules));
+            Run(changed, () => Replace(rules, isPortable));
             foreach (var moment in moments[1..])
             {
                 Put(rules, moment, ipv6);
@@ -167,9 +181,9 @@ public sealed class BalancingTests
             }
             var anew = new Ruleset(ipv6);
             Put(anew, moments[^1], ipv6);
-            Run(fresh, () => Replace(anew));
+            Run(fresh, () => Replace(anew, isPortable));
             Assert.Equal(Listing(fresh), Listing(changed));
-        }, iter: 40, threads: 1);
+        }, iter: isPortable ? 8 : 40, threads: 1);
     }
 
     private static void Put(Ruleset rules, (ServiceEndpoint[] Services, int Networks, bool HostPort) moment, bool ipv6 = false)
@@ -187,10 +201,10 @@ public sealed class BalancingTests
             rules.Put(owner, ipv6 ? Ruleset.Translate(part, a => Ipv6.Of(s_prefix, a)) : part);
     }
 
-    private static void Replace(Ruleset rules)
+    private static void Replace(Ruleset rules, bool isPortable)
     {
-        using var nftables = new Nftables();
-        nftables.Run(rules.ToWhole());
+        using var socket = NftablesTransaction.OpenSocket();
+        WholeTable.Replace(rules, socket, isPortable);
         rules.MarkApplied();
     }
 
