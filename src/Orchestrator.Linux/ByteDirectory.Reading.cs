@@ -20,10 +20,9 @@ public sealed unsafe partial class ByteDirectory
     {
         var flags = OpenFlags.NoFollow | OpenFlags.NonBlocking | OpenFlags.CloseOnExec
             | (kind == FileKind.Directory ? OpenFlags.Directory : OpenFlags.ReadOnly);
-        var how = stackalloc ulong[3] { (ulong)flags, 0, (ulong)ResolveFlags.NoCrossDevice };
         fixed (byte* n = Z(name))
         {
-            var fd = (int)Libc.syscall(437, Fd, (nint)n, (nint)how, 24, 0, 0);
+            var fd = Libc.openat2(Fd, n, flags, 0, ResolveFlags.NoCrossDevice);
             errno = fd < 0 ? Marshal.GetLastSystemError() : 0;
             if (fd >= 0)
                 return new SafeFileHandle(fd, true);
@@ -41,13 +40,12 @@ public sealed unsafe partial class ByteDirectory
     {
         var flags = OpenFlags.NonBlocking | OpenFlags.CloseOnExec
             | (kind == FileKind.Directory ? OpenFlags.Directory : 0);
-        const ulong noLinks = (ulong)(ResolveFlags.Beneath | ResolveFlags.NoSymlinks | ResolveFlags.NoMagicLinks);
-        var how = stackalloc ulong[3] { (ulong)flags, 0, noLinks };
+        const ResolveFlags noLinks = ResolveFlags.Beneath | ResolveFlags.NoSymlinks | ResolveFlags.NoMagicLinks;
         fixed (byte* p = Z(path))
         {
             while (true)
             {
-                var fd = (int)Libc.syscall(437, Fd, (nint)p, (nint)how, 24, 0, 0);
+                var fd = Libc.openat2(Fd, p, flags, 0, noLinks);
                 if (fd >= 0)
                     return new SafeFileHandle(fd, true);
                 var errno = Marshal.GetLastSystemError();

@@ -30,13 +30,12 @@ public sealed unsafe partial class ByteDirectory : IDisposable
     public ByteDirectory? Enter(ReadOnlySpan<byte> path, out int errno)
     {
         errno = 0;
-        const ulong inRootNoMagicLinks = (ulong)(ResolveFlags.InRoot | ResolveFlags.NoMagicLinks);
-        var how = stackalloc ulong[3] { (ulong)(OpenFlags.Directory | OpenFlags.CloseOnExec), 0, inRootNoMagicLinks };
+        const OpenFlags flags = OpenFlags.Directory | OpenFlags.CloseOnExec;
         fixed (byte* p = Z(path.IsEmpty ? "."u8 : path))
         {
             while (true)
             {
-                var fd = Libc.syscall(437, Fd, (nint)p, (nint)how, 24, 0, 0);
+                var fd = Libc.openat2(Fd, p, flags, 0, ResolveFlags.InRoot | ResolveFlags.NoMagicLinks);
                 if (fd >= 0)
                     return new ByteDirectory(new SafeFileHandle(fd, true));
                 errno = Marshal.GetLastSystemError();
@@ -63,7 +62,7 @@ public sealed unsafe partial class ByteDirectory : IDisposable
         const OpenFlags flags = OpenFlags.WriteOnly | OpenFlags.Create | OpenFlags.Exclusive | OpenFlags.NoFollow | OpenFlags.CloseOnExec;
         fixed (byte* n = Z(name))
         {
-            var fd = Libc.openat(Fd, n, (int)flags, 0x180);
+            var fd = Libc.openat(Fd, n, flags, 0x180);
             return WasCreated(fd, "create", name) ? new SafeFileHandle(fd, true) : null;
         }
     }
@@ -241,7 +240,7 @@ public sealed unsafe partial class ByteDirectory : IDisposable
     {
         fixed (byte* n = Z(name))
         {
-            var fd = Libc.openat(Fd, n, (int)(OpenFlags.Directory | OpenFlags.NoFollow | OpenFlags.CloseOnExec), 0);
+            var fd = Libc.openat(Fd, n, OpenFlags.Directory | OpenFlags.NoFollow | OpenFlags.CloseOnExec, 0);
             Check(fd, "open directory", name);
             return new ByteDirectory(new SafeFileHandle(fd, true));
         }

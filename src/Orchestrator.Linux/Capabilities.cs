@@ -1,3 +1,5 @@
+using Orchestrator.Linux.Abi;
+
 namespace Orchestrator.Linux;
 
 public static unsafe class Capabilities
@@ -7,12 +9,11 @@ public static unsafe class Capabilities
     /// </summary>
     public static ulong Permitted()
     {
-        const int capget = 125;
         var header = stackalloc uint[2] { 0x20080522, 0 };
         // The kernel writes the effective, permitted and inheritable sets: first their lower 32 bits, then their upper
         // 32 bits.
         var data = stackalloc uint[6];
-        Libc.Check(Libc.syscall(capget, (nint)header, (nint)data, 0, 0, 0, 0), "capget");
+        Libc.Check(Libc.syscall(Syscall.capget, (nint)header, (nint)data, 0, 0, 0, 0), "capget");
         return data[1] | ((ulong)data[4] << 32);
     }
 }

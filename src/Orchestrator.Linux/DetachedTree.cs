@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux;
 
@@ -9,14 +10,14 @@ namespace Orchestrator.Linux;
 /// </summary>
 public static unsafe class DetachedTree
 {
-    private const int OpenTree = 428, SetAttributes = 442, Here = -100, EmptyPath = 0x1000, Recursive = 0x8000, Clone = 1, CloseOnExec = 0x80000;
+    private const int Here = -100, EmptyPath = 0x1000, Recursive = 0x8000, Clone = 1, CloseOnExec = 0x80000;
     private const int AttributesSize = 32;
     private const ulong MapIds = 0x100000;
 
     public static SafeFileHandle Open(string path, bool recursive)
     {
         fixed (byte* p = Libc.Z(path))
-            return new SafeFileHandle((int)Libc.Check(Libc.syscall(OpenTree, Here, (nint)p, Clone | CloseOnExec | (recursive ? Recursive : 0), 0, 0, 0), $"open_tree {path}"), true);
+            return new SafeFileHandle((int)Libc.Check(Libc.syscall(Syscall.open_tree, Here, (nint)p, Clone | CloseOnExec | (recursive ? Recursive : 0), 0, 0, 0), $"open_tree {path}"), true);
     }
 
     /// <summary>
@@ -28,6 +29,6 @@ public static unsafe class DetachedTree
     {
         var attributes = stackalloc ulong[4] { MapIds, 0, 0, (ulong)userNamespace.DangerousGetHandle() };
         fixed (byte* empty = Libc.Z(""))
-            Libc.Check(Libc.syscall(SetAttributes, tree.DangerousGetHandle(), (nint)empty, EmptyPath | (recursive ? Recursive : 0), (nint)attributes, AttributesSize, 0), "map ids of a mount");
+            Libc.Check(Libc.syscall(Syscall.mount_setattr, tree.DangerousGetHandle(), (nint)empty, EmptyPath | (recursive ? Recursive : 0), (nint)attributes, AttributesSize, 0), "map ids of a mount");
     }
 }

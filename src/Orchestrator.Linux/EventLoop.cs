@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Linux.X64;
 
 namespace Orchestrator.Linux;
 
@@ -39,7 +38,6 @@ public sealed unsafe class EventLoop : IDisposable
         var operation = events == PollEvents.None ? Delete : source.Wanted == PollEvents.None ? Add : Modify;
         if (operation == Add)
             _sources.Add(source.Key = ++_lastKey, source);
-        // The kernel's struct epoll_event has no padding on x86-64: first the events, then 64 bits of user data.
         var interest = stackalloc byte[EpollEvent.Size];
         *(uint*)interest = (uint)events;
         *(long*)(interest + EpollEvent.Data) = source.Key;

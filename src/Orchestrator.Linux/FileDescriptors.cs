@@ -2,7 +2,7 @@ using System.Runtime;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Linux.X64;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux;
 
@@ -178,9 +178,9 @@ public static unsafe class FileDescriptors
         var firstFree = JitInfo.GetCompiledMethodCount() == 0 ? standardStreams : startupFiles;
         // .NET's signal handler writes to a pipe that the new table may lack, so other threads must handle these.
         var signals = HandledSignals;
-        var blocked = Libc.syscall((nint)Syscall.rt_sigprocmask, block, (nint)(&signals), 0, sizeof(ulong), 0, 0);
+        var blocked = Libc.syscall(Syscall.rt_sigprocmask, block, (nint)(&signals), 0, sizeof(ulong), 0, 0);
         Libc.Check(blocked, "block signals");
-        Libc.Check(Libc.syscall((nint)Syscall.close_range, firstFree, -1, unshare, 0, 0, 0), "close_range");
+        Libc.Check(Libc.syscall(Syscall.close_range, firstFree, -1, unshare, 0, 0, 0), "close_range");
     }
 
     /// <summary>Returns this process' limit on open descriptors.</summary>
@@ -217,7 +217,7 @@ public static unsafe class FileDescriptors
 
     /// <summary>Duplicates a descriptor of another process. This needs the right to trace that process.</summary>
     public static SafeFileHandle TakeFrom(SafeHandle pidFd, int fd) =>
-        new((int)Libc.Check(Libc.syscall(438, pidFd.DangerousGetHandle(), fd, 0, 0, 0, 0), "pidfd_getfd"), true);
+        new((int)Libc.Check(Libc.syscall(Syscall.pidfd_getfd, pidFd.DangerousGetHandle(), fd, 0, 0, 0, 0), "pidfd_getfd"), true);
 
     /// <summary>
     /// Makes a descriptor from which signals can be read. These signals must be blocked in all threads. Otherwise the

@@ -4,6 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Linux;
 
+/// <summary>Options for opening a file. <see cref="ThisKernel.Bits(OpenFlags)"/> gives the kernel's value.</summary>
 [Flags]
 public enum OpenFlags
 {
@@ -66,13 +67,6 @@ public static unsafe class FileSystem
     private const uint BasicStats = 0x7ff;
     private const int SmallFile = 4096;
 
-    [StructLayout(LayoutKind.Sequential)]
-    private struct OpenHow
-    {
-        public ulong Flags, Mode;
-        public ResolveFlags Resolve;
-    }
-
     public static ulong DeviceNumber(uint major, uint minor) =>
         (minor & 0xff) | ((major & 0xfff) << 8) | ((ulong)(minor & ~0xffu) << 12) | ((ulong)(major & ~0xfffu) << 32);
 
@@ -83,7 +77,7 @@ public static unsafe class FileSystem
     public static SafeFileHandle Open(string path, OpenFlags flags, uint mode = 0)
     {
         fixed (byte* p = Libc.Z(path))
-            return new SafeFileHandle(Libc.Check(Libc.open(p, (int)(flags | OpenFlags.CloseOnExec), mode), $"open {path}"), true);
+            return new SafeFileHandle(Libc.Check(Libc.open(p, flags | OpenFlags.CloseOnExec, mode), $"open {path}"), true);
     }
 
     /// <summary>
@@ -97,26 +91,24 @@ public static unsafe class FileSystem
     /// <summary>Opens a path inside <paramref name="directory"/>. Returns null if the path does not exist.</summary>
     public static SafeFileHandle? FindInRoot(SafeHandle directory, string path, OpenFlags flags)
     {
-        var how = new OpenHow { Flags = (ulong)(flags | OpenFlags.CloseOnExec), Resolve = ResolveFlags.InRoot | ResolveFlags.NoMagicLinks };
         fixed (byte* p = Libc.Z(path))
         {
-            var fd = OpenInRoot(directory.Number(), p, &how);
+            var fd = OpenInRoot(directory.Number(), p, flags, 0, ResolveFlags.InRoot | ResolveFlags.NoMagicLinks);
             return fd < 0 && Marshal.GetLastSystemError() is Errno.ENOENT or Errno.ENOTDIR ? null : new((int)Libc.Check(fd, $"open {path}"), true);
         }
     }
 
     public static int OpenInRoot(int directory, string path, OpenFlags flags, uint mode, ResolveFlags resolve)
     {
-        var how = new OpenHow { Flags = (ulong)(flags | OpenFlags.CloseOnExec), Mode = mode, Resolve = resolve };
         fixed (byte* p = Libc.Z(path))
-            return (int)Libc.Check(OpenInRoot(directory, p, &how), $"open {path}");
+            return (int)Libc.Check(OpenInRoot(directory, p, flags, mode, resolve), $"open {path}");
     }
 
-    private static nint OpenInRoot(int directory, byte* path, OpenHow* how)
+    private static nint OpenInRoot(int directory, byte* path, OpenFlags flags, uint mode, ResolveFlags resolve)
     {
         while (true)
         {
-            var fd = Libc.syscall(437, directory, (nint)path, (nint)how, sizeof(OpenHow), 0, 0);
+            var fd = Libc.openat2(directory, path, flags | OpenFlags.CloseOnExec, mode, resolve);
             // The error EAGAIN means that a file was renamed while the kernel resolved the path, so try again.
             if (fd >= 0 || Marshal.GetLastSystemError() != Errno.EAGAIN)
                 return fd;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
+using Orchestrator.Linux.Abi;
 
 [assembly: DisableRuntimeMarshalling]
 
@@ -14,10 +15,25 @@ internal static unsafe partial class Libc
 {
     private const string Name = "libc";
 
-    [DllImport(Name)] public static extern nint syscall(nint number, nint a, nint b, nint c, nint d, nint e, nint f);
+    public static nint syscall(Syscall call, nint a, nint b, nint c, nint d, nint e, nint f) =>
+        syscall(ThisKernel.Abi.Number(call), a, b, c, d, e, f);
 
-    [DllImport(Name)] public static extern int open(byte* path, int flags, uint mode);
-    [DllImport(Name)] public static extern int openat(int directory, byte* path, int flags, uint mode);
+    [DllImport(Name)] private static extern nint syscall(nint number, nint a, nint b, nint c, nint d, nint e, nint f);
+
+    // These take OpenFlags and no number, because a cast would give wrong flags on some processors.
+    public static int open(byte* path, OpenFlags flags, uint mode) => open(path, flags.Bits(), mode);
+
+    public static int openat(int directory, byte* path, OpenFlags flags, uint mode) =>
+        openat(directory, path, flags.Bits(), mode);
+
+    public static int openat2(int directory, byte* path, OpenFlags flags, uint mode, ResolveFlags resolve)
+    {
+        var how = stackalloc ulong[3] { (ulong)flags.Bits(), mode, (ulong)resolve };
+        return (int)syscall(Syscall.openat2, directory, (nint)path, (nint)how, 3 * sizeof(ulong), 0, 0);
+    }
+
+    [DllImport(Name)] private static extern int open(byte* path, int flags, uint mode);
+    [DllImport(Name)] private static extern int openat(int directory, byte* path, int flags, uint mode);
     [DllImport(Name)] public static extern int close(int fd);
     [DllImport(Name)] public static extern nint read(int fd, void* buffer, nint count);
     [DllImport(Name)] public static extern nint write(int fd, void* buffer, nint count);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux;
 
@@ -52,12 +53,12 @@ public static unsafe class ProcessImage
     /// </summary>
     public static SafeFileHandle OpenSealed(string program)
     {
-        const int openTree = 428, setAttributes = 442, here = -100, clone = 1, closeOnExec = 0x80000;
+        const int here = -100, clone = 1, closeOnExec = 0x80000;
         var readOnly = stackalloc ulong[4] { 1, 0, 0, 0 };
         fixed (byte* path = Libc.Z(program), empty = Libc.Z(""))
         {
-            var tree = (int)Libc.Check(Libc.syscall(openTree, here, (nint)path, clone | closeOnExec, 0, 0, 0), $"open_tree of {program}");
-            Libc.Check(Libc.syscall(setAttributes, tree, (nint)empty, EmptyPath, (nint)readOnly, 32, 0), $"mount_setattr of {program}");
+            var tree = (int)Libc.Check(Libc.syscall(Syscall.open_tree, here, (nint)path, clone | closeOnExec, 0, 0, 0), $"open_tree of {program}");
+            Libc.Check(Libc.syscall(Syscall.mount_setattr, tree, (nint)empty, EmptyPath, (nint)readOnly, 32, 0), $"mount_setattr of {program}");
             return new SafeFileHandle(tree, true);
         }
     }
@@ -86,7 +87,8 @@ public static unsafe class ProcessImage
     /// </summary>
     public static void ForgetCode((nint Start, nint Length) code)
     {
-        const int dontNeed = 4, pageSize = 4096;
+        const int dontNeed = 4;
+        var pageSize = Environment.SystemPageSize;
         Span<ulong> pages = stackalloc ulong[(int)Math.Min(code.Length / pageSize, PagesMax)];
         using (var map = FileSystem.Open("/proc/self/pagemap", OpenFlags.ReadOnly))
             FileDescriptors.ReadAt(map.Number(), MemoryMarshal.AsBytes(pages), code.Start / pageSize * sizeof(ulong));
@@ -114,10 +116,9 @@ public static unsafe class ProcessImage
     /// </summary>
     public static void Execute(SafeFileHandle program, IReadOnlyList<string> arguments, IEnumerable<string> environment)
     {
-        const int executeAt = 322;
         using var argv = new NativeStrings(arguments);
         using var envp = new NativeStrings(environment);
         fixed (byte* empty = Libc.Z(""))
-            Libc.Check(Libc.syscall(executeAt, program.Number(), (nint)empty, (nint)argv.Pointer, (nint)envp.Pointer, EmptyPath, 0), "execute " + arguments[0]);
+            Libc.Check(Libc.syscall(Syscall.execveat, program.Number(), (nint)empty, (nint)argv.Pointer, (nint)envp.Pointer, EmptyPath, 0), "execute " + arguments[0]);
     }
 }

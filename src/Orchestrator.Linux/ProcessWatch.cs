@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Linux.X64;
 
 namespace Orchestrator.Linux;
 
@@ -89,7 +88,6 @@ public sealed unsafe class ProcessWatch : IDisposable
 
     private void Add(int descriptor, long key)
     {
-        // The kernel's struct epoll_event has no padding on x86-64: first the events, then 64 bits of user data.
         var interest = stackalloc byte[EpollEvent.Size];
         *(uint*)interest = 1;
         *(long*)(interest + EpollEvent.Data) = key;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux;
 
@@ -19,7 +20,7 @@ public static class Processes
     private const int ChildCode = 2, ChildPid = 4, ChildStatus = 6;
 
     public static SafeFileHandle OpenPidFd(int pid) =>
-        new((int)Libc.Check(Libc.syscall(434, pid, 0, 0, 0, 0, 0), $"pidfd_open {pid}"), true);
+        new((int)Libc.Check(Libc.syscall(Syscall.pidfd_open, pid, 0, 0, 0, 0, 0), $"pidfd_open {pid}"), true);
 
     /// <summary>
     /// Returns the time when a process started, in clock ticks since boot. Returns null if the process has ended, even
@@ -55,7 +56,7 @@ public static class Processes
     /// <summary>Sends a signal. Returns false if the process has ended.</summary>
     public static bool Signal(SafeHandle pidFd, int signal)
     {
-        if (Libc.syscall(424, pidFd.DangerousGetHandle(), signal, 0, 0, 0, 0) == 0)
+        if (Libc.syscall(Syscall.pidfd_send_signal, pidFd.DangerousGetHandle(), signal, 0, 0, 0, 0) == 0)
             return true;
         var error = Libc.Error($"send signal {signal}");
         return error.Errno == Errno.ESRCH ? false : throw error;
@@ -78,9 +79,9 @@ public static class Processes
     /// child.</summary>
     public static unsafe ExitStatus Reap(SafeHandle pidFd)
     {
-        const int waitId = 247, byPidFd = 3, exited = 4;
+        const int byPidFd = 3, exited = 4;
         var info = stackalloc int[32];
-        while (Libc.syscall(waitId, byPidFd, pidFd.DangerousGetHandle(), (nint)info, exited, 0, 0) != 0)
+        while (Libc.syscall(Syscall.waitid, byPidFd, pidFd.DangerousGetHandle(), (nint)info, exited, 0, 0) != 0)
         {
             var error = Libc.Error("wait for a child");
             if (error.Errno != Errno.EINTR)
@@ -93,10 +94,10 @@ public static class Processes
     /// ended, this returns null without waiting.</summary>
     public static unsafe (int Pid, ExitStatus Status)? ReapAny()
     {
-        const int waitId = 247, byAny = 0, exited = 4, noHang = 1;
+        const int byAny = 0, exited = 4, noHang = 1;
         var info = stackalloc int[32];
         info[ChildPid] = 0;
-        if (Libc.syscall(waitId, byAny, 0, (nint)info, exited | noHang, 0, 0) != 0 || info[ChildPid] == 0)
+        if (Libc.syscall(Syscall.waitid, byAny, 0, (nint)info, exited | noHang, 0, 0) != 0 || info[ChildPid] == 0)
             return null;
         return (info[ChildPid], ToExitStatus(info[ChildCode], info[ChildStatus]));
     }

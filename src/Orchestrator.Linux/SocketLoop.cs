@@ -1,5 +1,3 @@
-using Orchestrator.Linux.X64;
-
 namespace Orchestrator.Linux;
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux.Cgroups;
 
@@ -156,7 +157,6 @@ public static unsafe class DeviceProgram
 
     private static int Call(int command, int* attributes, string what)
     {
-        const int bpf = 321;
-        return (int)Libc.Check(Libc.syscall(bpf, command, (nint)attributes, AttributesSize, 0, 0, 0), what);
+        return (int)Libc.Check(Libc.syscall(Syscall.bpf, command, (nint)attributes, AttributesSize, 0, 0, 0), what);
     }
 }

@@ -27,7 +27,7 @@ public abstract class Argument
     /// </summary>
     public static Argument Named(long value, object name) => new Number(value, name);
 
-    public static Argument Flags(OpenFlags flags) => new Number((long)flags, flags);
+    public static Argument Flags(OpenFlags flags) => new Number(flags.Bits(), flags);
 
     public static Block Of(byte[] bytes, string description) => new(bytes, () => description);
 

@@ -1,9 +1,8 @@
-using System.Runtime.InteropServices;
-using Orchestrator.Linux.X64;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux.Tapes;
 
-/// <summary>Loads <see cref="CloneCode"/> into executable memory, and calls it.</summary>
+/// <summary>Loads <see cref="KernelAbi.CloneCode"/> into executable memory, and calls it.</summary>
 internal static unsafe class CloneEntry
 {
     private const int ReadWrite = 3, ReadExecute = 5, PrivateAnonymous = 0x22;
@@ -22,15 +21,14 @@ internal static unsafe class CloneEntry
 
     private static delegate* unmanaged<TapeHeader*, nint> Load()
     {
-        if (RuntimeInformation.ProcessArchitecture != Architecture.X64)
-            throw new PlatformNotSupportedException(
-                "containers can be started only on machines with an x64 (amd64) processor, and this machine has "
-                + "another one");
-        var page = Libc.mmap(null, (nuint)CloneCode.Code.Length, ReadWrite, PrivateAnonymous, -1, 0);
+        var code = ThisKernel.Abi.CloneCode;
+        var page = Libc.mmap(null, (nuint)code.Length, ReadWrite, PrivateAnonymous, -1, 0);
         if ((nint)page == -1)
             throw Libc.Error("mmap the clone code");
-        CloneCode.Code.CopyTo(new Span<byte>(page, CloneCode.Code.Length));
-        Libc.Check(Libc.mprotect(page, (nuint)CloneCode.Code.Length, ReadExecute), "mprotect the clone code");
+        code.CopyTo(new Span<byte>(page, code.Length));
+        // On arm64, the kernel flushes the instruction cache when a page becomes executable for the first time. So the
+        // page must not be executable while it is written.
+        Libc.Check(Libc.mprotect(page, (nuint)code.Length, ReadExecute), "mprotect the clone code");
         return (delegate* unmanaged<TapeHeader*, nint>)page;
     }
 }

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Linux.X64;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux.Tapes;
 
@@ -80,7 +80,7 @@ public static unsafe class Launcher
 
     private static void Prepare(TapeHeader* header, CloneArguments* arguments, CloneOptions options)
     {
-        header->CloneCall = (nint)(options.Plain ? Syscall.clone : Syscall.clone3);
+        header->CloneCall = ThisKernel.Abi.Number(options.Plain ? Syscall.clone : Syscall.clone3);
         header->CloneArguments[0] = options.Plain ? Signals.Child | (long)options.Namespaces : (long)arguments;
         header->CloneArguments[1] = options.Plain ? 0 : sizeof(CloneArguments);
     }
@@ -90,9 +90,9 @@ public static unsafe class Launcher
     {
         var all = ulong.MaxValue;
         ulong before = 0;
-        Libc.Check(Libc.syscall((nint)Syscall.rt_sigprocmask, SetMask, (nint)(&all), (nint)(&before), sizeof(ulong), 0, 0), "block signals");
+        Libc.Check(Libc.syscall(Syscall.rt_sigprocmask, SetMask, (nint)(&all), (nint)(&before), sizeof(ulong), 0, 0), "block signals");
         var result = run();
-        Libc.Check(Libc.syscall((nint)Syscall.rt_sigprocmask, SetMask, (nint)(&before), 0, sizeof(ulong), 0, 0), "unblock signals");
+        Libc.Check(Libc.syscall(Syscall.rt_sigprocmask, SetMask, (nint)(&before), 0, sizeof(ulong), 0, 0), "unblock signals");
         return result;
     }
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Linux.X64;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux.Tapes;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Orchestrator.Linux.X64;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux.Tapes;
 
@@ -67,7 +67,7 @@ internal sealed unsafe class LoadedTape : IDisposable
         var op = ops + step.Index;
         *op = new TapeOp
         {
-            Call = (nint)step.Call,
+            Call = ThisKernel.Abi.Number(step.Call),
             Result = step.ResultIn is { } place ? (nint*)(Place(place.Memory) + place.Offset) : _results + (step.ResultOf ?? step).Index,
             Next = ops + (step.Next ?? step.Index + 1),
             NextIfZero = ops + (step.NextIfZero ?? step.Next ?? step.Index + 1),

@@ -1,3 +1,5 @@
+using Orchestrator.Linux;
+
 namespace Orchestrator.Oci.Runtime;
 
 /// <summary>Docker's default seccomp filter. System calls that are not listed fail with EPERM. Some calls are only
@@ -46,6 +48,7 @@ internal static class DefaultSeccomp
         recv recvmmsg_time64 rt_sigtimedwait_time64 sched_rr_get_interval_time64 semtimedop_time64 send sendfile64 setfsgid32 setfsuid32
         setgid32 setgroups32 setregid32 setresgid32 setresuid32 setreuid32 setuid32 sigaction signal sigprocmask sigreturn socketcall
         stat64 statfs64 timer_gettime64 timer_settime64 timerfd_gettime64 timerfd_settime64 truncate64 ugetrlimit utimensat_time64 waitpid
+        arm_fadvise64_64 arm_sync_file_range breakpoint cacheflush set_tls
         """;
 
     private static readonly (string Capability, string Names)[] s_allowedWith =
@@ -73,7 +76,7 @@ internal static class DefaultSeccomp
     {
         DefaultAction = "SCMP_ACT_ERRNO",
         DefaultErrnoRet = 1,
-        Architectures = ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"],
+        Architectures = [.. ThisKernel.Abi.CallTables().Select(t => t.Name).Distinct()],
         Syscalls =
         [
             new SeccompRule { Names = [.. Words(AllowedAlways), .. Words(AllowedTo32Bit)], Action = Allow },

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Oci.Runtime;
 
@@ -6,7 +7,9 @@ namespace Orchestrator.Oci.Runtime;
 /// but its rules may depend on capabilities, architecture and kernel.</summary>
 public sealed record SeccompProfile
 {
-    private const string Architecture = "amd64", Native = "SCMP_ARCH_X86_64";
+    private static string Architecture => ThisKernel.Abi.Name;
+
+    private static string Native => ThisKernel.Abi.CallTables()[0].Name;
 
     public string DefaultAction { get; set; } = "";
     public uint? DefaultErrnoRet { get; init; }

@@ -1,6 +1,6 @@
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
 using static Orchestrator.Runtime.Planning.KernelArguments;
 

@@ -29,7 +29,7 @@ internal static class KernelArguments
     public static Argument InRoot(OpenFlags flags, uint mode = 0, ResolveFlags further = 0)
     {
         var bytes = new byte[OpenHowSize];
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, (ulong)(flags | OpenFlags.CloseOnExec));
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, (ulong)(flags | OpenFlags.CloseOnExec).Bits());
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(8), mode);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(16), (ulong)(ResolveFlags.InRoot | ResolveFlags.NoMagicLinks | further));
         return Argument.Of(bytes, () => $"{{{flags}, in root{(further == 0 ? "" : $", {further}")}}}");

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
 using static Orchestrator.Runtime.Planning.KernelArguments;
 

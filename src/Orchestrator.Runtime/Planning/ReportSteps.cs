@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 
 namespace Orchestrator.Runtime.Planning;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
 
 namespace Orchestrator.Runtime.Planning;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Planning;

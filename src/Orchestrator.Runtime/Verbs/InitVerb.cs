@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Collections;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Planning;
 

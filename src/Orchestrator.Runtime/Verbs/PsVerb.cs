@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Planning;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Xunit;
 
 namespace Orchestrator.Tests.Linux;

@@ -1,14 +1,15 @@
+using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using static Orchestrator.Oci.Runtime.Seccomp.BpfAssembler;
 
 namespace Orchestrator.Oci.Runtime.Seccomp;
 
-/// <summary>Compiles linux.seccomp to a BPF filter for x64. Numbers of system calls with the same rules form an
-/// interval, and the filter finds the interval by binary search. So even a large profile needs few comparisons.
-/// Programs for x32 and 32 bits have numbers of their own. They are filtered by these numbers if the profile lists
-/// their architecture. Otherwise a system call ends the thread, as with libseccomp.</summary>
+/// <summary>Compiles linux.seccomp to a BPF filter. Numbers of system calls with the same rules form an interval, and
+/// the filter finds the interval by binary search. So even a large profile needs few comparisons. Programs for 32 bits
+/// and x32 have numbers of their own. They are filtered by these numbers if the profile lists their architecture.
+/// Otherwise a system call ends the thread, as with libseccomp.</summary>
 public static class SeccompCompiler
 {
-    private const uint ArchitectureX64 = 0xC000003E, ArchitectureI386 = 0x40000003, FirstX32Call = 0x40000000;
     private const uint Allow = 0x7FFF0000, Log = 0x7FFC0000, Trace = 0x7FF00000, Notify = 0x7FC00000, ErrnoAction = 0x00050000, KillThread = 0;
     private const uint ActionMask = 0xFFFF0000, NoSuchCall = 38, NotPermitted = 1;
     private const int NumberOffset = 0, ArchitectureOffset = 4;
@@ -26,29 +27,26 @@ public static class SeccompCompiler
     /// <returns>The instructions, as struct sock_filter.</returns>
     /// <exception cref="RuntimeConfigException">An action, operator or architecture is unknown. Unknown system calls
     /// are ignored, because they may belong to other architectures.</exception>
-    public static byte[] Compile(SeccompConfig config)
+    public static byte[] Compile(SeccompConfig config) => Compile(config, ThisKernel.Abi);
+
+    internal static byte[] Compile(SeccompConfig config, KernelAbi abi)
     {
         CheckArchitectures(config);
         var defaultAction = Action(config.DefaultAction, config.DefaultErrnoRet, Field + ".defaultAction");
         var assembler = new BpfAssembler();
-        Label foreign = new(), x32 = new();
-        assembler.Emit(Load, ArchitectureOffset);
-        BranchFar(assembler, JumpEqual, ArchitectureX64, foreign, whenTrue: false);
-        assembler.Emit(Load, NumberOffset);
-        BranchFar(assembler, JumpGreaterOrEqual, FirstX32Call, x32, whenTrue: true);
-        new SeccompSearch(assembler, is32Bit: false).Emit([.. Intervals(Rules(config, SyscallTable.X64, defaultAction), 0, defaultAction)]);
-        assembler.Mark(x32);
-        FilterX32(assembler, config, defaultAction);
-        assembler.Mark(foreign);
-        Filter32(assembler, config, defaultAction);
+        var tables = abi.CallTables();
+        for (var i = 0; i < tables.Count; i++)
+        {
+            if (i == 0 || config.Architectures.Contains(tables[i].Name))
+                Filter(assembler, config, tables[i], EndOf(tables, i), defaultAction);
+        }
+        assembler.Emit(Return, KillThread);
         return assembler.ToBytes();
     }
 
     /// <summary>True if a program outside the container decides on at least one system call. The field
     /// <c>listenerPath</c> names its socket.</summary>
     public static bool Notifies(SeccompConfig config) => config.DefaultAction == NotifyName || config.Syscalls.Any(s => s.Action == NotifyName);
-
-    private static bool Lists(SeccompConfig config, string architecture) => config.Architectures.Contains(architecture);
 
     private static void CheckArchitectures(SeccompConfig config)
     {
@@ -72,30 +70,31 @@ public static class SeccompCompiler
         assembler.Mark(near);
     }
 
-    // Filters the system calls of 32-bit programs. When this code runs, BPF's accumulator must contain the architecture
-    // of the call.
-    private static void Filter32(BpfAssembler assembler, SeccompConfig config, uint defaultAction)
+    // Returns the number at which the next table of the same architecture begins, or null if there is none.
+    private static uint? EndOf(IReadOnlyList<CallTable> tables, int index)
     {
-        if (Lists(config, "SCMP_ARCH_X86"))
-        {
-            Label other = new();
-            BranchFar(assembler, JumpEqual, ArchitectureI386, other, whenTrue: false);
-            assembler.Emit(Load, NumberOffset);
-            new SeccompSearch(assembler, is32Bit: true).Emit([.. Intervals(Rules(config, SyscallTable.I386, defaultAction), 0, defaultAction)]);
-            assembler.Mark(other);
-        }
-        assembler.Emit(Return, KillThread);
+        for (var i = index + 1; i < tables.Count; i++)
+            if (tables[i].Audit == tables[index].Audit)
+                return tables[i].Base;
+        return null;
     }
 
-    private static void FilterX32(BpfAssembler assembler, SeccompConfig config, uint defaultAction)
+    // Decides on the system calls of one table. Other calls go on to the code that follows.
+    private static void Filter(
+        BpfAssembler assembler, SeccompConfig config, CallTable table, uint? end, uint defaultAction)
     {
-        if (Lists(config, "SCMP_ARCH_X32"))
-            new SeccompSearch(assembler, is32Bit: false).Emit([.. Intervals(Rules(config, SyscallTable.X32, defaultAction), FirstX32Call, defaultAction)]);
-        else
-            assembler.Emit(Return, KillThread);
+        var other = new Label();
+        assembler.Emit(Load, ArchitectureOffset);
+        BranchFar(assembler, JumpEqual, table.Audit, other, whenTrue: false);
+        assembler.Emit(Load, NumberOffset);
+        if (end is not null)
+            BranchFar(assembler, JumpGreaterOrEqual, end.Value, other, whenTrue: true);
+        var rules = Rules(config, new SyscallTable(table), defaultAction);
+        new SeccompSearch(assembler, table.Is32Bit).Emit([.. Intervals(rules, table.Base, defaultAction)]);
+        assembler.Mark(other);
     }
 
-    // Returns the rules by system call number, without the bit of x32. If the profile lists a call with the default
+    // Returns the rules by system call number, from the table's base. If the profile lists a call with the default
     // action, its entry is empty and not null. Otherwise the call could be taken for one that is newer than the
     // profile, and fail with ENOSYS.
     private static SeccompMatch[]?[] Rules(SeccompConfig config, SyscallTable table, uint defaultAction)
@@ -114,12 +113,11 @@ public static class SeccompCompiler
     {
         // Most numbers have a single rule, so hundreds of them share this array.
         SeccompMatch[] alone = match.Action == defaultAction ? [] : [match];
-        var isMultiplexed = table == SyscallTable.I386 && match.Conditions.Count == 0;
         foreach (var name in names)
         {
             if (table.Number(name) is { } number)
-                Add(ref rules[number & ~(int)FirstX32Call], alone);
-            if (isMultiplexed && SyscallTable.FindMultiplexed(name) is { } through)
+                Add(ref rules[number], alone);
+            if (match.Conditions.Count == 0 && table.FindMultiplexed(name) is { } through)
                 Add(ref rules[through.Call], alone.Length == 0 ? [] : [match with { Conditions = [new SeccompArgument { Value = through.Argument, Op = "SCMP_CMP_EQ" }] }]);
         }
     }

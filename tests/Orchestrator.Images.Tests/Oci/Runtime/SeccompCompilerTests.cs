@@ -1,4 +1,6 @@
 using CsCheck;
+using Orchestrator.Linux.Arm64;
+using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
 using Orchestrator.Oci.Runtime.Seccomp;
 using Xunit;
@@ -7,8 +9,9 @@ namespace Orchestrator.Tests.Oci.Runtime;
 
 public sealed class SeccompCompilerTests
 {
-    private const uint Allow = 0x7FFF0000, Errno = 0x00050000, I386 = 0x40000003;
+    private const uint Allow = 0x7FFF0000, Errno = 0x00050000, I386 = 0x40000003, Arm64 = 0xC00000B7, Arm = 0x40000028;
 
+    private static readonly SyscallTable s_x64 = new SyscallTable(new X64Abi().CallTables()[0]);
     private static readonly string[] s_names = ["read", "write", "open", "clone", "socket", "personality", "mount", "openat2", "clone3", "futex_wait"];
     private static readonly string[] s_operators = ["EQ", "NE", "LT", "LE", "GT", "GE", "MASKED_EQ"];
 
@@ -27,7 +30,7 @@ public sealed class SeccompCompilerTests
         calls.Seeded().Sample((rules, name, arguments) =>
         {
             var filter = SeccompCompiler.Compile(new SeccompConfig { DefaultAction = "SCMP_ACT_LOG", Syscalls = rules });
-            Assert.Equal(Expected(rules, name, arguments), BpfInterpreter.Run(filter, SyscallTable.Find(name)!.Value, arguments));
+            Assert.Equal(Expected(rules, name, arguments), BpfInterpreter.Run(filter, s_x64.Number(name)!.Value, arguments));
         });
     }
 
@@ -44,11 +47,11 @@ public sealed class SeccompCompilerTests
     [InlineData("personality", 0x0040000, Errno | 1)]
     [InlineData("file_setattr", 0, Errno | 38)]
     public void The_default_profile_answers_as_Docker_documents(string name, ulong argument, uint expected) =>
-        Assert.Equal(expected, BpfInterpreter.Run(Default(DefaultProfile.Capabilities), SyscallTable.Find(name)!.Value, [argument, 0, 0, 0, 0, 0]));
+        Assert.Equal(expected, BpfInterpreter.Run(Default(DefaultProfile.Capabilities), s_x64.Number(name)!.Value, [argument, 0, 0, 0, 0, 0]));
 
     [Fact]
     public void A_capability_brings_its_calls() =>
-        Assert.Equal(Allow, BpfInterpreter.Run(Default(["CAP_SYS_ADMIN"]), SyscallTable.Find("mount")!.Value, new ulong[6]));
+        Assert.Equal(Allow, BpfInterpreter.Run(Default(["CAP_SYS_ADMIN"]), s_x64.Number("mount")!.Value, new ulong[6]));
 
     [Theory]
     [InlineData(3, 0, Allow)]
@@ -71,6 +74,24 @@ public sealed class SeccompCompilerTests
     [InlineData(600, Errno | 38)]
     public void An_x32_program_is_filtered_by_its_own_numbers(int number, uint expected) =>
         Assert.Equal(expected, BpfInterpreter.Run(Default([]), 0x40000000 | number, new ulong[6]));
+
+    [Theory]
+    [InlineData(Arm64, 63, 0, Allow)] // read
+    [InlineData(Arm64, 40, 0, Errno | 1)] // mount
+    [InlineData(Arm64, 220, 0x10000000, Errno | 1)] // clone of a user namespace
+    [InlineData(Arm64, 198, 40, Errno | 1)] // socket of AF_VSOCK
+    [InlineData(Arm64, 600, 0, Errno | 38)]
+    [InlineData(Arm, 3, 0, Allow)] // read
+    [InlineData(Arm, 21, 0, Errno | 1)] // mount
+    [InlineData(Arm, 0xF0005, 0, Allow)] // set_tls
+    [InlineData(Arm, 0xF0003, 0, Errno | 1)] // usr26
+    [InlineData(I386, 3, 0, 0u)]
+    public void Programs_on_arm64_are_filtered_by_their_own_numbers(uint audit, int call, ulong argument, uint expected)
+    {
+        var config = DefaultProfile.Seccomp([]) with { Architectures = ["SCMP_ARCH_AARCH64", "SCMP_ARCH_ARM"] };
+        var filter = SeccompCompiler.Compile(config, new Arm64Abi());
+        Assert.Equal(expected, BpfInterpreter.Run(filter, call, [argument, 0, 0, 0, 0, 0], audit));
+    }
 
     [Fact]
     public void An_architecture_that_is_not_listed_ends_the_thread()

@@ -1,6 +1,6 @@
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Xunit;
 
 namespace Orchestrator.Tests.Linux.Tapes;

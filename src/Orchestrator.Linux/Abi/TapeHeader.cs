@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Orchestrator.Linux.X64;
+namespace Orchestrator.Linux.Abi;
 
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TapeHeader

@@ -1,11 +1,9 @@
+using Orchestrator.Linux.Abi;
+
 namespace Orchestrator.Linux.X64;
 
-/// <summary>
-/// The machine code that a child process runs between clone and execve. It must not run managed code. If another thread
-/// had requested a garbage collection, the child would wait forever for threads that it does not have. The code is for
-/// x64 and position-independent, and depends on the layouts of <see cref="TapeHeader"/> and <see cref="TapeOp"/>.
-/// </summary>
-internal static class CloneCode
+/// <summary>The <see cref="KernelAbi.CloneCode"/> for x64.</summary>
+internal static class X64CloneCode
 {
     // The register rbx points to the header of the tape (TapeHeader), and rbp to its current system call. Arguments are
     // pointers to their values, so that a call can use the result of an earlier one.
