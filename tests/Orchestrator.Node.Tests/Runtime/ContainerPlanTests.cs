@@ -1,7 +1,7 @@
 using Orchestrator.Linux;
+using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Linux.Tapes;
-using Orchestrator.Linux.X64;
 using Orchestrator.Oci.Runtime;
 using Orchestrator.Runtime.Planning;
 using Xunit;
