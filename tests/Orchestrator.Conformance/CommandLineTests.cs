@@ -226,7 +226,7 @@ public sealed class CommandLineTests : IDisposable
         return result.ExitCode == 0 ? "" : result.Error;
     }
 
-    private static SeccompConfig Filter(params SeccompRule[] rules) => new() { DefaultAction = "SCMP_ACT_ALLOW", Architectures = ["SCMP_ARCH_X86_64"], Syscalls = rules };
+    private static SeccompConfig Filter(params SeccompRule[] rules) => new() { DefaultAction = "SCMP_ACT_ALLOW", Architectures = [Processor.Native], Syscalls = rules };
 
     private static string[] Texts(JsonElement array) => [.. array.EnumerateArray().Select(e => e.GetString()!)];
 

@@ -134,8 +134,8 @@ public sealed class EscapeTests
         Programs.PutProbe(bundle);
         File.SetUnixFileMode(Path.Combine(bundle.Rootfs, "bin/probe"), (UnixFileMode)0x9ED);
         // System call 107 is geteuid.
-        Assert.Equal("7\n", bundle.Run("probe 107", WithProcess(p => p with { User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
-        Assert.Equal("0\n", bundle.Run("probe 107", WithProcess(p => p with { NoNewPrivileges = false, User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
+        Assert.Equal("7\n", bundle.Run("probe geteuid", WithProcess(p => p with { User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
+        Assert.Equal("0\n", bundle.Run("probe geteuid", WithProcess(p => p with { NoNewPrivileges = false, User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
     }
 
     [Theory, OnBoth]
@@ -173,7 +173,7 @@ public sealed class EscapeTests
         try
         {
             // System calls 101, 62 and 434 are ptrace (attach), kill and pidfd_open.
-            var result = bundle.Run($"ls /proc | grep -c '^[0-9]'; probe 101 16 {outside.Id}; probe 62 {outside.Id} 9; probe 434 {outside.Id} 0");
+            var result = bundle.Run($"ls /proc | grep -c '^[0-9]'; probe ptrace 16 {outside.Id}; probe kill {outside.Id} 9; probe pidfd_open {outside.Id} 0");
             Assert.Equal("-3\n-3\n-3\n", string.Concat(result.Output.Split('\n').Skip(1).Where(l => l.Length > 0).Select(l => l + "\n")));
             Assert.False(outside.HasExited);
         }
@@ -255,10 +255,13 @@ public sealed class EscapeTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe(bundle);
-        // Containers must not use these system calls: bpf, kexec_load, init_module, swapon, reboot, settimeofday,
-        // add_key, keyctl, open_by_handle_at, iopl, setns, unshare, pivot_root, userfaultfd.
-        foreach (var call in new[] { 321, 246, 175, 167, 169, 164, 248, 250, 304, 172, 308, 272, 155, 323 })
-            Assert.Equal("-1\n", bundle.Run($"probe {call} {(call == 272 ? 0x20000 : 0)} 0 0 0 0").Output);
+        string[] forbidden =
+        [
+            "bpf", "kexec_load", "init_module", "swapon", "reboot", "settimeofday", "add_key", "keyctl",
+            "open_by_handle_at", "setns", "unshare", "pivot_root", "userfaultfd",
+        ];
+        foreach (var call in Processor.IsArm ? forbidden : [.. forbidden, "iopl"])
+            Assert.Equal("-1\n", bundle.Run($"probe {call} {(call == "unshare" ? 0x20000 : 0)} 0 0 0 0").Output);
     }
 
     [Theory, OnBoth]

@@ -13,11 +13,13 @@ public sealed class OnBothAttribute : DataAttribute
     /// runc.</summary>
     public string? RuncLacks { get; init; }
 
-    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker) => new(
-    [
-        new TheoryDataRow<string>(Bundle.Ours),
-        new TheoryDataRow<string>(Bundle.Runc) { Skip = RuncLacks is null ? null : "runc 1.1.5: " + RuncLacks },
-    ]);
+    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker)
+    {
+        var ours = new TheoryDataRow<string>(Bundle.Ours);
+        var lack = RuncLacks is null ? null : "runc 1.1.5: " + RuncLacks;
+        var runc = new TheoryDataRow<string>(Bundle.Runc) { Skip = lack };
+        return new(Environment.GetEnvironmentVariable("ORC_WITHOUT_RUNC") is null ? [ours, runc] : [ours]);
+    }
 
     public override bool SupportsDiscoveryEnumeration() => true;
 }

@@ -6,8 +6,8 @@ namespace Orchestrator.Conformance;
 /// <summary>Small programs for containers, compiled once. They make one system call and print its result.</summary>
 internal static class Programs
 {
-    // "probe NUMBER ARGUMENTS..." makes the system call with this number. It prints the result or the negative error
-    // number.
+    // "probe CALL ARGUMENTS..." makes the system call with this number or name. It prints the result or the negative
+    // error number.
     private const string Call64 = """
         static long call(long n, long a, long b, long c, long d, long e, long f) {
           long r; register long r10 __asm__("r10") = d; register long r8 __asm__("r8") = e; register long r9 __asm__("r9") = f;
@@ -25,8 +25,48 @@ internal static class Programs
         __asm__(".globl _start\n_start: mov %esp,%eax\n and $-16,%esp\n sub $12,%esp\n push %eax\n call begin\n");
         """;
 
+    private const string CallArm64 = """
+        static long call(long n, long a, long b, long c, long d, long e, long f) {
+          register long x8 __asm__("x8") = n, x0 __asm__("x0") = a, x1 __asm__("x1") = b, x2 __asm__("x2") = c,
+            x3 __asm__("x3") = d, x4 __asm__("x4") = e, x5 __asm__("x5") = f;
+          __asm__ volatile("svc 0" : "+r"(x0) : "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x4), "r"(x5) : "memory");
+          return x0; }
+        static long put(const char *s, long n) { return call(64, 1, (long)s, n, 0, 0, 0); }
+        static void leave(long code) { call(94, code, 0, 0, 0, 0, 0); }
+        __asm__(".globl _start\n_start: mov x0, sp\n bl begin\n");
+        """;
+
+    private const string CallArm32 = """
+        static long call(long n, long a, long b, long c, long d, long e, long f) {
+          register long r7 __asm__("r7") = n, r0 __asm__("r0") = a, r1 __asm__("r1") = b, r2 __asm__("r2") = c,
+            r3 __asm__("r3") = d;
+          __asm__ volatile("svc 0" : "+r"(r0) : "r"(r7), "r"(r1), "r"(r2), "r"(r3) : "memory"); return r0; }
+        static long put(const char *s, long n) { return call(4, 1, (long)s, n, 0, 0, 0); }
+        static void leave(long code) { call(248, code, 0, 0, 0, 0, 0); }
+        __asm__(".globl _start\n_start: mov r0, sp\n bl begin\n");
+        """;
+
+    // The numbers come from the C headers, because they differ between processors.
+    private const string Names = """
+        #include <asm/unistd.h>
+        static int same(const char *a, const char *b) { while (*a && *a == *b) { a++; b++; } return *a == *b; }
+        #define NAME(name) if (same(s, #name)) return __NR_##name;
+        static long named(const char *s) { NAME(geteuid) NAME(getppid) NAME(getpriority) NAME(ioprio_get) NAME(kill)
+          NAME(pidfd_open) NAME(ppoll) NAME(ptrace) NAME(sched_getscheduler) NAME(bpf) NAME(kexec_load)
+          NAME(init_module) NAME(swapon) NAME(reboot) NAME(settimeofday) NAME(add_key) NAME(keyctl) NAME(setns)
+          NAME(open_by_handle_at) NAME(unshare) NAME(pivot_root) NAME(userfaultfd)
+        #ifdef __NR_iopl
+          NAME(iopl)
+        #endif
+          leave(2); }
+
+        """;
+
+    private const string NoNames = "static long named(const char *s) { leave(2); }\n";
+
     private const string Probe = """
-        static long number(const char *s) { long n = 0; int base = 10, minus = 0; if (*s == '-') { minus = 1; s++; }
+        static long number(const char *s) { if (*s > '9') return named(s);
+          long n = 0; int base = 10, minus = 0; if (*s == '-') { minus = 1; s++; }
           if (s[0] == '0' && s[1] == 'x') { base = 16; s += 2; }
           for (; *s; s++) n = n * base + (*s <= '9' ? *s - '0' : *s - 'a' + 10); return minus ? -n : n; }
         void begin(long *stack) {
@@ -39,8 +79,10 @@ internal static class Programs
         """;
 
     private static readonly Lazy<string> s_directory = new(() => Directory.CreateTempSubdirectory("orc-programs").FullName);
-    private static readonly Lazy<string> s_probe = new(() => Compile("probe", Call64 + Probe, "-m64"));
-    private static readonly Lazy<string> s_probe32 = new(() => Compile("probe32", Call32 + Probe, "-m32"));
+    private static readonly Lazy<string> s_probe = new(() =>
+        Compile("probe", $"{(Processor.IsArm ? CallArm64 : Call64)}\n{Names}{Probe}", is32Bit: false));
+    private static readonly Lazy<string> s_probe32 = new(() =>
+        Compile("probe32", (Processor.IsArm ? CallArm32 : Call32) + NoNames + Probe, is32Bit: true));
 
     private static readonly Lazy<bool> s_runs32 = new(() =>
     {
@@ -73,17 +115,24 @@ internal static class Programs
     }
 
     /// <summary>Compiles a static C program, and puts it into the container.</summary>
-    public static void PutC(Bundle bundle, string name, string source) => Put(bundle, Compile(name + Guid.NewGuid().ToString("N"), source, "-m64", freestanding: false), name);
+    public static void PutC(Bundle bundle, string name, string source) => Put(bundle, Compile(name + Guid.NewGuid().ToString("N"), source, false, freestanding: false), name);
 
     private static void Put(Bundle bundle, string program, string name) => File.Copy(program, Path.Combine(bundle.Rootfs, "bin", name));
 
-    private static string Compile(string name, string source, string machine, bool freestanding = true)
+    private static string Compile(string name, string source, bool is32Bit, bool freestanding = true)
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/gcc"), "needs gcc");
+        var (compiler, machine) = (Processor.IsArm, is32Bit) switch
+        {
+            (true, true) => ("/usr/bin/arm-linux-gnueabihf-gcc", "-marm"),
+            (true, false) => ("/usr/bin/gcc", "-mabi=lp64"),
+            (false, true) => ("/usr/bin/gcc", "-m32"),
+            (false, false) => ("/usr/bin/gcc", "-m64"),
+        };
+        Assert.SkipUnless(File.Exists(compiler), $"needs {compiler}");
         var (code, program) = (Path.Combine(s_directory.Value, name + ".c"), Path.Combine(s_directory.Value, name));
         File.WriteAllText(code, source);
         string[] arguments = [machine, "-O1", "-static", "-fno-stack-protector", "-fno-pie", "-no-pie", .. freestanding ? ["-nostdlib", "-ffreestanding"] : Array.Empty<string>(), "-w", "-o", program, code];
-        using var gcc = Process.Start(new ProcessStartInfo("/usr/bin/gcc", arguments) { RedirectStandardError = true })!;
+        using var gcc = Process.Start(new ProcessStartInfo(compiler, arguments) { RedirectStandardError = true })!;
         var errors = gcc.StandardError.ReadToEnd();
         gcc.WaitForExit();
         Assert.True(gcc.ExitCode == 0, errors);

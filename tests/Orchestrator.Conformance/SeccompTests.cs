@@ -31,7 +31,7 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe(bundle);
-        var result = bundle.Run("exec probe 110", Filter(Allow, new SeccompRule { Names = ["getppid"], Action = action, ErrnoRet = errno }));
+        var result = bundle.Run("exec probe getppid", Filter(Allow, new SeccompRule { Names = ["getppid"], Action = action, ErrnoRet = errno }));
         Assert.Equal((output, exitCode), (result.Output, result.ExitCode));
     }
 
@@ -51,7 +51,7 @@ public sealed class SeccompTests
             using var bundle = new Bundle(runtime);
             Programs.PutProbe(bundle);
             var rule = new SeccompRule { Names = ["getpriority"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 77, Args = [new SeccompArgument { Index = 2, Value = value, ValueTwo = two, Op = op }] };
-            var result = bundle.Run($"probe 140 0 0 0x{holds:x}; probe 140 0 0 0x{fails:x}", Filter(Allow, rule));
+            var result = bundle.Run($"probe getpriority 0 0 0x{holds:x}; probe getpriority 0 0 0x{fails:x}", Filter(Allow, rule));
             Assert.Equal("-77\n20\n", result.Output);
         }
     }
@@ -63,7 +63,7 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         SeccompArgument Is(uint index, ulong value) => new() { Index = index, Value = value, Op = "SCMP_CMP_EQ" };
         var rule = new SeccompRule { Names = ["getpriority"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 77, Args = [Is(2, 1), Is(3, 2)] };
-        Assert.Equal("20\n20\n-77\n", bundle.Run("probe 140 0 0 1 0; probe 140 0 0 0 2; probe 140 0 0 1 2", Filter(Allow, rule)).Output);
+        Assert.Equal("20\n20\n-77\n", bundle.Run("probe getpriority 0 0 1 0; probe getpriority 0 0 0 2; probe getpriority 0 0 1 2", Filter(Allow, rule)).Output);
     }
 
     [Theory, OnBoth]
@@ -73,7 +73,7 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         SeccompArgument Is(ulong value) => new() { Index = 2, Value = value, Op = "SCMP_CMP_EQ" };
         var rule = new SeccompRule { Names = ["getpriority"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 77, Args = [Is(1), Is(2)] };
-        Assert.Equal("-77\n-77\n20\n", bundle.Run("probe 140 0 0 1; probe 140 0 0 2; probe 140 0 0 3", Filter(Allow, rule)).Output);
+        Assert.Equal("-77\n-77\n20\n", bundle.Run("probe getpriority 0 0 1; probe getpriority 0 0 2; probe getpriority 0 0 3", Filter(Allow, rule)).Output);
     }
 
     [Theory, OnBoth]
@@ -83,7 +83,7 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         var profile = DefaultProfile.Seccomp(DefaultProfile.Capabilities);
         var rules = profile.Syscalls.Select(r => r with { Names = [.. r.Names.Except(["getppid"])] }).Where(r => r.Names.Count > 0);
-        var result = bundle.Run("probe 110; probe 9999", WithLinux(l => l with { Seccomp = profile with { DefaultErrnoRet = 42, Syscalls = [.. rules] } }));
+        var result = bundle.Run("probe getppid; probe 9999", WithLinux(l => l with { Seccomp = profile with { DefaultErrnoRet = 42, Syscalls = [.. rules] } }));
         // Calls that are newer than the profile fail as if they did not exist.
         Assert.Equal("-42\n-38\n", result.Output);
     }
@@ -103,8 +103,9 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe32(bundle);
-        // The calls are getuid32, mount, and socketcall with an invalid pointer.
-        Assert.Equal("0\n-1\n-14\n", bundle.Run("probe32 199; probe32 21 0 0 0 0; probe32 102 1 0").Output);
+        // The calls are getuid32, mount, and one that only this processor has.
+        var (call, result) = Processor.IsArm ? ("0xf0005 0", 0) : ("102 1 0", -14); // set_tls or socketcall
+        Assert.Equal($"0\n-1\n{result}\n", bundle.Run($"probe32 199; probe32 21 0 0 0 0; probe32 {call}").Output);
     }
 
     [Theory, OnBoth]
@@ -112,18 +113,19 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe32(bundle);
-        var result = bundle.Run("exec probe32 64", WithLinux(l => l with { Seccomp = new SeccompConfig { DefaultAction = Allow, Architectures = ["SCMP_ARCH_X86_64"], Syscalls = [Harmless] } }));
+        var result = bundle.Run("exec probe32 64", WithLinux(l => l with { Seccomp = new SeccompConfig { DefaultAction = Allow, Architectures = [Processor.Native], Syscalls = [Harmless] } }));
         Assert.Equal(KilledBySys, result.ExitCode);
     }
 
     [Theory, OnBoth]
     public void Calls_by_x32_numbers_are_filtered_too(string runtime)
     {
+        Assert.SkipWhen(Processor.IsArm, "this processor has no x32 programs");
         using var bundle = new Bundle(runtime);
         Programs.PutProbe(bundle);
         var rules = new[] { new SeccompRule { Names = ["getppid"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 13 } };
         Assert.Equal("-13\n", bundle.Run("probe 0x4000006e", Filter(Allow, rules)).Output);
-        var unlisted = bundle.Run("exec probe 0x4000006e", WithLinux(l => l with { Seccomp = new SeccompConfig { DefaultAction = Allow, Architectures = ["SCMP_ARCH_X86_64"], Syscalls = [Harmless] } }));
+        var unlisted = bundle.Run("exec probe 0x4000006e", WithLinux(l => l with { Seccomp = new SeccompConfig { DefaultAction = Allow, Architectures = [Processor.Native], Syscalls = [Harmless] } }));
         Assert.Equal(KilledBySys, unlisted.ExitCode);
     }
 
@@ -170,7 +172,7 @@ public sealed class SeccompTests
         var path = Path.Combine(bundle.Path, "agent");
         using var listener = Listen(path);
         var state = AcceptAsync(listener);
-        var result = bundle.Run("probe 110", Notifying(path));
+        var result = bundle.Run("probe getppid", Notifying(path));
         Assert.Equal("-38\n", result.Output);
         using var json = JsonDocument.Parse(await state);
         Assert.Equal("seccompFd", json.RootElement.GetProperty("fds")[0].GetString());
@@ -192,7 +194,7 @@ public sealed class SeccompTests
             await created;
             Assert.Equal(0, bundle.Runtime(["start", id]).ExitCode);
             var state = AcceptAsync(listener);
-            Assert.Equal("-38\n", bundle.Exec(id, "probe", "110").Output);
+            Assert.Equal("-38\n", bundle.Exec(id, "probe", "getppid").Output);
             using var json = JsonDocument.Parse(await state);
             Assert.Equal(("data", "running"), (json.RootElement.GetProperty("metadata").GetString(), json.RootElement.GetProperty("state").GetProperty("status").GetString()));
             Assert.NotEqual(json.RootElement.GetProperty("pid").GetInt32(), json.RootElement.GetProperty("state").GetProperty("pid").GetInt32());
@@ -210,8 +212,8 @@ public sealed class SeccompTests
         var path = Path.Combine(bundle.Path, "agent");
         using var listener = Listen(path);
         var states = AcceptAsync(listener, 2);
-        var hook = new HookConfig { Path = "/bin/sh", Args = ["sh", "-c", "probe 110 > /data/hook"], Env = ["PATH=/bin"] };
-        Assert.Equal("-38\n", bundle.Run("probe 110", All(Notifying(path), c => c with { Hooks = new HooksConfig { StartContainer = [hook] } })).Output);
+        var hook = new HookConfig { Path = "/bin/sh", Args = ["sh", "-c", "probe getppid > /data/hook"], Env = ["PATH=/bin"] };
+        Assert.Equal("-38\n", bundle.Run("probe getppid", All(Notifying(path), c => c with { Hooks = new HooksConfig { StartContainer = [hook] } })).Output);
         Assert.Equal("-38\n", File.ReadAllText(Path.Combine(bundle.Rootfs, "data/hook")));
         await states;
     }
@@ -263,17 +265,17 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle();
         Programs.PutProbe(bundle);
-        // System call 34 is pause. The filter kills the process at every call that the rule does not list.
-        var rule = new SeccompRule { Names = ["execve", "write", "getppid", "pause", "exit_group"], Action = Allow };
+        // Without arguments, ppoll waits forever. The filter kills the process at every call that the rule does not list.
+        var rule = new SeccompRule { Names = ["execve", "write", "getppid", "ppoll", "exit_group"], Action = Allow };
         var id = bundle.Configure("", All(Filter("SCMP_ACT_KILL_PROCESS", rule), WithProcess(p => p with
         {
-            Args = ["probe", "34"],
+            Args = ["probe", "ppoll"],
             NoNewPrivileges = noNewPrivileges,
             User = new UserConfig { Uid = 7, Gid = 7 },
         })));
         Assert.Equal("", bundle.Create(id).Error);
         Assert.Equal(0, bundle.Runtime(["start", id]).ExitCode);
-        Assert.Equal("0\n", bundle.Exec(id, "probe", "110").Output);
+        Assert.Equal("0\n", bundle.Exec(id, "probe", "getppid").Output);
         Assert.Equal("running", bundle.Status());
     }
 
@@ -282,6 +284,6 @@ public sealed class SeccompTests
 
     private static Func<RuntimeConfig, RuntimeConfig> Filter(string defaultAction, params SeccompRule[] rules) => WithLinux(l => l with
     {
-        Seccomp = new SeccompConfig { DefaultAction = defaultAction, Architectures = ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"], Syscalls = rules },
+        Seccomp = new SeccompConfig { DefaultAction = defaultAction, Architectures = Processor.All, Syscalls = rules },
     });
 }
