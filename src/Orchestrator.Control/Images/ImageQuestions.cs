@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
+using SpecPlatforms = Orchestrator.Model.Specs.SpecPlatforms;
 
 namespace Orchestrator.Control.Images;
 
@@ -10,8 +11,6 @@ internal sealed class ImageQuestions(
     RegistryClient registry, FetchedDocuments fetched, IReadOnlyList<string> nodePlatforms,
     CancellationToken cancellation)
 {
-    private static readonly string[] s_workerPlatforms = ["linux/amd64", "linux/arm64"];
-
     private readonly ConcurrentDictionary<string, Lazy<Task<Digest>>> _digests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Image, string Platform), Lazy<Task<ResolvedImage>>> _images = new();
 
@@ -49,7 +48,7 @@ internal sealed class ImageQuestions(
     private async Task<ResolvedImage> ReadConfigAsync(ImageReference image, string platform)
     {
         IEnumerable<string> wanted = platform.Length > 0 ? [platform] : nodePlatforms;
-        var platforms = (wanted.Any() ? wanted : s_workerPlatforms).Select(PlatformOf).ToList();
+        var platforms = (wanted.Any() ? wanted : SpecPlatforms.OfWorkers).Select(PlatformOf).ToList();
         var resolved = await registry.ResolveFirstAsync(image, platforms, download => download, cancellation);
         fetched.Add(resolved);
         return resolved;

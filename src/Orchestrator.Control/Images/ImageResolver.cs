@@ -65,7 +65,7 @@ internal sealed class ImageResolver(RegistryClient registry)
                 warnings.Add($"service {service.Name}: image {service.Container.Image} {answer.Warning}");
         }
         if (!isRun)
-            RecordedPlatforms.Link(spec);
+            RecordedPlatforms.Link(state, spec);
         warnings.AddRange(RecordedPlatforms.Warnings(state, spec));
         // These checks come last, because the volumes of a service are known only after its image was read.
         if (!isRun)

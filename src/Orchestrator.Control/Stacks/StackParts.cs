@@ -66,7 +66,7 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         if (request.KeepsVersions)
             StackMerge.KeepVersions(state, spec);
         var whole = StackMerge.Add(state, spec);
-        RecordedPlatforms.Link(whole);
+        RecordedPlatforms.Link(state, whole);
         resolver.Confine(caller, state).Check(whole);
         StackResolver.Validate(whole, state);
         var sent = request.DockerSpecs.IntersectBy(spec.Services.Select(service => service.Name), each => each.Key)

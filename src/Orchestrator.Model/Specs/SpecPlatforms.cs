@@ -5,6 +5,9 @@ public static class SpecPlatforms
 {
     private const int PlatformsMost = 32, TextMost = 40;
 
+    /// <summary>The platforms for which agents exist.</summary>
+    public static IReadOnlyList<string> OfWorkers { get; } = ["linux/amd64", "linux/arm64"];
+
     /// <summary>Returns the platforms in the form of a spec: sorted, and without variants and attestations.</summary>
     public static IReadOnlyList<string> Normalize(IEnumerable<string> platforms)
     {

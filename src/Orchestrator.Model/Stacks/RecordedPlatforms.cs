@@ -21,8 +21,9 @@ public static class RecordedPlatforms
             spec.ImagePlatforms.Clear();
     }
 
-    /// <summary>Keeps each service on the platforms of the services that must share its node.</summary>
-    public static void Link(StackSpec stack)
+    /// <summary>Keeps each service on the platforms of the services that must share its node. If no node has such a
+    /// platform, the service is not limited, because a wrong image of a sidecar must not stop its owner.</summary>
+    public static void Link(ClusterState state, StackSpec stack)
     {
         foreach (var spec in stack.Services)
             spec.PartnerPlatforms.Clear();
@@ -31,11 +32,10 @@ public static class RecordedPlatforms
         foreach (var spec in stack.Services.Where(_ => sidecars.Count > 0))
         {
             var group = GroupOf(stack, sidecars, spec);
-            var named = SpecPlatforms.Normalize(group.SelectMany(member => member.ImagePlatforms)
-                .Select(platform => platform == "linux/arm" ? "linux/arm64" : platform));
-            var own = named.Where(platform => SpecPlatforms.RunsImage(spec, platform)).ToList();
+            var own = SpecPlatforms.OfWorkers.Where(platform => SpecPlatforms.RunsImage(spec, platform)).ToList();
             var common = own.FindAll(platform => group.TrueForAll(each => SpecPlatforms.RunsImage(each, platform)));
-            if (common.Count < own.Count || spec.ImagePlatforms.Count == 0)
+            var allowed = state.Nodes.Values.Where(node => NodeRules.Asks(spec, node, state.Cluster));
+            if (common.Count < own.Count && SpecPlatforms.Of(allowed).Any(common.Contains))
                 spec.PartnerPlatforms.Add(common);
         }
     }

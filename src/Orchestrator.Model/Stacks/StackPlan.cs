@@ -24,8 +24,7 @@ public static class StackPlan
             return Action(PlannedVerb.Create, "service", spec.Name, []);
         spec = Autoscaler.Keep(known.Spec, spec);
         // The first apply after an upgrade records the platforms, which is no change for the user.
-        if (SpecPlatforms.Without(known.Spec).Equals(SpecPlatforms.Without(spec))
-            && (known.Spec.PartnerPlatforms.Equals(spec.PartnerPlatforms) || !MovesReplicas(state, known, spec)))
+        if (SpecPlatforms.Without(known.Spec).Equals(SpecPlatforms.Without(spec)))
             return Action(PlannedVerb.Unchanged, "service", spec.Name, []);
         var replaces = SpecDifference.ReplacesReplicas(known.Spec, spec) || MovesReplicas(state, known, spec);
         return Action(replaces ? PlannedVerb.Replace : PlannedVerb.Update, "service", spec.Name, ServiceFields.Differences(known.Spec, spec));
@@ -36,8 +35,7 @@ public static class StackPlan
         var constraints = spec.Constraints.Select(Constraint.Parse).ToList();
         return state.ReplicasOf(known.Id).All.Where(r => r.IsLive())
             .Select(r => state.Nodes.GetValueOrDefault(r.NodeId)).OfType<Node>()
-            .Any(node => constraints.Exists(c => c?.Allows(node, state.Cluster) == false)
-                || !SpecPlatforms.RunsPartners(spec, node));
+            .Any(node => constraints.Exists(c => c?.Allows(node, state.Cluster) == false));
     }
 
     private static IEnumerable<PlannedAction> Networks(ClusterState state, StackSpec spec)

@@ -21,10 +21,8 @@ internal static class NodeRules
     public static bool MustMove(Replica replica, Node? node, Service service, Cluster? cluster) =>
         replica.IsPlaced() && node is not null && (node.Availability == Availability.Drain || !Allows(service, node, cluster));
 
-    /// <summary>Returns whether the service's constraints, and the images of its sidecars and owners, allow the node.
-    /// Its own image does not count, because a replica of an earlier version has another one.</summary>
-    public static bool Allows(Service service, Node node, Cluster? cluster) =>
-        Meets(service.Spec, node, cluster) && SpecPlatforms.RunsPartners(service.Spec, node);
+    /// <summary>Returns whether the service's constraints allow the node.</summary>
+    public static bool Allows(Service service, Node node, Cluster? cluster) => Meets(service.Spec, node, cluster);
 
     /// <summary>Returns whether the constraints and the platform that a user wrote allow the node.</summary>
     public static bool Asks(ServiceSpec spec, Node node, Cluster? cluster) =>

@@ -78,16 +78,18 @@ public sealed class PlatformTests
         Assert.Equal((node, node), (NodesOf("web"), NodesOf("vpn")));
     }
 
-    [Fact]
-    public void An_owner_moves_when_its_sidecar_gets_an_image_for_another_platform()
+    [Theory]
+    [InlineData(Arm, "pi")]
+    [InlineData("linux/s390x", "pc")]
+    public void A_new_image_of_a_sidecar_does_not_stop_its_owner(string image, string allowed)
     {
         Apply((Specs.Service("web"), $"{Amd} {Arm}"), (Sidecar(), Amd));
+        var owner = Assert.Single(_cluster.Live("web"));
 
-        var plan = Apply(
-            (Specs.Service("web"), $"{Amd} {Arm}"), (Sidecar().With(spec => spec.Container.ImageDigest = "2"), Arm));
+        Apply((Specs.Service("web"), $"{Amd} {Arm}"), (Sidecar().With(s => s.Container.ImageDigest = "2"), image));
 
-        Assert.Equal(PlannedVerb.Replace, plan.Single(action => action.Name == "web").Verb);
-        Assert.Equal(("pi", "pi"), (NodesOf("web"), NodesOf("vpn")));
+        Assert.Equal(owner.Id, Assert.Single(_cluster.Live("web")).Id);
+        Assert.Equal("", PlacementReview.Of(_cluster.State, owner).Single(node => node.Hostname == allowed).Refusal);
     }
 
     [Fact]
@@ -169,7 +171,7 @@ public sealed class PlatformTests
             spec.Container.ImageDigest += "1";
             RecordedPlatforms.Resolve(_cluster.State, "shop", spec, platforms.Split(' '));
         }
-        RecordedPlatforms.Link(stack);
+        RecordedPlatforms.Link(_cluster.State, stack);
         var (plan, put) = (StackPlan.Compute(_cluster.State, stack), Specs.Put(stack));
         put.PutStack.AppliedBy = "ann";
         _cluster.Do(put);
