@@ -43,7 +43,6 @@ internal sealed class RelayedImages(NodeRelay relay)
         if (request.Members.Count > SharingNode.MembersMost || request.Names.Count > SharingNode.NamesMost)
             throw Refusals.Invalid(
                 $"an index may have {SharingNode.MembersMost} images and {SharingNode.NamesMost} names");
-        var node = await relay.FindBuilderAsync(context);
         var names = request.Names.Select(relay.Confine(context).CheckImage);
         var join = new JoinImagesRequest { Names = { names }, Members = { request.Members } };
         var started = TimeProvider.System.GetTimestamp();
@@ -53,7 +52,7 @@ internal sealed class RelayedImages(NodeRelay relay)
                 throw Refusals.Denied($"permission denied: image {foreign.Digest} was not built for this stack");
             await Task.Delay(s_pause, context.CancellationToken);
         }
-        return await relay.AskAsync<LocalImage>(node, NodeRelay.Only(join), context);
+        return await relay.AskAsync<LocalImage>(await relay.FindBuilderAsync(context), NodeRelay.Only(join), context);
     }
 
     private Task PushAsync(
