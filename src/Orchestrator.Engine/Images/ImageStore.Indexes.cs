@@ -21,9 +21,13 @@ public sealed partial class ImageStore
         List<string> references = [.. names.Select(name => name.ToString())];
         var record = own.Record with
         {
-            Digest = index.Digest, Documents = [index.Digest, entry.Digest, own.Record.ConfigDigest],
-            References = references, MadeNames = ImageCatalog.MadeNow(references),
-            IsBuilt = true, IsReleased = false, IsPullable = false,
+            Digest = index.Digest,
+            Documents = [index.Digest, entry.Digest, own.Record.ConfigDigest],
+            References = references,
+            MadeNames = ImageCatalog.MadeNow(references),
+            IsBuilt = true,
+            IsReleased = false,
+            IsPullable = false,
         };
         using var blobs = _content.Hold([.. ContentOf(record)]);
         using var layers = _unpacked.Hold(record.DiffIds);

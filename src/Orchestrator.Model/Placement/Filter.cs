@@ -101,7 +101,7 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
         c => SpecPlatforms.RunsImage(spec, c.Node))
     {
         Reason = ReplicaReason.NoPlatform,
-        Remedy = node => $"use an image that is also for {SpecPlatforms.Of(node)}; if the service has `build:`, the "
+        Remedy = node => $"use an image that is also for {SpecPlatforms.Of(node)}; with `build:`, the "
             + "next `orc apply` builds it",
     };
 
