@@ -1,6 +1,9 @@
+using System.Runtime.Versioning;
+
 namespace Orchestrator.Oci.Runtime;
 
 /// <summary>The default settings of a container's security and mounts, which are Docker's.</summary>
+[SupportedOSPlatform("linux")]
 public static class DefaultProfile
 {
     public static IReadOnlyList<string> Capabilities { get; } =

@@ -1,9 +1,11 @@
+using System.Runtime.Versioning;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Oci.Runtime;
 
 /// <summary>Docker's default seccomp filter. System calls that are not listed fail with EPERM. Some calls are only
 /// allowed with the capability that they need.</summary>
+[SupportedOSPlatform("linux")]
 internal static class DefaultSeccomp
 {
     private const string Allow = "SCMP_ACT_ALLOW";

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Text.Json;
 using Orchestrator.Linux;
 
@@ -7,8 +8,10 @@ namespace Orchestrator.Oci.Runtime;
 /// but its rules may depend on capabilities, architecture and kernel.</summary>
 public sealed record SeccompProfile
 {
+    [SupportedOSPlatform("linux")]
     private static string Architecture => ThisKernel.Abi.Name;
 
+    [SupportedOSPlatform("linux")]
     private static string Native => ThisKernel.Abi.CallTables()[0].Name;
 
     public string DefaultAction { get; set; } = "";
@@ -25,6 +28,7 @@ public sealed record SeccompProfile
         JsonSerializer.Deserialize(json, RuntimeJson.Default.SeccompProfile) ?? throw new JsonException("the profile is null");
 
     /// <summary>Returns the filter for a container with these capabilities.</summary>
+    [SupportedOSPlatform("linux")]
     public SeccompConfig For(IReadOnlyList<string> capabilities, Version kernel) => new()
     {
         DefaultAction = DefaultAction,

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Abi;
 using static Orchestrator.Oci.Runtime.Seccomp.BpfAssembler;
@@ -8,6 +9,7 @@ namespace Orchestrator.Oci.Runtime.Seccomp;
 /// the filter finds the interval by binary search. So even a large profile needs few comparisons. Programs for 32 bits
 /// and x32 have numbers of their own. They are filtered by these numbers if the profile lists their architecture.
 /// Otherwise a system call ends the thread, as with libseccomp.</summary>
+[SupportedOSPlatform("linux")]
 public static class SeccompCompiler
 {
     private const uint Allow = 0x7FFF0000, Log = 0x7FFC0000, Trace = 0x7FF00000, Notify = 0x7FC00000, ErrnoAction = 0x00050000, KillThread = 0;

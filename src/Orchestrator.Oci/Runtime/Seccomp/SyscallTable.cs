@@ -1,8 +1,10 @@
+using System.Runtime.Versioning;
 using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Oci.Runtime.Seccomp;
 
 /// <summary>Finds the numbers of the system calls in a <see cref="CallTable"/>, counted from its base.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class SyscallTable
 {
     /// <summary>A number above those of all system calls.</summary>
