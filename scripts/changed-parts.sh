@@ -25,6 +25,8 @@ parts_of() { # FILE
     src/Control/Backups/* | src/Http/* | src/Passwords/*) echo cluster peers ;;
     src/Model/Changes/* | src/Model/State/* | src/Model/*Changes.cs) echo search cluster release ;;
     src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
+    src/Agent/Endpoints/* | src/Engine/Networks/* | src/Linux/Nftables.cs) echo shipped search cluster peers nftables ;;
+    src/Linux/Abi/* | src/Linux/Arm64/* | src/Oci/Runtime/Seccomp/* | */arm64-*) echo shipped peers arm ;;
     src/Agent/*) echo shipped search cluster ;;
     src/DockerApi/* | integration/docker/*) echo shipped peers ;;
     src/Oci/* | src/Dockerfiles/* | src/Engine/* | src/Registry/*) echo shipped peers cluster ;;
@@ -33,7 +35,7 @@ parts_of() { # FILE
     *Tests.cs) marks_in "$1" ;;
     tests/Testing/*) echo shipped cluster store search data peers release ;;
     tests/*/* | integration/*/*.cs) marks_in "$(cut -d/ -f1,2 <<<"$1")" ;;
-    *) echo shipped cluster store search data peers release ;;
+    *) echo shipped cluster store search data peers release arm nftables ;;
   esac
 }
 

@@ -1,6 +1,7 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
-parts=(shipped cluster store search data peers release)
-declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080)
+parts=(shipped cluster store search data peers release arm nftables)
+declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080
+  [arm]=2700 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -16,6 +17,15 @@ part_store() { marked store; }
 part_data() { marked data; }
 part_peers() { ORC_LAUNCHES=${ORC_LAUNCHES:-300} marked peers; }
 part_release() { marked release; emulated_machines; }
+part_arm() { suite_seconds=6000 marked arm; }
+
+# The gate's tests of networks and of the cluster run again, with the oldest libnftables that we support.
+part_nftables() {
+  local around=scripts/old-nftables.sh
+  short tests/Orchestrator.Node.Tests -namespace Orchestrator.Tests.Engine.Networks \
+    -namespace Orchestrator.Tests.Agent.Endpoints -namespace Orchestrator.Tests.Agent.Networking
+  short integration/Orchestrator.Integration
+}
 
 part_search() {
   local project classes
@@ -46,6 +56,7 @@ fetch_for_parts() {
       shipped) scripts/setup.sh peers ;;
       cluster) scripts/setup.sh peers && scripts/images.sh debian postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
+      arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/arm64-image.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server worker &&
         scripts/images.sh dnf && scripts/conda.sh release &&
         scripts/images.sh nginx postgres tutorial && scripts/release.sh 90d4c25 >/dev/null &&
@@ -54,7 +65,10 @@ fetch_for_parts() {
     esac || return
   done
 }
-publish_as_shipped() { compile && quietly scripts/publish.sh; }
+publish_as_shipped() {
+  compile && quietly scripts/publish.sh || return
+  [[ " ${chosen[*]} " != *" arm "* ]] || quietly scripts/publish.sh --for arm64
+}
 
 run_parts() { # [PART...]
   local part names=$* suite_seconds=3000

@@ -54,8 +54,8 @@ suite() { # DIRECTORY [OPTION...]
   # Each suite has its own list, so that it removes no lab of a suite beside it.
   labs=$(mktemp "$work/labs-XXX")
   ORC_TEST_LABS=${ORC_TEST_LABS:+$labs} timeout --foreground --kill-after=30 "${suite_seconds:-1800}" \
-    "$(program_of "$1")" :1 -noColor -noLogo -diagnostics -longRunning 30 -result-xml "${log%.log}.xml" "${@:2}" 2>&1 |
-    tee "$log" | ${shown:-failures_and_summary}
+    ${around:-} "$(program_of "$1")" :1 -noColor -noLogo -diagnostics -longRunning 30 -result-xml "${log%.log}.xml" \
+    "${@:2}" 2>&1 | tee "$log" | ${shown:-failures_and_summary}
   remove_labs "$labs"
   tally "$log" && check_skips "$log"
 }

@@ -10,4 +10,5 @@ public enum Part
     Data,
     Peers,
     Release,
+    Arm,
 }
