@@ -36,6 +36,9 @@ public sealed class Bundle : IDisposable
         MakeRoot(System.IO.Path.Combine(Path, "rootfs"));
     }
 
+    /// <summary>True if the machine has cgroup version 2 alone.</summary>
+    public static bool IsUnified => File.Exists("/sys/fs/cgroup/cgroup.controllers");
+
     public string Path { get; }
 
     /// <summary>The runtime's program.</summary>

@@ -91,9 +91,11 @@ public sealed class CommandLineTests : IDisposable
     {
         var id = Start("sleep 1000", c => Limit(c, new ResourcesConfig { Memory = new MemoryResources { Limit = 64 << 20, Swap = 64 << 20 }, Pids = new PidsResources { Limit = 10 } }));
         Assert.Equal("", _bundle.Runtime(["update", "--memory", "128m", "--memory-swap", "256m", "--cpu-quota", "30000", "--cpu-share", "300", id]).Error);
-        Assert.Equal("134217728 268435456 30000 300 10\n", Limits(id));
+        // Version 2 counts swap without memory, and has a weight instead of shares.
+        var cpu = Bundle.IsUnified ? "30000 100000 12" : "30000 300";
+        Assert.Equal($"134217728 {(Bundle.IsUnified ? 134217728 : 268435456)} {cpu} 10\n", Limits(id));
         Assert.Equal("", _bundle.Runtime(["update", "--resources", "-", id], """{"pids":{"limit":20},"memory":{"limit":33554432,"swap":33554432}}""").Error);
-        Assert.Equal("33554432 33554432 30000 300 20\n", Limits(id));
+        Assert.Equal($"33554432 {(Bundle.IsUnified ? 0 : 33554432)} {cpu} 20\n", Limits(id));
         Assert.StartsWith("orc-runtime: linux.resources.memory.swap:", _bundle.Runtime(["update", "--memory-swap", "1m", id]).Error);
     }
 
@@ -226,7 +228,8 @@ public sealed class CommandLineTests : IDisposable
         return result.ExitCode == 0 ? "" : result.Error;
     }
 
-    private static SeccompConfig Filter(params SeccompRule[] rules) => new() { DefaultAction = "SCMP_ACT_ALLOW", Architectures = [Processor.Native], Syscalls = rules };
+    private static SeccompConfig Filter(params SeccompRule[] rules) =>
+        new() { DefaultAction = "SCMP_ACT_ALLOW", Architectures = [Processor.Native], Syscalls = rules };
 
     private static string[] Texts(JsonElement array) => [.. array.EnumerateArray().Select(e => e.GetString()!)];
 
@@ -264,8 +267,10 @@ public sealed class CommandLineTests : IDisposable
         return System.Text.Encoding.UTF8.GetString(buffer, 0, connection.Receive(buffer));
     }
 
-    private string Limits(string id) => _bundle.Exec(id, "sh", "-c",
-        "cd /sys/fs/cgroup; echo $(cat memory/memory.limit_in_bytes memory/memory.memsw.limit_in_bytes cpu/cpu.cfs_quota_us cpu/cpu.shares pids/pids.max)").Output;
+    private string Limits(string id) => _bundle.Exec(id, "sh", "-c", Bundle.IsUnified
+        ? "cd /sys/fs/cgroup; echo $(cat memory.max memory.swap.max cpu.max cpu.weight pids.max)"
+        : "cd /sys/fs/cgroup; echo $(cat memory/memory.limit_in_bytes memory/memory.memsw.limit_in_bytes "
+            + "cpu/cpu.cfs_quota_us cpu/cpu.shares pids/pids.max)").Output;
 
     private static string Text(JsonElement element, string name) => element.GetProperty(name).GetString()!;
 

@@ -111,9 +111,13 @@ public sealed class CredentialTests
         using var bundle = new Bundle(runtime);
         Programs.PutProbe(bundle);
         // The calls are sched_getscheduler and getpriority, which returns 20 minus the nice value.
-        var batch = bundle.Run("probe sched_getscheduler 0; probe getpriority 0 0", WithProcess(p => p with { Scheduler = new SchedulerConfig { Policy = "SCHED_BATCH", Nice = 5 } }));
+        var batch = bundle.Run("probe sched_getscheduler 0; probe getpriority 0 0",
+            WithProcess(p => p with { Scheduler = new SchedulerConfig { Policy = "SCHED_BATCH", Nice = 5 } }));
         Assert.Equal("3\n15\n", batch.Output);
-        var idle = bundle.Run("probe sched_getscheduler 0", WithProcess(p => p with { Scheduler = new SchedulerConfig { Policy = "SCHED_IDLE", Flags = ["SCHED_FLAG_RESET_ON_FORK"] } }));
+        var idle = bundle.Run("probe sched_getscheduler 0", WithProcess(p => p with
+        {
+            Scheduler = new SchedulerConfig { Policy = "SCHED_IDLE", Flags = ["SCHED_FLAG_RESET_ON_FORK"] },
+        }));
         Assert.Contains(idle.Output.Trim(), new[] { "0", "1073741829" });
     }
 
@@ -122,14 +126,16 @@ public sealed class CredentialTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe(bundle);
-        Assert.Equal($"{(2 << 13) + 6}\n", bundle.Run("probe ioprio_get 1 0", WithProcess(p => p with { IoPriority = new IoPriorityConfig { Class = "IOPRIO_CLASS_BE", Priority = 6 } })).Output);
+        Assert.Equal($"{(2 << 13) + 6}\n", bundle.Run("probe ioprio_get 1 0", WithProcess(
+            p => p with { IoPriority = new IoPriorityConfig { Class = "IOPRIO_CLASS_BE", Priority = 6 } })).Output);
     }
 
     [Theory, OnBoth(RuncLacks = "personality came with 1.2")]
     public void The_personality_is_set(string runtime)
     {
         using var bundle = new Bundle(runtime);
-        Assert.Equal(Processor.Name32 + "\n", bundle.Run("uname -m", WithLinux(l => l with { Personality = new PersonalityConfig { Domain = "LINUX32" } })).Output);
+        Assert.Equal(Processor.Name32 + "\n", bundle.Run("uname -m",
+            WithLinux(l => l with { Personality = new PersonalityConfig { Domain = "LINUX32" } })).Output);
     }
 
     [Theory, OnBoth(RuncLacks = "memoryPolicy came with 1.4")]

@@ -134,8 +134,10 @@ public sealed class EscapeTests
         Programs.PutProbe(bundle);
         File.SetUnixFileMode(Path.Combine(bundle.Rootfs, "bin/probe"), (UnixFileMode)0x9ED);
         // System call 107 is geteuid.
-        Assert.Equal("7\n", bundle.Run("probe geteuid", WithProcess(p => p with { User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
-        Assert.Equal("0\n", bundle.Run("probe geteuid", WithProcess(p => p with { NoNewPrivileges = false, User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
+        Assert.Equal("7\n", bundle.Run("probe geteuid",
+            WithProcess(p => p with { User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
+        Assert.Equal("0\n", bundle.Run("probe geteuid",
+            WithProcess(p => p with { NoNewPrivileges = false, User = new UserConfig { Uid = 7, Gid = 7 } })).Output);
     }
 
     [Theory, OnBoth]
@@ -173,7 +175,8 @@ public sealed class EscapeTests
         try
         {
             // System calls 101, 62 and 434 are ptrace (attach), kill and pidfd_open.
-            var result = bundle.Run($"ls /proc | grep -c '^[0-9]'; probe ptrace 16 {outside.Id}; probe kill {outside.Id} 9; probe pidfd_open {outside.Id} 0");
+            var result = bundle.Run($"ls /proc | grep -c '^[0-9]'; probe ptrace 16 {outside.Id}; "
+                + $"probe kill {outside.Id} 9; probe pidfd_open {outside.Id} 0");
             Assert.Equal("-3\n-3\n-3\n", string.Concat(result.Output.Split('\n').Skip(1).Where(l => l.Length > 0).Select(l => l + "\n")));
             Assert.False(outside.HasExited);
         }

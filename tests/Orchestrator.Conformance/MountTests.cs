@@ -198,8 +198,16 @@ public sealed class MountTests
     public void The_kernels_file_systems_are_there(string runtime)
     {
         using var bundle = new Bundle(runtime);
-        var result = bundle.Run("for m in /proc /sys /dev /dev/pts /dev/shm /dev/mqueue; do cut -d' ' -f5 /proc/self/mountinfo | grep -c \"^$m$\"; done; ls -d /sys/fs/cgroup/memory /sys/fs/cgroup/pids; grep -q . /sys/fs/cgroup/pids/cgroup.procs && echo own");
-        Assert.Equal("1\n1\n1\n1\n1\n1\n/sys/fs/cgroup/memory\n/sys/fs/cgroup/pids\nown\n", result.Output);
+        var (memory, pids, members) = Bundle.IsUnified
+            ? ("memory.max", "pids.max", "cgroup.procs")
+            : ("memory", "pids", "pids/cgroup.procs");
+        var result = bundle.Run($"""
+            for m in /proc /sys /dev /dev/pts /dev/shm /dev/mqueue; do
+              cut -d' ' -f5 /proc/self/mountinfo | grep -c "^$m$"
+            done
+            cd /sys/fs/cgroup; ls -d {memory} {pids}; grep -q . {members} && echo own
+            """);
+        Assert.Equal($"1\n1\n1\n1\n1\n1\n{memory}\n{pids}\nown\n", result.Output);
     }
 
     [Theory, OnBoth]

@@ -13,7 +13,8 @@ public sealed class OnBothAttribute : DataAttribute
     /// runc.</summary>
     public string? RuncLacks { get; init; }
 
-    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker)
+    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod,
+        DisposalTracker disposalTracker)
     {
         var ours = new TheoryDataRow<string>(Bundle.Ours);
         var lack = RuncLacks is null ? null : "runc 1.1.5: " + RuncLacks;

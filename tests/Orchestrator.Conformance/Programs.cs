@@ -115,7 +115,8 @@ internal static class Programs
     }
 
     /// <summary>Compiles a static C program, and puts it into the container.</summary>
-    public static void PutC(Bundle bundle, string name, string source) => Put(bundle, Compile(name + Guid.NewGuid().ToString("N"), source, false, freestanding: false), name);
+    public static void PutC(Bundle bundle, string name, string source) =>
+        Put(bundle, Compile(name + Guid.NewGuid().ToString("N"), source, false, freestanding: false), name);
 
     private static void Put(Bundle bundle, string program, string name) => File.Copy(program, Path.Combine(bundle.Rootfs, "bin", name));
 

@@ -31,7 +31,8 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe(bundle);
-        var result = bundle.Run("exec probe getppid", Filter(Allow, new SeccompRule { Names = ["getppid"], Action = action, ErrnoRet = errno }));
+        var result = bundle.Run("exec probe getppid",
+            Filter(Allow, new SeccompRule { Names = ["getppid"], Action = action, ErrnoRet = errno }));
         Assert.Equal((output, exitCode), (result.Output, result.ExitCode));
     }
 
@@ -51,7 +52,8 @@ public sealed class SeccompTests
             using var bundle = new Bundle(runtime);
             Programs.PutProbe(bundle);
             var rule = new SeccompRule { Names = ["getpriority"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 77, Args = [new SeccompArgument { Index = 2, Value = value, ValueTwo = two, Op = op }] };
-            var result = bundle.Run($"probe getpriority 0 0 0x{holds:x}; probe getpriority 0 0 0x{fails:x}", Filter(Allow, rule));
+            var result = bundle.Run($"probe getpriority 0 0 0x{holds:x}; probe getpriority 0 0 0x{fails:x}",
+                Filter(Allow, rule));
             Assert.Equal("-77\n20\n", result.Output);
         }
     }
@@ -63,7 +65,9 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         SeccompArgument Is(uint index, ulong value) => new() { Index = index, Value = value, Op = "SCMP_CMP_EQ" };
         var rule = new SeccompRule { Names = ["getpriority"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 77, Args = [Is(2, 1), Is(3, 2)] };
-        Assert.Equal("20\n20\n-77\n", bundle.Run("probe getpriority 0 0 1 0; probe getpriority 0 0 0 2; probe getpriority 0 0 1 2", Filter(Allow, rule)).Output);
+        Assert.Equal("20\n20\n-77\n", bundle.Run(
+            "probe getpriority 0 0 1 0; probe getpriority 0 0 0 2; probe getpriority 0 0 1 2",
+            Filter(Allow, rule)).Output);
     }
 
     [Theory, OnBoth]
@@ -73,7 +77,8 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         SeccompArgument Is(ulong value) => new() { Index = 2, Value = value, Op = "SCMP_CMP_EQ" };
         var rule = new SeccompRule { Names = ["getpriority"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 77, Args = [Is(1), Is(2)] };
-        Assert.Equal("-77\n-77\n20\n", bundle.Run("probe getpriority 0 0 1; probe getpriority 0 0 2; probe getpriority 0 0 3", Filter(Allow, rule)).Output);
+        Assert.Equal("-77\n-77\n20\n", bundle.Run(
+            "probe getpriority 0 0 1; probe getpriority 0 0 2; probe getpriority 0 0 3", Filter(Allow, rule)).Output);
     }
 
     [Theory, OnBoth]
@@ -83,7 +88,8 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         var profile = DefaultProfile.Seccomp(DefaultProfile.Capabilities);
         var rules = profile.Syscalls.Select(r => r with { Names = [.. r.Names.Except(["getppid"])] }).Where(r => r.Names.Count > 0);
-        var result = bundle.Run("probe getppid; probe 9999", WithLinux(l => l with { Seccomp = profile with { DefaultErrnoRet = 42, Syscalls = [.. rules] } }));
+        var result = bundle.Run("probe getppid; probe 9999",
+            WithLinux(l => l with { Seccomp = profile with { DefaultErrnoRet = 42, Syscalls = [.. rules] } }));
         // Calls that are newer than the profile fail as if they did not exist.
         Assert.Equal("-42\n-38\n", result.Output);
     }
@@ -113,7 +119,7 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle(runtime);
         Programs.PutProbe32(bundle);
-        var result = bundle.Run("exec probe32 64", WithLinux(l => l with { Seccomp = new SeccompConfig { DefaultAction = Allow, Architectures = [Processor.Native], Syscalls = [Harmless] } }));
+        var result = bundle.Run("exec probe32 64", OnlyNative());
         Assert.Equal(KilledBySys, result.ExitCode);
     }
 
@@ -125,7 +131,7 @@ public sealed class SeccompTests
         Programs.PutProbe(bundle);
         var rules = new[] { new SeccompRule { Names = ["getppid"], Action = "SCMP_ACT_ERRNO", ErrnoRet = 13 } };
         Assert.Equal("-13\n", bundle.Run("probe 0x4000006e", Filter(Allow, rules)).Output);
-        var unlisted = bundle.Run("exec probe 0x4000006e", WithLinux(l => l with { Seccomp = new SeccompConfig { DefaultAction = Allow, Architectures = [Processor.Native], Syscalls = [Harmless] } }));
+        var unlisted = bundle.Run("exec probe 0x4000006e", OnlyNative());
         Assert.Equal(KilledBySys, unlisted.ExitCode);
     }
 
@@ -212,8 +218,12 @@ public sealed class SeccompTests
         var path = Path.Combine(bundle.Path, "agent");
         using var listener = Listen(path);
         var states = AcceptAsync(listener, 2);
-        var hook = new HookConfig { Path = "/bin/sh", Args = ["sh", "-c", "probe getppid > /data/hook"], Env = ["PATH=/bin"] };
-        Assert.Equal("-38\n", bundle.Run("probe getppid", All(Notifying(path), c => c with { Hooks = new HooksConfig { StartContainer = [hook] } })).Output);
+        var hook = new HookConfig
+        {
+            Path = "/bin/sh", Args = ["sh", "-c", "probe getppid > /data/hook"], Env = ["PATH=/bin"],
+        };
+        Assert.Equal("-38\n", bundle.Run("probe getppid",
+            All(Notifying(path), c => c with { Hooks = new HooksConfig { StartContainer = [hook] } })).Output);
         Assert.Equal("-38\n", File.ReadAllText(Path.Combine(bundle.Rootfs, "data/hook")));
         await states;
     }
@@ -265,7 +275,7 @@ public sealed class SeccompTests
     {
         using var bundle = new Bundle();
         Programs.PutProbe(bundle);
-        // Without arguments, ppoll waits forever. The filter kills the process at every call that the rule does not list.
+        // The call ppoll waits forever here. The filter kills the process at every call that the rule does not list.
         var rule = new SeccompRule { Names = ["execve", "write", "getppid", "ppoll", "exit_group"], Action = Allow };
         var id = bundle.Configure("", All(Filter("SCMP_ACT_KILL_PROCESS", rule), WithProcess(p => p with
         {
@@ -281,6 +291,14 @@ public sealed class SeccompTests
 
     // Runc needs at least one rule.
     private static SeccompRule Harmless => new() { Names = ["acct"], Action = "SCMP_ACT_ERRNO" };
+
+    private static Func<RuntimeConfig, RuntimeConfig> OnlyNative() => WithLinux(l => l with
+    {
+        Seccomp = new SeccompConfig
+        {
+            DefaultAction = Allow, Architectures = [Processor.Native], Syscalls = [Harmless],
+        },
+    });
 
     private static Func<RuntimeConfig, RuntimeConfig> Filter(string defaultAction, params SeccompRule[] rules) => WithLinux(l => l with
     {
