@@ -17,7 +17,8 @@ public static unsafe class DetachedTree
     public static SafeFileHandle Open(string path, bool recursive)
     {
         fixed (byte* p = Libc.Z(path))
-            return new SafeFileHandle((int)Libc.Check(Libc.syscall(Syscall.open_tree, Here, (nint)p, Clone | CloseOnExec | (recursive ? Recursive : 0), 0, 0, 0), $"open_tree {path}"), true);
+            return new SafeFileHandle((int)Libc.Check(Libc.syscall(Syscall.open_tree, Here, (nint)p,
+                Clone | CloseOnExec | (recursive ? Recursive : 0), 0, 0, 0), $"open_tree {path}"), true);
     }
 
     /// <summary>
@@ -29,6 +30,7 @@ public static unsafe class DetachedTree
     {
         var attributes = stackalloc ulong[4] { MapIds, 0, 0, (ulong)userNamespace.DangerousGetHandle() };
         fixed (byte* empty = Libc.Z(""))
-            Libc.Check(Libc.syscall(Syscall.mount_setattr, tree.DangerousGetHandle(), (nint)empty, EmptyPath | (recursive ? Recursive : 0), (nint)attributes, AttributesSize, 0), "map ids of a mount");
+            Libc.Check(Libc.syscall(Syscall.mount_setattr, tree.DangerousGetHandle(), (nint)empty,
+                EmptyPath | (recursive ? Recursive : 0), (nint)attributes, AttributesSize, 0), "map ids of a mount");
     }
 }

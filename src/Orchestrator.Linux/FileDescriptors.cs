@@ -217,7 +217,8 @@ public static unsafe class FileDescriptors
 
     /// <summary>Duplicates a descriptor of another process. This needs the right to trace that process.</summary>
     public static SafeFileHandle TakeFrom(SafeHandle pidFd, int fd) =>
-        new((int)Libc.Check(Libc.syscall(Syscall.pidfd_getfd, pidFd.DangerousGetHandle(), fd, 0, 0, 0, 0), "pidfd_getfd"), true);
+        new((int)Libc.Check(Libc.syscall(Syscall.pidfd_getfd, pidFd.DangerousGetHandle(), fd, 0, 0, 0, 0),
+            "pidfd_getfd"), true);
 
     /// <summary>
     /// Makes a descriptor from which signals can be read. These signals must be blocked in all threads. Otherwise the

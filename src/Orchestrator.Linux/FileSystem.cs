@@ -77,7 +77,8 @@ public static unsafe class FileSystem
     public static SafeFileHandle Open(string path, OpenFlags flags, uint mode = 0)
     {
         fixed (byte* p = Libc.Z(path))
-            return new SafeFileHandle(Libc.Check(Libc.open(p, flags | OpenFlags.CloseOnExec, mode), $"open {path}"), true);
+            return new SafeFileHandle(Libc.Check(Libc.open(p, flags | OpenFlags.CloseOnExec, mode), $"open {path}"),
+                true);
     }
 
     /// <summary>

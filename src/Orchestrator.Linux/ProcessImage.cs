@@ -57,8 +57,10 @@ public static unsafe class ProcessImage
         var readOnly = stackalloc ulong[4] { 1, 0, 0, 0 };
         fixed (byte* path = Libc.Z(program), empty = Libc.Z(""))
         {
-            var tree = (int)Libc.Check(Libc.syscall(Syscall.open_tree, here, (nint)path, clone | closeOnExec, 0, 0, 0), $"open_tree of {program}");
-            Libc.Check(Libc.syscall(Syscall.mount_setattr, tree, (nint)empty, EmptyPath, (nint)readOnly, 32, 0), $"mount_setattr of {program}");
+            var tree = (int)Libc.Check(Libc.syscall(Syscall.open_tree, here, (nint)path, clone | closeOnExec, 0, 0, 0),
+                $"open_tree of {program}");
+            Libc.Check(Libc.syscall(Syscall.mount_setattr, tree, (nint)empty, EmptyPath, (nint)readOnly, 32, 0),
+                $"mount_setattr of {program}");
             return new SafeFileHandle(tree, true);
         }
     }
@@ -119,6 +121,7 @@ public static unsafe class ProcessImage
         using var argv = new NativeStrings(arguments);
         using var envp = new NativeStrings(environment);
         fixed (byte* empty = Libc.Z(""))
-            Libc.Check(Libc.syscall(Syscall.execveat, program.Number(), (nint)empty, (nint)argv.Pointer, (nint)envp.Pointer, EmptyPath, 0), "execute " + arguments[0]);
+            Libc.Check(Libc.syscall(Syscall.execveat, program.Number(), (nint)empty, (nint)argv.Pointer,
+                (nint)envp.Pointer, EmptyPath, 0), "execute " + arguments[0]);
     }
 }

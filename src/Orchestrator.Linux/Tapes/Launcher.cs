@@ -90,9 +90,11 @@ public static unsafe class Launcher
     {
         var all = ulong.MaxValue;
         ulong before = 0;
-        Libc.Check(Libc.syscall(Syscall.rt_sigprocmask, SetMask, (nint)(&all), (nint)(&before), sizeof(ulong), 0, 0), "block signals");
+        Libc.Check(Libc.syscall(Syscall.rt_sigprocmask, SetMask, (nint)(&all), (nint)(&before), sizeof(ulong), 0, 0),
+            "block signals");
         var result = run();
-        Libc.Check(Libc.syscall(Syscall.rt_sigprocmask, SetMask, (nint)(&before), 0, sizeof(ulong), 0, 0), "unblock signals");
+        Libc.Check(Libc.syscall(Syscall.rt_sigprocmask, SetMask, (nint)(&before), 0, sizeof(ulong), 0, 0),
+            "unblock signals");
         return result;
     }
 }

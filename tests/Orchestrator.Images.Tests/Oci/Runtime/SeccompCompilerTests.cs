@@ -30,7 +30,8 @@ public sealed class SeccompCompilerTests
         calls.Seeded().Sample((rules, name, arguments) =>
         {
             var filter = SeccompCompiler.Compile(new SeccompConfig { DefaultAction = "SCMP_ACT_LOG", Syscalls = rules });
-            Assert.Equal(Expected(rules, name, arguments), BpfInterpreter.Run(filter, s_x64.Number(name)!.Value, arguments));
+            Assert.Equal(Expected(rules, name, arguments),
+                BpfInterpreter.Run(filter, s_x64.Number(name)!.Value, arguments));
         });
     }
 
@@ -47,7 +48,8 @@ public sealed class SeccompCompilerTests
     [InlineData("personality", 0x0040000, Errno | 1)]
     [InlineData("file_setattr", 0, Errno | 38)]
     public void The_default_profile_answers_as_Docker_documents(string name, ulong argument, uint expected) =>
-        Assert.Equal(expected, BpfInterpreter.Run(Default(DefaultProfile.Capabilities), s_x64.Number(name)!.Value, [argument, 0, 0, 0, 0, 0]));
+        Assert.Equal(expected, BpfInterpreter.Run(Default(DefaultProfile.Capabilities), s_x64.Number(name)!.Value,
+            [argument, 0, 0, 0, 0, 0]));
 
     [Fact]
     public void A_capability_brings_its_calls() =>

@@ -107,7 +107,8 @@ public sealed partial class KernelAbiTests
 
     private static CHeaders HeadersOf(string architecture) => architecture == "amd64" ? CHeaders.X64 : CHeaders.Arm64;
 
-    private static string[] Words(string text) => text.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Words(string text) =>
+        text.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
     private static Dictionary<string, long> Numbers(CallTable table)
     {
