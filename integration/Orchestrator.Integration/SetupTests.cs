@@ -25,6 +25,14 @@ public sealed class SetupTests
     [Fact]
     public Task The_commands_of_the_tutorial_work_as_shown() => RunAsync("tutorial.sh", "the tutorial works as shown");
 
+    [Fact]
+    public Task A_minimal_machine_installs_a_release_by_its_script_and_by_apt() =>
+        RunAsync("from-release.sh", "the release reaches a stack");
+
+    [Fact]
+    public Task A_machine_with_dnf_installs_and_upgrades_a_release() =>
+        RunAsync("from-rpm.sh", "the RPM packages work");
+
     private static async Task RunAsync(string name, string success)
     {
         Lab.NeedsRoot();

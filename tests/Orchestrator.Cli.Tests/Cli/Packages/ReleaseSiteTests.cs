@@ -91,7 +91,11 @@ public sealed class ReleaseSiteTests : IAsyncLifetime
     {
         _site.Files["0.5.0/SHA256SUMS"] = new byte[1 << 20];
         await AssertRefusedAsync("has more than 64 KiB");
-        _site.Faults["0.5.0/SHA256SUMS"] = context => Task.FromResult(context.Response.StatusCode = 503);
+        _site.Faults["0.5.0/SHA256SUMS"] = context =>
+        {
+            context.Response.StatusCode = 503;
+            return Task.CompletedTask;
+        };
         await AssertRefusedAsync("the server answers with 503");
     }
 
