@@ -20,7 +20,7 @@ mkdir -p "$made/source"
 needed=(src scripts deploy Directory.{Build,Packages}.props {global,package,package-lock,tsconfig}.json)
 git ls-tree --name-only "$commit" "${needed[@]}" | xargs git archive "$commit" | tar -C "$made/source" -x
 cd "$made/source"
-export RunAnalyzers=false EnforceCodeStyleInBuild=false
+export RunAnalyzers=false EnforceCodeStyleInBuild=false CppCompilerAndLinker=gcc ObjCopyName=objcopy
 {
   dotnet publish src/Orchestrator.Runtime -c Release -o "$made/runtime" -v quiet -nologo
   for project in Daemon Cli; do
