@@ -71,7 +71,8 @@ internal sealed class ImageResolver(RegistryClient registry)
         if (!isRun)
             warnings.AddRange([.. OverlapWarnings.Resolve(spec), .. VolumeOwner.Warnings(state, spec)]);
         var errors = pulled.Zip(answers).Where(a => a.Second.Error is not null)
-            .Select(a => $"service {a.First.Name}: {a.Second.Error}").ToList();
+            .Select(a => $"service {a.First.Name}: {a.Second.Error}")
+            .Concat(GlobalPlatforms.Errors(state, spec)).ToList();
         return errors.Count == 0 ? warnings : throw Refusals.Precondition(string.Join("\n", errors));
     }
 

@@ -61,6 +61,27 @@ public sealed class PlatformTests
         Assert.Single(RecordedPlatforms.Warnings(_cluster.State, _cluster.State.Stacks["shop"].Spec));
     }
 
+    [Theory]
+    [InlineData("", "linux/s390x", "", "pc")]
+    [InlineData("", Arm, "", "")]
+    [InlineData(Amd, Arm, "", "pc")]
+    [InlineData(Amd + " " + Arm, Amd, "", "pi")]
+    [InlineData(Amd + " " + Arm, Amd, Amd, "")]
+    [InlineData(Amd, Amd, "", "")]
+    public void A_new_image_may_not_take_a_global_service_from_its_nodes(
+        string before, string next, string platform, string lost)
+    {
+        var proxy = Specs.Service("proxy").With(spec => spec.Mode = ServiceMode.Global);
+        if (before.Length > 0)
+            Apply((proxy, before));
+        (proxy.Container.ImageDigest, proxy.Platform) = ("next", platform);
+        proxy.ImagePlatforms.Add(next);
+
+        var errors = GlobalPlatforms.Errors(_cluster.State, Specs.Stack("shop", [proxy]));
+
+        Assert.Equal(lost, string.Concat(errors.Select(error => error.Split(' ')[3])));
+    }
+
     [Fact]
     public void The_platform_is_not_the_reason_while_a_node_for_it_is_only_drained()
     {
