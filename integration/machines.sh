@@ -9,7 +9,12 @@ members() { { orc node ls; orc context ls; } | cut -d' ' -f1; orc cluster info |
 make_cluster() {
   echo "== three commands make a cluster"
   orc cluster init root@10.99.0.1 --packages packages
+  # A server must not take the address of a network of containers for that of its machine.
+  on 2 'ip link add orc-first type bridge && ip addr add 10.250.0.1/24 dev orc-first &&
+    ip link add inner type veth && ip link set inner master orc-first up && ip link set veth0 up &&
+    ip link set orc-first up && ip route add 10.251.0.0/24 via 10.250.0.2 && ip route add 10.252.0.0/24 via 10.250.0.3'
   orc node add ops@10.99.0.2 --server
+  on 2 'ip link del inner && ip link del orc-first'
   orc node add root@10.99.0.3 --server
   nodes_are 3 || fail "three nodes are not ready"
   [ "$(orc cluster info | grep -cE 'leader|follower')" -eq 3 ] || fail "the cluster has not three servers"

@@ -9,10 +9,6 @@ namespace Orchestrator.Agent;
 /// addresses.</summary>
 public static class NodeAddress
 {
-    // Interfaces whose names begin with these words belong to containers or virtual machines. Other machines cannot
-    // reach their addresses.
-    private static readonly string[] s_inner = ["orc", "docker", "br-", "veth", "virbr", "cni", "flannel"];
-
     /// <summary>Parses an IPv4 address or the name of an interface. Returns null if the text is neither.</summary>
     public static IPAddress? Parse(string text)
     {
@@ -26,11 +22,7 @@ public static class NodeAddress
     /// default gateway.</summary>
     public static IPAddress Choose(IEnumerable<string> servers) =>
         servers.Select(s => ServerAddress.Parse(s)).OfType<EndPoint>().Select(Towards).FirstOrDefault(a => a is not null && !IPAddress.IsLoopback(a))
-        ?? NetworkInterface.GetAllNetworkInterfaces()
-            .Where(i => i.OperationalStatus == OperationalStatus.Up && i.NetworkInterfaceType != NetworkInterfaceType.Loopback)
-            .Where(i => !s_inner.Any(prefix => i.Name.StartsWith(prefix, StringComparison.Ordinal)))
-            .OrderByDescending(i => i.GetIPProperties().GatewayAddresses.Count)
-            .SelectMany(AddressesOf).FirstOrDefault()
+        ?? OuterInterfaces.List().SelectMany(AddressesOf).FirstOrDefault()
         ?? IPAddress.Loopback;
 
     /// <summary>Returns all addresses that this machine may use as the source of its own connections, including IPv6

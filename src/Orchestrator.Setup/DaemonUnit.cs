@@ -59,6 +59,8 @@ internal sealed class DaemonUnit(string kind)
             throw new SetupException($"the unit {Name} is {state}; install the package, or run install.sh");
     }
 
+    public async Task<bool> IsOffAsync() => await Daemons.PropertyAsync(Name, "ActiveState") is "inactive" or "failed";
+
     public Task StopAsync() => ControlAsync("stop");
 
     /// <summary>Starts the unit unless it runs, and waits for it. The unit also starts at each boot.</summary>
@@ -66,7 +68,7 @@ internal sealed class DaemonUnit(string kind)
     /// <exception cref="SetupException">The daemon fails or hangs. It is left as it was found.</exception>
     public async Task StartAsync(Func<bool> isUp, CancellationToken cancellation)
     {
-        var wasOff = await Daemons.PropertyAsync(Name, "ActiveState") is "inactive" or "failed";
+        var wasOff = await IsOffAsync();
         await ControlAsync("enable", "--now", "--no-block");
         if (await AwaitStartAsync(isUp, cancellation) is not { } failure)
             return;

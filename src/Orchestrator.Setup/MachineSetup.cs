@@ -124,6 +124,8 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
         {
             if (isNew)
                 await PrepareServerAsync(token);
+            else if (request.Advertise.Length > 0 && await _server.IsOffAsync())
+                _server.SetFlag("--advertise", request.Advertise);
             await _server.StartAsync(HasOwnContext, cancellation);
         }
         finally

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -66,10 +65,7 @@ internal sealed record ServerSettings(string Listen, string Advertise, int ApiPo
     private string Bracketed => IPAddress.TryParse(Advertise, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{ip}]" : Advertise;
 
     private static string OwnAddress() =>
-        NetworkInterface.GetAllNetworkInterfaces()
-            .Where(i => i.OperationalStatus == OperationalStatus.Up && i.NetworkInterfaceType != NetworkInterfaceType.Loopback)
-            // The address of an interface with a gateway comes first, because other machines can usually reach it.
-            .OrderByDescending(i => i.GetIPProperties().GatewayAddresses.Count)
+        OuterInterfaces.List()
             .SelectMany(i => i.GetIPProperties().UnicastAddresses)
             .FirstOrDefault(a => a.Address.AddressFamily == AddressFamily.InterNetwork)?.Address.ToString() ?? "127.0.0.1";
 }
