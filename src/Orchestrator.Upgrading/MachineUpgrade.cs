@@ -23,6 +23,8 @@ public sealed class MachineUpgrade(
     /// </summary>
     public const string ReviewCommand = "review-release";
 
+    private const string UpgraderUnit = "orcd-upgrade";
+
     private static readonly TimeSpan s_start = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_trialLeast = TimeSpan.FromSeconds(5), s_trialMost = TimeSpan.FromDays(1);
     private readonly UpgradeDirectory _directory = new(options.DataDirectory);
@@ -192,7 +194,7 @@ public sealed class MachineUpgrade(
         var trial = TimeSpan.FromMilliseconds(call.TrialMs);
         // The client repeats a call if its answer was lost. The trial then runs already, so there is nothing to do.
         if (_directory.Trial is { Phase: TrialPhase.TrialBegins or TrialPhase.TrialRuns } before
-            && before.Digest == call.Digest && IsInTrial)
+            && before.Digest == call.Digest && (IsInTrial || await IsUpgraderUnitActiveAsync()))
             return;
         RefuseInTrial();
         if (FindObstacle() is { } obstacle)
@@ -213,6 +215,10 @@ public sealed class MachineUpgrade(
         await StartUpgraderAsync(trial);
     }
 
+    // On a slow disk, the upgrader needs seconds until it has replaced the programs.
+    private async Task<bool> IsUpgraderUnitActiveAsync() => options.RestartProgram is null
+        && await Daemons.PropertyAsync($"{UpgraderUnit}.service", "ActiveState") is "active" or "activating";
+
     private async Task StartUpgraderAsync(TimeSpan trial)
     {
         var arguments = UpgraderArguments.Now(options, trial);
@@ -221,7 +227,7 @@ public sealed class MachineUpgrade(
             // the daemon's unit does not apply to it, so it can replace programs.
             await OtherProgram.RunAsync(s_start, "systemd-run",
             [
-                "--quiet", "--collect", "--unit=orcd-upgrade", "--property=Restart=on-failure",
+                "--quiet", "--collect", $"--unit={UpgraderUnit}", "--property=Restart=on-failure",
                 "--property=RestartSec=1", _directory.Upgrader, .. arguments,
             ]);
         else
