@@ -48,6 +48,7 @@ internal sealed class ClusterUpgrade(Session session, ReleaseArchives archives, 
         foreach (var group in groups)
             await StageAsync(group.Key, [.. group], staged, cancellation);
         RefuseSeveralVersions(staged);
+        Refuse([.. UpgradeObstacles.OfFormat(staged.Values.First().StagedVersion, found.Level)]);
         // Each server reports the changes of the release that concern this cluster. All servers have the same state, so
         // one report is enough.
         session.Warn(staged.Values.Select(s => s.Notes).FirstOrDefault(n => n.Count > 0) ?? []);

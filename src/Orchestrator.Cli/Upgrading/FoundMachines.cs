@@ -14,6 +14,9 @@ internal sealed record FoundMachines(
     IReadOnlyList<UpgradeMachine> Machines, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Skipped,
     IReadOnlyList<Node> Absent)
 {
+    /// <summary>The format level of the cluster's data.</summary>
+    public int Level { get; init; }
+
     public IEnumerable<string> Warnings =>
         Skipped.Select(reason => $"{reason}; it keeps its release. Run the command again when it is back");
 
@@ -34,7 +37,10 @@ internal sealed record FoundMachines(
             $"{n.Hostname}: the node is down");
         return new FoundMachines(
             UpgradeOrder.Of(UpgradeMachine.Group(answering)), [.. Failed(servers)], [.. Failed(agents), .. down],
-            [.. nodes.Nodes.ExceptBy(agents.Where(m => m.Error.Length == 0).Select(m => m.Member.Id), n => n.Id)]);
+            [.. nodes.Nodes.ExceptBy(agents.Where(m => m.Error.Length == 0).Select(m => m.Member.Id), n => n.Id)])
+        {
+            Level = info.FormatLevel,
+        };
     }
 
     private static string HostOf(ServerMember server) =>

@@ -11,6 +11,17 @@ public static class UpgradeObstacles
     // programs beside the old ones during the upgrade.
     private const int InstalledRatio = 5;
 
+    // The first release that knows each format level, beginning with level 2.
+    private static readonly string[] s_firstWithLevel = ["0.2.0", "0.3.0", "0.4.0"];
+
+    /// <summary>Returns the reason why the servers of a release cannot read the cluster's data, if there is one.
+    /// </summary>
+    public static IEnumerable<string> OfFormat(string version, int level) =>
+        from needed in s_firstWithLevel.Skip(level - 2).Take(level > 1 ? 1 : 0)
+        where ReleaseVersion.IsValid(version) && ReleaseVersion.Order.Compare(version.Split('-')[0], needed) < 0
+        select $"release {version} cannot read the cluster's data, which has format level {level} and needs release "
+            + $"{needed} or later; to go back, restore a backup from before the upgrade";
+
     /// <param name="machines">The machines to upgrade.</param>
     /// <param name="archiveBytes">The size of the compressed release.</param>
     public static IEnumerable<string> Of(IEnumerable<UpgradeMachine> machines, long archiveBytes) =>

@@ -6,6 +6,16 @@ namespace Orchestrator.Tests.Model.Upgrading;
 
 public sealed class UpgradeObstaclesTests
 {
+    [Theory]
+    [InlineData("0.3.0", 4, true)]
+    [InlineData("0.2.9", 3, true)]
+    [InlineData("0.3.0", 3, false)]
+    [InlineData("0.4.0-rc.1", 4, false)]
+    [InlineData("0.1.0", 0, false)]
+    [InlineData("0.1.0", FormatLevel.Newest, true)]
+    public void A_release_must_know_the_format_of_the_cluster(string version, int level, bool isRefused) =>
+        Assert.Equal(isRefused, UpgradeObstacles.OfFormat(version, level).Any());
+
     private const long Room = 100 << 20, Archive = 10 << 20;
 
     [Fact]
