@@ -20,7 +20,7 @@ internal static class ApiHost
 
     public static WebApplication Build(
         IPEndPoint address, Identity identity, ReplicatedStore store, Authorization authorization, RefusalLog refusals,
-        ILoggerFactory loggers, ApiHandlers handlers)
+        ILoggerFactory loggers, ApiHandlers handlers, TimeSpan pingTimeout)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
@@ -35,7 +35,8 @@ internal static class ApiHost
         });
         builder.Services.AddSingleton(handlers.Methods).AddSingleton(handlers.Logins).AddSingleton(handlers.Guard);
         builder.Services.AddSingleton<IServiceMethodProvider<MethodBinder>>(handlers.Methods);
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => new ApiListener(identity, refusals).Configure(kestrel, address));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(
+            kestrel => new ApiListener(identity, refusals, pingTimeout).Configure(kestrel, address));
         var app = builder.Build();
         Route(app, identity, store, authorization, loggers);
         return app;

@@ -13,7 +13,7 @@ namespace Orchestrator.Control.Hosting;
 /// The API port, which uses HTTP/2 over mutual TLS. A client that fails the handshake is refused. Repeated failures are
 /// logged only once a minute.
 /// </summary>
-internal sealed class ApiListener(Identity identity, RefusalLog refusals)
+internal sealed class ApiListener(Identity identity, RefusalLog refusals, TimeSpan pingTimeout)
 {
     private static readonly object s_handshaken = new(), s_reason = new();
     private (Credentials For, SslStreamCertificateContext Context)? _prepared;
@@ -29,7 +29,7 @@ internal sealed class ApiListener(Identity identity, RefusalLog refusals)
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.Http2.MaxStreamsPerConnection = 1000;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(2);
-        kestrel.Limits.Http2.KeepAlivePingTimeout = TimeSpan.FromSeconds(2);
+        kestrel.Limits.Http2.KeepAlivePingTimeout = pingTimeout;
         kestrel.Listen(address, Configure);
     }
 

@@ -126,7 +126,8 @@ public sealed class ControlServer : IAsyncDisposable
         }.Bind(api);
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store, authorization,
-            refusals, loggers, new ApiHandlers(api, loginCheck, new CallGuard(store, loginCheck, _audit)));
+            refusals, loggers, new ApiHandlers(api, loginCheck, new CallGuard(store, loginCheck, _audit)),
+            options.PingTimeout);
     }
 
     public string Id => _identity.Current.Id;

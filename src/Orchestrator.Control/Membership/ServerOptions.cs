@@ -44,6 +44,10 @@ public sealed record ServerOptions
 
     public IReadOnlyList<string> InsecureRegistries { get; init; } = [];
     public IReadOnlyList<RegistryMirror> RegistryMirrors { get; init; } = [];
+
+    /// <summary>The time after which a connection is closed whose client has not answered a ping.</summary>
+    public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
     public HeartbeatRule Heartbeat { get; init; } = HeartbeatRule.Default;
     public TimeSpan ElectionTimeout { get; init; } = StoreOptions.DefaultElectionTimeout;
 

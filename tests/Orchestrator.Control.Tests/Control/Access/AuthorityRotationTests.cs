@@ -13,7 +13,13 @@ public sealed class AuthorityRotationTests
     [Fact]
     public async Task After_a_rotation_every_server_refuses_the_old_key_in_every_method_and_ends_its_streams()
     {
-        await using var group = await ServerGroup.StartAsync(3);
+        // Connections with the old key cannot be made again. So a stall of this process must not close them.
+        await using var group = new ServerGroup();
+        for (var i = 0; i < 3; i++)
+        {
+            var options = i == 0 ? group.Options() : group.JoinOptions();
+            await group.AddAsync(options with { PingTimeout = TimeSpan.FromMinutes(2) });
+        }
         var (old, admin) = (group.Authority, new Administrator(group));
         await admin.AdvanceAsync();
         Credentials Forged(Role role) => Trusting(admin.Identity, old.Issue(role, "thief", DateTimeOffset.UtcNow));
