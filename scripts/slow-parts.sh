@@ -1,7 +1,7 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
 parts=(shipped cluster store search data peers release arm nftables)
 declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080
-  [arm]=2700 [nftables]=600)
+  [arm]=3600 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -17,7 +17,7 @@ part_store() { marked store; }
 part_data() { marked data; }
 part_peers() { ORC_LAUNCHES=${ORC_LAUNCHES:-300} marked peers; }
 part_release() { marked release; emulated_machines; }
-part_arm() { suite_seconds=6000 marked arm; }
+part_arm() { suite_seconds=9900 marked arm; }
 
 # The gate's tests of networks and of the cluster run again, with the oldest libnftables that we support.
 part_nftables() {

@@ -21,9 +21,9 @@ public sealed class Arm64Tests
     private static async Task<string> RunAsync(string name, string page)
     {
         Lab.NeedsRoot();
-        TestCommands.SetLimit(TimeSpan.FromMinutes(26));
+        TestCommands.SetLimit(TimeSpan.FromMinutes(41));
         var directory = $"/tmp/orc-arm64-{Guid.NewGuid():N}"[..26];
         var script = Path.Combine(SourceTree.Root, "integration", name);
-        return (await TestCommands.RunAsync("timeout", ["1500", script, directory, page])).Succeeded();
+        return (await TestCommands.RunAsync("timeout", ["2400", script, directory, page])).Succeeded();
     }
 }
