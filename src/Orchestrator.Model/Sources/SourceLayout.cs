@@ -1,0 +1,34 @@
+using System.IO.Enumeration;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Tells which directories of a repository are stacks, and which names and paths they get.</summary>
+public static class SourceLayout
+{
+    public const int StacksMost = 200;
+
+    public static bool IsPattern(GitSettings settings) => settings.Directory.Contains('*');
+
+    /// <summary>A "*" stands for any text within one name. It leaves out names that begin with a dot.</summary>
+    public static bool Matches(GitSettings settings, string directory)
+    {
+        var (wanted, found) = (settings.Directory.Split('/'), directory.Split('/'));
+        return wanted.Length == found.Length && wanted.Zip(found, MatchesName).All(matches => matches);
+    }
+
+    /// <summary>Returns the name of the directory's stack. It may be no valid name.</summary>
+    public static string StackOf(GitSettings settings, string directory) => IsPattern(settings)
+        ? settings.Stack + NameFrom(directory[(directory.LastIndexOf('/') + 1)..]) : settings.Stack;
+
+    /// <summary>Makes a name from that of a directory or a repository, as Docker Compose does.</summary>
+    public static string NameFrom(string text) =>
+        string.Concat(text.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            .Trim('-', '_');
+
+    /// <summary>Returns the path at which `orc apply` sees the repository. Writable project files get this path on the
+    /// nodes, so it must never change.</summary>
+    public static string RootOf(string stack) => $"/srv/orc-git/{stack}";
+
+    private static bool MatchesName(string pattern, string name) => pattern == name
+        || (!name.StartsWith('.') && FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+}
