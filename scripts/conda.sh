@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs peers from conda-forge into .cache/: SeaweedFS as the S3 server for backups, and clients of the Docker API.
 #   conda.sh release   instead installs what checks a release: actionlint, and the oldest C library that it supports
+#   conda.sh git       instead installs Gitea and sops, for the tests of Git sources
 # Without micromamba, nothing is installed, and their tests are skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -15,6 +16,11 @@ install_peer() { # PACKAGE VERSION FILE
 if [ "${1:-}" = release ]; then
   install_peer actionlint 1.7.12 bin/actionlint
   install_peer sysroot_linux-64 2.34 x86_64-conda-linux-gnu/sysroot
+  exit
+fi
+if [ "${1:-}" = git ]; then
+  install_peer gitea 1.25.5 bin/gitea
+  install_peer go-sops 3.13.1 bin/sops
   exit
 fi
 install_peer seaweedfs 4.18 bin/weed

@@ -20,7 +20,9 @@ together() { # FUNCTION...
 }
 
 compile() { quietly dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
-fetch_tools() { quietly scripts/setup.sh test site headers && quietly scripts/images.sh busybox; }
+fetch_tools() {
+  quietly scripts/setup.sh test site headers && quietly scripts/images.sh busybox && quietly scripts/conda.sh git
+}
 lint() { quietly scripts/lint.sh && count 1 0; }
 check_site() { quietly scripts/site.sh && count 1 0; }
 check_dashboard() { quietly scripts/check-types.sh && count 1 0 && dashboard_suite; }
