@@ -53,8 +53,7 @@ internal sealed class Authorization(
     private Caller Identify(HttpContext context)
     {
         var (caller, headers) = (Caller.Of(context, identity.Current), context.Request.Headers);
-        var isPassedOn = caller.IsForwarded || CryptographicOperations.FixedTimeEquals(
-            Encoding.UTF8.GetBytes(headers[FrontHeaders.Key].ToString()), Encoding.UTF8.GetBytes(FrontKey));
+        var isPassedOn = IsPassedOn(context.Request, caller);
         return caller with
         {
             Address = FrontHeaders.Format(isPassedOn && IPAddress.TryParse(headers[FrontHeaders.Address], out var named)
@@ -63,6 +62,10 @@ internal sealed class Authorization(
                 && RowOf(context).Name.StartsWith("Api/", StringComparison.Ordinal),
         };
     }
+
+    private bool IsPassedOn(HttpRequest request, Caller caller) =>
+        caller.IsForwarded || CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(request.Headers[FrontHeaders.Key].ToString()), Encoding.UTF8.GetBytes(FrontKey));
 
     private static MethodRow RowOf(HttpContext context) => MethodTable.Find(context.Request.Path.Value ?? "");
 
@@ -95,6 +98,8 @@ internal sealed class Authorization(
         // If another server has forwarded the call, that server's certificate must be valid, too.
         if (caller.IsForwarded && revocations.RefusalOf(context.Connection.ClientCertificate) is { } revoked)
             return $"the call was forwarded with {revoked}";
+        if (RowOf(context).IsWebhook && !IsPassedOn(context.Request, caller))
+            return "webhooks are accepted only by the HTTP API";
         var refusal = RowOf(context).Refuse(caller.Role, caller.IsFormerNode, LoginCheck.HasToken(context.Request));
         // Logins admit strangers, but a bad certificate would end the call without a reason.
         if (caller.Role is null && RowOf(context).IsForPeople)

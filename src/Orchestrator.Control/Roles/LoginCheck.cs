@@ -6,6 +6,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.Forges;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
@@ -27,7 +28,7 @@ internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWr
     {
         var (row, caller) = (MethodTable.Find(context.Request.Path.Value ?? ""), Caller.Of(context));
         if (row.IsPublic)
-            return LimitAsync(context, next);
+            return LimitAsync(context, next, PublicBytesMost + (row.IsWebhook ? WebhookProof.BodyBytesMost : 0));
         try
         {
             if (row.IsForPeople && caller.Role is null)
@@ -84,9 +85,9 @@ internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWr
             : $"the session of {login.Name} expired on {date}; log in again with `orc auth login`");
     }
 
-    private async Task LimitAsync(HttpContext context, RequestDelegate next)
+    private async Task LimitAsync(HttpContext context, RequestDelegate next, int bytesMost)
     {
-        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = PublicBytesMost;
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = bytesMost;
         using var call = calls.Add(context, () => false, s_publicLongest);
         await next(context);
     }

@@ -28,6 +28,9 @@ internal sealed record MethodRow(string Name, Admitted Admits)
     /// <summary>True if the call has an effect before any change is committed. Streams always record first.</summary>
     public bool RecordsFirst { get; init; }
 
+    /// <summary>True if only the HTTP API may call. That process limits the calls, so a message may be large.</summary>
+    public bool IsWebhook { get; init; }
+
     public bool IsForPeople => Admits.HasFlag(Admitted.Logins);
 
     public bool IsPublic => Admits.HasFlag(Admitted.Strangers);

@@ -216,6 +216,7 @@ internal static class MethodTable
         .. For(Admitted.Servers, "ServerHistory", "Store", "ReadMetrics", "ListEvents").Select(Local),
         // Only the leader checks join tokens, because a follower may not know yet that a token was removed.
         new("Joining/Join", Admitted.Strangers), Local(new("Joining/GetAuthority", Admitted.Strangers)),
+        new("Sources/NotifySource", Admitted.Strangers) { IsWebhook = true },
         new("Membership/Renew", Admitted.Servers | Admitted.Agents | Admitted.FormerAgents | Admitted.Contexts),
         new("Membership/LeaveCluster", Admitted.Agents),
         .. For(Admitted.Servers, "Membership", "AddServer", "RemoveServer", "ReportLocked", "RecordAudit"),

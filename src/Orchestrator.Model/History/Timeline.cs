@@ -29,7 +29,7 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
          let text = $"{apply.User} applied stack {apply.Stack}"
          select new ClusterEvent(Create(EventKind.Apply, apply.Stack, text, apply.Changes))
          {
-             Apply = apply.Number, AtMs = apply.AtMs,
+             Apply = apply.Number, AtMs = apply.AtMs, Origin = apply.Origin,
          })
         .Concat(before.Stacks.Keys.Except(after.Stacks.Keys)
             .Select(stack => Create(EventKind.Apply, stack, $"stack {stack} was removed")));
