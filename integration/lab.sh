@@ -333,6 +333,7 @@ down() {
   for host in $(hosts); do clean_host "$host"; done
   kill_orcd forwarder TERM
   kill_orcd registry KILL
+  kill_orcd gitea KILL
   unmount_disk laptop
   ip netns del "$(prefix)-client" 2>/dev/null || true
   rm -rf "$dir"
