@@ -1,5 +1,3 @@
-using System.IO.Enumeration;
-
 namespace Orchestrator.Model.Sources;
 
 /// <summary>Tells which directories of a repository are stacks, and which names and paths they get.</summary>
@@ -30,5 +28,6 @@ public static class SourceLayout
     public static string RootOf(string stack) => $"/srv/orc-git/{stack}";
 
     private static bool MatchesName(string pattern, string name) => pattern == name
-        || (!name.StartsWith('.') && FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+        || (pattern.Split('*') is [var start, var end] && !name.StartsWith('.') && name.Length >= pattern.Length - 1
+            && name.StartsWith(start, StringComparison.Ordinal) && name.EndsWith(end, StringComparison.Ordinal));
 }
