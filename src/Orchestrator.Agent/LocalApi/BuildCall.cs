@@ -9,6 +9,7 @@ using Orchestrator.Local.Builds;
 using Orchestrator.Model;
 using Digest = Orchestrator.Oci.Digest;
 using StepReport = Orchestrator.Engine.Building.StepReport;
+using GitSource = Orchestrator.Engine.Building.GitSource;
 
 namespace Orchestrator.Agent.LocalApi;
 
