@@ -1,0 +1,48 @@
+using System.Globalization;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Answers questions about runs and commits.</summary>
+public static class GitRuns
+{
+    private const int ShortId = 8, AuthorMost = 100, SubjectMost = 150, TagMost = 100;
+
+    public static bool HasEnded(this GitRun run) => run.State >= GitRunState.Succeeded;
+
+    public static bool IsUnderWay(this GitRun run) => run.State is GitRunState.Planning or GitRunState.Deploying;
+
+    public static bool Waits(this GitRun run) => run.State is GitRunState.Queued or GitRunState.AwaitsApproval;
+
+    public static GitRun? FindRun(this GitSource source, int number) =>
+        source.Runs.FirstOrDefault(run => run.Number == number);
+
+    public static GitRun? LastRunOf(this GitSource source, string stack) =>
+        source.Runs.LastOrDefault(run => run.Stack == stack);
+
+    public static GitStack? FindStack(this GitSource source, string name) =>
+        source.Stacks.FirstOrDefault(stack => stack.Name == name);
+
+    public static bool IsDeployable(this GitStack stack) => stack is { Owned: true, Vanished: false, Obstacle: "" };
+
+    public static bool IsCommitId(string id) => id.Length is 40 or 64 && id.All(char.IsAsciiHexDigitLower);
+
+    public static string Shorten(string id) => id[..Math.Min(ShortId, id.Length)];
+
+    /// <summary>Returns a text such as "1a2b3c4d" or "1a2b3c4d (v1.2.0)".</summary>
+    public static string NameOf(GitCommit commit) =>
+        commit.Tag.Length > 0 ? $"{Shorten(commit.Id)} ({commit.Tag})" : Shorten(commit.Id);
+
+    public static string Describe(GitCommit commit) => $"commit {NameOf(commit)} by {commit.Author}";
+
+    /// <summary>Returns a copy whose texts are short single lines, and cannot steer a terminal.</summary>
+    public static GitCommit Clean(GitCommit commit) => new GitCommit
+    {
+        Id = commit.Id, Author = Clean(commit.Author, AuthorMost), Subject = Clean(commit.Subject, SubjectMost),
+        Tag = Clean(commit.Tag, TagMost),
+    };
+
+    /// <summary>Also removes the marks that reverse a text, or that would pass for those of private text.</summary>
+    public static string Clean(string text, int most) => string.Concat(ShortText.Line(text, most).Where(c =>
+        char.GetUnicodeCategory(c) is not (UnicodeCategory.Format or UnicodeCategory.LineSeparator
+            or UnicodeCategory.ParagraphSeparator)));
+}

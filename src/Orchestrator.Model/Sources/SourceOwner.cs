@@ -1,0 +1,54 @@
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>The user who has added a source, with the rights of this moment. The source never has more.</summary>
+/// <param name="login">A copy of that user's login. For OpenID Connect, its origin is the provider.</param>
+public sealed class SourceOwner(Login login, AccountRecords accounts, AccessRecords access, long nowMs)
+{
+    public string Name => AccountRecords.NameOf(login);
+
+    public Rights Rights => field ??= Exists() ? accounts.RightsOf(login) : Rights.None;
+
+    public static SourceOwner Of(ClusterState state, GitSource source, long nowMs) =>
+        new SourceOwner(source.Owner, state.Accounts, state.Access, nowMs);
+
+    /// <summary>Returns the reason why this user may not have such a source, or null.</summary>
+    public string? FindObstacle(GitSettings settings)
+    {
+        if (Rights.OwnsCluster)
+            return null;
+        var isPattern = SourceLayout.IsPattern(settings);
+        if (!(isPattern ? Rights.HasAnywhere(Right.Deploy) : Rights.Has(Right.Deploy, settings.Stack)))
+            return isPattern ? $"{Name} may deploy no stack" : LacksRole(settings.Stack);
+        List<string> stacks = isPattern
+            ? [.. Rights.Grants.Select(grant => grant.Stack).Concat(accounts.Policies.Keys)
+                .Where(stack => stack.Length > 0 && Rights.Has(Right.Deploy, stack))]
+            : [settings.Stack];
+        return SourceRules.HostsOf(settings).Select(host => new Need($"the host {host}", "url", host))
+            .FirstOrDefault(need => !stacks.Exists(stack => Permits.Allow(accounts.PolicyOf(stack).Permits, need)))
+            ?.Explain(stacks.FirstOrDefault("STACK"));
+    }
+
+    /// <summary>Returns the reason why the source may not deploy this stack, or null.</summary>
+    public string? FindObstacle(GitSettings settings, string stack) =>
+        Rights.Has(Right.Deploy, stack) ? FindObstacle(settings) : LacksRole(stack);
+
+    /// <summary>True if the login is one of the same user. Several tokens may have one name.</summary>
+    public bool Is(Login? other) =>
+        other is not null && Exists() && (other.Kind, other.Name) == (login.Kind, login.Name)
+        && (login.Kind != LoginKind.Token || other.Id == login.Id);
+
+    private string LacksRole(string stack) => $"{Name} lacks the role deployer on stack {stack}";
+
+    // A later user with the same name is somebody else.
+    private bool Exists() => login.Kind switch
+    {
+        LoginKind.Password => accounts.Users.GetValueOrDefault(login.Name)?.CreatedMs == login.CreatedMs,
+        LoginKind.Token => accounts.Logins.GetValueOrDefault(login.Id)?.ExpiresMs > nowMs,
+        LoginKind.Oidc => accounts.Oidc?.Issuer == login.Origin,
+        LoginKind.Context => access.Find(CredentialKind.CredentialAdmin, login.Name, login.Origin) is null,
+        _ => false,
+    };
+}
