@@ -10,6 +10,7 @@ using Orchestrator.Model.Routes;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Servers;
 using Orchestrator.Model.Services;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -51,6 +52,7 @@ public static class ChangeApplication
     {
         foreach (var operation in change.Operations)
             if ((DataKeyChanges.CheckKeys(draft.Cluster, operation)
+                ?? SourceApplies.Note(draft, change, operation)
                 ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
@@ -112,6 +114,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.ChangeStandby => StandbyChanges.Apply(draft, operation.ChangeStandby),
         Operation.KindOneofCase.KeepVolume => IdentityChanges.Keep(draft, operation.KeepVolume),
         Operation.KindOneofCase.AnnounceStop => NodeChanges.AnnounceStop(draft, operation.AnnounceStop),
+        Operation.KindOneofCase.ChangeSource => SourceChanges.Apply(draft, operation.ChangeSource),
         Operation.KindOneofCase.SetPathKind => PathChanges.SetKind(draft, operation.SetPathKind),
         Operation.KindOneofCase.InheritVolume => InheritedVolumes.Apply(draft, operation.InheritVolume),
         Operation.KindOneofCase.SetSurroundings => NodeChanges.SetSurroundings(draft, operation.SetSurroundings),

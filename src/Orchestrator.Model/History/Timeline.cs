@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
@@ -27,6 +28,7 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
          from apply in EarlierApplies.Describe(history.Now.Applies)
          where apply.Revision > before.Revision
          let text = $"{apply.User} applied stack {apply.Stack}"
+            + (apply.Origin is { } origin ? $" from {GitRuns.Describe(origin.Commit)}: {origin.Commit.Subject}" : "")
          select new ClusterEvent(Create(EventKind.Apply, apply.Stack, text, apply.Changes))
          {
              Apply = apply.Number, AtMs = apply.AtMs, Origin = apply.Origin,

@@ -35,7 +35,7 @@ internal static class StackChanges
             DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
         });
         if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
-            StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put.AppliedBy);
+            StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
         RemoveUnlisted(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
             return obstacle;

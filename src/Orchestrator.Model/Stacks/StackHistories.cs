@@ -14,27 +14,27 @@ internal static class StackHistories
             && nowMs - before.UpdatedMs <= SeriesGapMs && !series.Parts.Intersect(put.Parts).Any()
             ? new(series) { Parts = { put.Parts } } : new() { User = put.AppliedBy, Parts = { put.Parts } };
 
-    public static void Add(Draft draft, Stack? before, Stack stack, string user)
+    public static void Add(Draft draft, Stack? before, Stack stack, PutStack put)
     {
         var applies = draft.Histories.GetValueOrDefault(stack.Name)?.Applies.ToList()
-            ?? (before is null ? [] : [ApplyOf(before, 1, "")]);
+            ?? (before is null ? [] : [ApplyOf(before, 1, new PutStack())]);
         if (applies is [.., var same] && !same.Spec.Equals(stack.Spec) && draft.Level >= FormatLevel.Fourth
             && RecordedPlatforms.AreAlike(same.Spec, stack.Spec))
             applies[^1] = new StackApply(same) { Spec = stack.Spec };
         if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec))
         {
             if (stack.Series is { HasApply: true })
-                applies[^1] = ApplyOf(stack, applies[^1].Number, user);
+                applies[^1] = ApplyOf(stack, applies[^1].Number, put);
             else
-                applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, user));
+                applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, put));
             stack.Series?.HasApply = true;
         }
         draft.Put(stack.Name, new StackHistory { Applies = { applies.TakeLast(AppliesMost) } });
     }
 
-    private static StackApply ApplyOf(Stack stack, int number, string user) => new()
+    private static StackApply ApplyOf(Stack stack, int number, PutStack put) => new StackApply
     {
-        Stack = stack.Name, Number = number, Revision = stack.Revision, AtMs = stack.UpdatedMs, User = user,
-        Spec = stack.Spec,
+        Stack = stack.Name, Number = number, Revision = stack.Revision, AtMs = stack.UpdatedMs,
+        User = put.AppliedBy, Spec = stack.Spec, Origin = put.Origin,
     };
 }

@@ -64,6 +64,9 @@ public sealed class ClusterState
     /// <summary>The last applies by the name of their stack.</summary>
     public ImmutableSortedDictionary<string, StackHistory> Histories { get; internal init; } = ById<StackHistory>();
 
+    /// <summary>The Git repositories that the cluster follows, by name.</summary>
+    public ImmutableSortedDictionary<string, GitSource> Sources { get; internal init; } = ById<GitSource>();
+
     /// <summary>The host names that slots have kept from an earlier release, by keys such as "shop/db.1".</summary>
     internal ImmutableSortedDictionary<string, string> KeptHostnames { get; init; } =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);

@@ -59,6 +59,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
 
     public ImmutableSortedDictionary<string, string> KeptHostnames { get; set; } = from.KeptHostnames;
 
+    public ImmutableSortedDictionary<string, GitSource> Sources { get; set; } = from.Sources;
+
     public IEnumerable<Stack> Stacks => _stacks.Values;
 
     public IEnumerable<Service> Services => _services.Values;
@@ -335,6 +337,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         Alerts = Alerts,
         Histories = Histories,
         KeptHostnames = KeptHostnames,
+        Sources = Sources,
         BrokenLaws = _laws.Broken(this),
     };
 

@@ -25,6 +25,7 @@ internal static class Snapshots
         snapshot.Audit.AddRange(state.Audit.Records);
         snapshot.Histories.AddRange(state.Histories.Values);
         snapshot.KeptHostnames.Add(state.KeptHostnames);
+        snapshot.Sources.AddRange(state.Sources.Values);
         return snapshot;
     }
 
@@ -45,6 +46,7 @@ internal static class Snapshots
             Alerts = snapshot.Alerts ?? new(),
             Audit = AuditTrail.From(snapshot.Audit),
             KeptHostnames = ClusterState.Empty.KeptHostnames.AddRange(snapshot.KeptHostnames),
+            Sources = ClusterState.ById(snapshot.Sources, source => source.Name),
             Answered = snapshot.Answered.Aggregate(Answers.None, (answers, a) => answers.Add(a.RequestId, a.Result.Clone())),
         };
         var draft = new Draft(state, snapshot.Revision, snapshot.Term, 0);

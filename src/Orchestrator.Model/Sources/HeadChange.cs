@@ -1,0 +1,94 @@
+using Google.Protobuf;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Records a commit. Its runs are queued in the same change, so no commit is lost between both.</summary>
+internal sealed class HeadChange(SourceEdit edit, ReadHead read)
+{
+    private readonly GitSource _source = edit.Source;
+
+    // A run that waits may name a commit that is gone, or may have a plan for other settings.
+    private readonly bool _renewsWaiting =
+        edit.Source.Accepted.Length > 0 || edit.Source.ReadRevision != edit.Source.SettingsRevision;
+
+    public Refusal? Apply()
+    {
+        if (read.SettingsRevision != _source.SettingsRevision || read.Commit is null)
+            return Refuse.Conflict($"source {_source.Name}: its settings have changed meanwhile");
+        if (read.Problem is { } problem)
+            return RefuseCommit(problem);
+        var (isNew, lastRun) = (_source.Head?.Id != read.Commit.Id, _source.LastRun);
+        var vanished = NoteVanished();
+        foreach (var directories in read.Stacks.GroupBy(found => found.Name))
+            Follow([.. directories]);
+        if (isNew && _source.LastRun == lastRun)
+            AddReport(vanished);
+        KeepFacts();
+        return null;
+    }
+
+    private Refusal? RefuseCommit(GitProblem problem)
+    {
+        edit.SetProblem(problem);
+        if (_source.LastRunOf("") is not { State: GitRunState.Failed } last || last.Commit.Id != read.Commit.Id)
+            edit.End(edit.AddRun("", read.Commit), GitRunState.Failed, problem.Message);
+        return null;
+    }
+
+    private List<string> NoteVanished()
+    {
+        var gone = _source.Stacks.Where(stack => !stack.Vanished)
+            .ExceptBy(read.Stacks.Select(found => found.Name), stack => stack.Name).ToList();
+        foreach (var stack in gone)
+        {
+            (stack.Vanished, stack.Digest, stack.Obstacle) = (true, ByteString.Empty, "");
+            edit.SkipWaiting(stack.Name, "its directory is gone");
+        }
+        return [.. gone.Select(stack => stack.Name).Where(name => edit.Draft.Stack(name) is not null)];
+    }
+
+    private void Follow(List<ReadStack> directories)
+    {
+        var found = directories[0];
+        if (_source.FindStack(found.Name) is not { } stack)
+            _source.Stacks.Add(stack = new GitStack { Name = found.Name });
+        var obstacle = directories is [_, var second, ..]
+            ? $"the directories {found.Directory} and {second.Directory} give the same name; rename one"
+            : StackClaims.Claim(edit.Draft, _source, stack) ?? "";
+        var changes = stack.Digest != found.Digest || stack.Obstacle != obstacle
+            || (_renewsWaiting && _source.LastRunOf(stack.Name)?.Waits() == true);
+        (stack.Directory, stack.Digest) = (found.Directory, found.Digest);
+        (stack.Obstacle, stack.Vanished) = (obstacle, false);
+        if (changes && edit.AddRun(stack.Name, read.Commit) is var run && obstacle.Length > 0)
+            edit.End(run, GitRunState.Failed, obstacle);
+    }
+
+    // The commit still gets a status, so that its author sees that the cluster has read it.
+    private void AddReport(List<string> vanished)
+    {
+        var run = edit.AddRun("", read.Commit);
+        if (vanished.Count > 0)
+            edit.End(run, GitRunState.Succeeded,
+                $"these stacks stay without a directory: {string.Join(", ", vanished)}");
+        else if (read.Stacks.Count == 0)
+            edit.End(run, GitRunState.Failed, $"there is no compose file in '{_source.Settings.Directory}'");
+        else
+            edit.End(run, GitRunState.Succeeded, "no stack changes");
+    }
+
+    private void KeepFacts()
+    {
+        (_source.Head, _source.ReadRevision, _source.UsesSops) = (read.Commit, read.SettingsRevision, read.UsesSops);
+        (_source.Accepted, _source.Problem) = ("", null);
+        _source.OldKeyFiles.Clear();
+        _source.OldKeyFiles.Add(read.OldKeyFiles);
+        var kept = _source.Stacks.Where(IsWorthKeeping).OrderBy(stack => stack.Name, StringComparer.Ordinal).ToList();
+        _source.Stacks.Clear();
+        _source.Stacks.Add(kept);
+    }
+
+    // A directory that returns must find its data without an adoption.
+    private bool IsWorthKeeping(GitStack stack) => !stack.Vanished || (stack.Owned
+        && (edit.Draft.Stack(stack.Name) is not null || edit.Draft.Volumes.Any(volume => volume.Stack == stack.Name)
+            || (!SourceLayout.IsPattern(_source.Settings) && stack.Name == _source.Settings.Stack)));
+}

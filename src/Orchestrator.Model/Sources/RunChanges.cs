@@ -1,0 +1,86 @@
+namespace Orchestrator.Model.Sources;
+
+/// <summary>The operations on the runs of a source.</summary>
+internal sealed class RunChanges(SourceEdit edit)
+{
+    private readonly GitSource _source = edit.Source;
+
+    public Refusal? Apply(ChangeSource change) => change.KindCase switch
+    {
+        ChangeSource.KindOneofCase.Queue => Queue(change.Queue),
+        ChangeSource.KindOneofCase.Begin => Edit(change.Begin.Run, run => Begin(run, change.Begin)),
+        ChangeSource.KindOneofCase.End => Edit(change.End.Run, run => End(run, change.End)),
+        ChangeSource.KindOneofCase.Approve => Edit(change.Approve.Number, run => Approve(run, change.Approve)),
+        ChangeSource.KindOneofCase.Tell => Tell(change.Tell),
+        _ => Refuse.Invalid("the change of the source is empty"),
+    };
+
+    private Refusal? Edit(int number, Func<GitRun, Refusal?> change) => _source.FindRun(number) is { } run
+        ? change(run) : Refuse.NotFound($"source {_source.Name} has no run {number}");
+
+    private Refusal? Queue(GitRun asked)
+    {
+        if (_source.Head is not { } head || _source.FindStack(asked.Stack) is not { Vanished: false } stack)
+            return Conflict($"no commit with stack {asked.Stack} was read; `orc git show {_source.Name}` tells why");
+        if (!stack.IsDeployable())
+            return Conflict($"stack {stack.Name}: {stack.Obstacle}");
+        if (_source.Paused)
+            return Conflict($"it is paused; `orc git resume {_source.Name}` ends that");
+        if (asked.IsRepair && stack.HeldBy.Length > 0)
+            return Conflict($"{stack.HeldBy} has rolled back stack {stack.Name}");
+        var run = edit.AddRun(stack.Name, head);
+        (run.AskedBy, run.IsRepair) = (asked.AskedBy, asked.IsRepair);
+        return null;
+    }
+
+    private Refusal? Begin(GitRun run, BeginGitRun begin)
+    {
+        if (run.Login == begin.Login.Id)
+            return null;
+        if (run.State != GitRunState.Queued || !SourceSteps.FindDue(_source).Contains(run))
+            return Conflict($"run {run.Number} cannot begin now");
+        var plans = _source.Settings.NeedsApproval && run.ApprovedBy.Length == 0;
+        (run.State, run.Message) = (plans ? GitRunState.Planning : GitRunState.Deploying, "");
+        (run.Node, run.Login) = (begin.Node, begin.Login.Id);
+        run.Attempts++;
+        if (plans)
+            run.BaseRevision = RevisionOf(run);
+        var accounts = edit.Draft.Accounts;
+        edit.Draft.Accounts = accounts with { Logins = accounts.Logins.SetItem(begin.Login.Id, begin.Login) };
+        return null;
+    }
+
+    private Refusal? End(GitRun run, EndGitRun end)
+    {
+        // The apply may have arrived after the leader had given up the attempt. It must not be repeated.
+        if (run.HasEnded() || (end.State == GitRunState.Queued && run.AppliedRevision > 0))
+            return null;
+        if (end.State != GitRunState.Queued && !run.IsUnderWay() && end.State != GitRunState.Failed)
+            return null;
+        run.Log = end.Log.IsEmpty ? run.Log : end.Log;
+        edit.End(run, end.State, end.Message);
+        if (end.State == GitRunState.Succeeded && _source.FindStack(run.Stack) is { } stack)
+            (stack.Deployed, stack.Spec) = (run.Commit, edit.Draft.Histories.GetValueOrDefault(run.Stack)?.Applies
+                .LastOrDefault(apply => apply.Revision <= run.AppliedRevision)?.Spec);
+        return null;
+    }
+
+    private Refusal? Approve(GitRun run, GitRun approval)
+    {
+        if (run.State != GitRunState.AwaitsApproval || run.BaseRevision != RevisionOf(run))
+            return Conflict($"the plan of run {run.Number} awaits no approval, or is outdated; "
+                + $"`orc git runs {_source.Name}` shows the present one");
+        (run.State, run.Message, run.ApprovedBy, run.Attempts) = (GitRunState.Queued, "", approval.ApprovedBy, 0);
+        return null;
+    }
+
+    private Refusal? Tell(GitRun told)
+    {
+        _source.FindRun(told.Number)?.Told = told.Told;
+        return null;
+    }
+
+    private ulong RevisionOf(GitRun run) => edit.Draft.Stack(run.Stack)?.Revision ?? 0;
+
+    private Refusal Conflict(string reason) => Refuse.Conflict($"source {_source.Name}: {reason}");
+}

@@ -1,0 +1,83 @@
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Notes in a source what happens to its stacks. It runs just before the operation and in the same change, so
+/// a run is marked if and only if its apply is stored.</summary>
+internal static class SourceApplies
+{
+    public static Refusal? Note(Draft draft, Change change, Operation operation)
+    {
+        if (draft.Sources.IsEmpty || change.Actor is not { Kind: ActorKind.ActorPerson } actor
+            || StackOf(operation) is not { } name)
+            return null;
+        var origin = draft.Accounts.Logins.GetValueOrDefault(actor.Login)?.Run;
+        if (draft.Sources.Values.FirstOrDefault(source => source.FindStack(name)?.Owned == true) is not { } known)
+            return origin is null ? null : Refuse.Forbidden($"stack {name} does not follow the source any more");
+        var edit = new SourceEdit(draft, known);
+        if (origin is null)
+            NotePerson(edit, edit.Source.FindStack(name)!, operation, actor.Name);
+        else if (origin.Source != known.Name || edit.Source.FindRun(origin.Run) is not { } run
+            || run.State != GitRunState.Deploying || operation.PutStack is not { } put)
+            return Refuse.Forbidden($"this run may not change stack {name}");
+        else if ((put.Reverts ? NoteRollback(edit, run) : NoteApply(edit, run, put.Spec)) is { } refusal)
+            return refusal;
+        return edit.Save();
+    }
+
+    private static string? StackOf(Operation operation) => operation switch
+    {
+        { PutStack.Spec: { } spec } => spec.Name,
+        { RemoveStack: { } remove } => remove.Name,
+        { SteerRollout: { Verb: RolloutVerb.RolloutUndo } undo } => ServiceIds.StackOf(undo.ServiceId),
+        _ => null,
+    };
+
+    private static void NotePerson(SourceEdit edit, GitStack stack, Operation operation, string user)
+    {
+        if (operation.PutStack is not { Reverts: false })
+        {
+            stack.HeldBy = user;
+            foreach (var run in edit.Source.Runs.Where(run => run.Stack == stack.Name && run is { IsRepair: true }))
+                if (!run.HasEnded() && run.AppliedRevision == 0)
+                    edit.End(run, GitRunState.Skipped, $"{user} has rolled back the stack");
+            return;
+        }
+        // A directory that has never run must not reserve a name for the day on which somebody else uses it.
+        var isUnused = SourceLayout.IsPattern(edit.Source.Settings) && stack.Deployed is null
+            && edit.Draft.Stack(stack.Name) is null;
+        if (!stack.Vanished && !isUnused)
+            return;
+        edit.Source.Stacks.Remove(stack);
+        foreach (var run in edit.Source.Runs.Where(run => run.Stack == stack.Name && !run.HasEnded()))
+            edit.End(run, GitRunState.Skipped, $"{user} has applied another stack of this name");
+    }
+
+    private static Refusal? NoteApply(SourceEdit edit, GitRun run, StackSpec spec)
+    {
+        var (draft, stack) = (edit.Draft, edit.Source.FindStack(run.Stack)!);
+        if (run.AppliedRevision > 0)
+            return Refuse.Conflict($"run {run.Number} has applied stack {run.Stack} already");
+        if (edit.Owner.FindObstacle(edit.Source.Settings, run.Stack) is { } lack)
+            return Refuse.Forbidden(lack);
+        if (run.ApprovedBy.Length > 0 && run.BaseRevision != (draft.Stack(run.Stack)?.Revision ?? 0))
+            return Refuse.Conflict($"stack {run.Stack} has changed since the approved plan");
+        // A source whose applies have all failed has nothing good to return to.
+        if (draft.Histories.GetValueOrDefault(run.Stack)?.Applies is [.., var last] && !last.Spec.Equals(spec)
+            && (last.Origin is null || stack.Deployed is not null))
+            run.EarlierApply = last.Number;
+        (run.AppliedRevision, stack.HeldBy) = (draft.Revision, "");
+        var paths = OwnPaths.Find(edit.Owner.Rights, draft.Accounts.PolicyOf(run.Stack), spec);
+        return paths.Count == 0 ? null
+            : PolicyChanges.Update(draft, new UpdatePolicyRequest { Stack = run.Stack, Allow = { paths } });
+    }
+
+    private static Refusal? NoteRollback(SourceEdit edit, GitRun run)
+    {
+        if (!SourceSteps.MayRollBack(edit.Source, run, edit.Draft.Histories.GetValueOrDefault(run.Stack)))
+            return Refuse.Conflict($"somebody has changed stack {run.Stack} meanwhile");
+        run.RolledBack = true;
+        return null;
+    }
+}

@@ -1,0 +1,63 @@
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Decides what the leader does next for a source.</summary>
+public static class SourceSteps
+{
+    public const int RunsAtOnce = 4;
+    private const long RepairGapMs = 60_000;
+
+    /// <summary>Returns the runs that are under way, and those that may begin. A stack has one at a time.</summary>
+    public static IEnumerable<GitRun> FindDue(GitSource source)
+    {
+        var busy = source.Runs.Where(run => run.IsUnderWay()).ToList();
+        if (source.Paused || source.ReadRevision != source.SettingsRevision)
+            return busy;
+        return busy.Concat(source.Runs.Where(run => run.State == GitRunState.Queued
+            && source.FindStack(run.Stack)?.IsDeployable() == true && !busy.Exists(other => other.Stack == run.Stack)));
+    }
+
+    /// <summary>Returns the runs to queue, which repair drift or replace an outdated plan.</summary>
+    public static IEnumerable<GitRun> FindNeeded(
+        ClusterState state, GitSource source, IEnumerable<StackDrift> drifts, long nowMs)
+    {
+        if (source.Paused)
+            return [];
+        var outdated =
+            from run in source.Runs
+            where run.State == GitRunState.AwaitsApproval
+                && run.BaseRevision != (state.Stacks.GetValueOrDefault(run.Stack)?.Revision ?? 0)
+            select new GitRun { Stack = run.Stack, AskedBy = run.AskedBy, IsRepair = run.IsRepair };
+        var repairs =
+            from drift in drifts
+            where source.Settings.RepairsDrift && source.FindStack(drift.Stack) is { HeldBy: "" }
+            let last = source.LastRunOf(drift.Stack)
+            where last?.State == GitRunState.Succeeded
+            where !last.IsRepair || Math.Abs(nowMs - last.FinishedMs) >= RepairGapMs
+            select new GitRun { Stack = drift.Stack, IsRepair = true };
+        return outdated.Concat(repairs);
+    }
+
+    /// <summary>True if a failed run may return its stack to the earlier apply. A later step of a person wins.
+    /// </summary>
+    public static bool MayRollBack(GitSource source, GitRun run, StackHistory? history) =>
+        run is { EarlierApply: > 0, RolledBack: false } && !source.Settings.KeepsFailed
+        && source.FindStack(run.Stack) is { HeldBy: "" }
+        && history?.Applies is [.., var last] && last.Revision == run.AppliedRevision;
+
+    /// <summary>Returns the nodes that may read the repository. The order is stable, because the first one has a copy.
+    /// </summary>
+    public static IReadOnlyList<Node> ChooseNodes(ClusterState state, string sourceId)
+    {
+        var reserved = state.Nodes.Values.Where(node => node.Labels.GetValueOrDefault(BuildNodes.Label) == "true")
+            .Take(1).ToList();
+        return
+        [
+            .. state.Nodes.Values.Where(node => BuildNodes.FindObstacle(node) is null && node.Description.ReadsGit)
+                .Where(node => node.Availability == Availability.Active && BuildNodes.IsAllowed(node, reserved))
+                .OrderBy(node => SeedHash.Id(0, 0, $"{sourceId} {node.Id}", 0), StringComparer.Ordinal),
+        ];
+    }
+}
