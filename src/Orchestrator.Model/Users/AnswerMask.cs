@@ -18,7 +18,8 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
     public T Apply<T>(T answer)
         where T : class
     {
-        if (answer is LogLine or FoundLines or ExecOutput or CopyChunk or VolumeData or PortData)
+        if (answer is LogLine or FoundLines or ExecOutput or CopyChunk or VolumeData or PortData
+            or RunLogPart { Run: null })
             return answer;
         var bytes = ((IMessage)answer).ToByteString();
         if (rights.OwnsCluster && !PrivateText.IsIn(bytes.Span))
@@ -80,6 +81,7 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
         Network network => network.Stack,
         Secret secret => secret.Stack,
         Finding finding => finding.Stack,
+        GitRun run => run.Stack,
         ClusterEvent happened => happened.Stack,
         FailedStart failure => ServiceIds.StackOf(failure.ServiceId),
         _ => null,

@@ -1,0 +1,62 @@
+using Google.Protobuf;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Tells what a caller may see of a source, and may do with it.</summary>
+public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rights, Login? login)
+{
+    /// <summary>Settings and keys decide what the source's credentials read, so no role on a stack may change them.
+    /// </summary>
+    public bool Manages => rights.OwnsCluster || owner.Is(login);
+
+    public bool Sees => SeesAll || Owned.Any(stack => rights.Has(Right.View, stack));
+
+    private bool SeesAll => Manages || rights.Has(Right.View, Rights.Cluster);
+
+    private IEnumerable<string> Owned => source.Stacks.Where(stack => stack.Owned).Select(stack => stack.Name);
+
+    /// <summary>True if the caller manages the source, or has the right on all its stacks.</summary>
+    public bool Has(Right right) =>
+        Manages || Owned.DefaultIfEmpty(Rights.Cluster).All(stack => rights.Has(right, stack));
+
+    public bool SeesRun(GitRun run) => run.Stack.Length > 0 ? SeesStack(run.Stack) : SeesEach;
+
+    /// <summary>The log of a failed rollout ends with lines of a replica.</summary>
+    public bool ReadsLog(GitRun run) => run.Stack.Length == 0 || rights.Has(Right.Logs, run.Stack)
+        || (rights.Has(Right.Deploy, run.Stack)
+            && (Manages || run.AppliedRevision == 0 || run.State == GitRunState.Succeeded));
+
+    public static GitRun Show(GitRun run) => new GitRun(run) { Log = ByteString.Empty, Login = "" };
+
+    public SourceStatus Show(IEnumerable<StackDrift> drifts, IEnumerable<Finding> findings)
+    {
+        var shown = new GitSource
+        {
+            Name = source.Name, Id = source.Id, Settings = source.Settings.Clone(), CreatedMs = source.CreatedMs,
+            Keys = source.Keys, Paused = source.Paused, Head = source.Head, Problem = source.Problem,
+            LastRun = source.LastRun, SettingsRevision = source.SettingsRevision, UsesSops = source.UsesSops,
+            Stacks = { source.Stacks.Where(stack => SeesStack(stack.Name)).Select(Show) },
+            Runs = { source.Runs.Where(SeesRun).Select(Show) },
+            OldKeyFiles = { SeesEach ? source.OldKeyFiles : [] },
+        };
+        if (!SeesEach)
+            shown.Settings.Adopted.Clear();
+        return new SourceStatus
+        {
+            Source = shown, Owner = owner.Name, Drifts = { drifts.Where(drift => SeesStack(drift.Stack)) },
+            Findings = { findings.Where(f => f.Stack.Length > 0 ? SeesStack(f.Stack) : SeesEach || f.Part == "poll") },
+        };
+    }
+
+    private bool SeesStack(string stack) =>
+        rights.Has(Right.View, stack) || (SeesAll && source.FindStack(stack)?.Owned != true);
+
+    private bool SeesEach => SeesAll || source.Stacks.All(stack => SeesStack(stack.Name));
+
+    private static GitStack Show(GitStack stack) => new GitStack
+    {
+        Name = stack.Name, Directory = stack.Directory, Deployed = stack.Deployed, Vanished = stack.Vanished,
+        HeldBy = stack.HeldBy, Obstacle = stack.Obstacle, Owned = stack.Owned,
+    };
+}

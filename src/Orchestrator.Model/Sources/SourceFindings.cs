@@ -1,0 +1,93 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Sources;
+
+/// <summary>Words the problems of a source, each with its remedy.</summary>
+public static class SourceFindings
+{
+    public const string Subject = "git";
+    private const long PatienceMs = 300_000, SetupMs = 900_000;
+
+    /// <summary>Returns a finding about the source as a whole.</summary>
+    public static Finding Of(GitSource source, string part, string problem, string remedy) => new Finding
+    {
+        Subject = Subject, About = $"source {source.Name}", Part = part, Remedy = remedy,
+        Problem = $"source {source.Name}: {problem}",
+        Stack = SourceLayout.IsPattern(source.Settings) ? "" : source.Settings.Stack,
+    };
+
+    /// <param name="nowMs">If set, problems that usually pass are left out for a while, so that they raise no alert.
+    /// </param>
+    public static IEnumerable<Finding> Of(
+        ClusterState state, GitSource source, IReadOnlyList<StackDrift> drifts, long? nowMs) => new[]
+    {
+        source is { Paused: false, Problem: { } problem } && !IsYoung(source, problem, nowMs)
+            ? Of(source, "poll", problem.Message, RemedyFor(source, problem)) : FindNoStack(state, source),
+    }.Concat(source.Stacks.Select(stack => Find(state, source, stack, drifts.Any(d => d.Stack == stack.Name), nowMs)))
+        .OfType<Finding>();
+
+    /// <summary>Returns the finding that stands for all troubles of a stack's last run.</summary>
+    internal static Finding OfRun(GitSource source, GitRun run, string problem) => OfStack(
+        run.Stack, "run", $"{GitRuns.Describe(run.Commit)} {problem}",
+        $"read `orc git logs {source.Name} {run.Number}`; then push a correction, or run orc git deploy {run.Stack}");
+
+    // A new source cannot read the repository before its user has entered the deploy key.
+    private static bool IsYoung(GitSource source, GitProblem problem, long? nowMs) =>
+        (source.Head is null && nowMs - source.CreatedMs < SetupMs)
+        || (problem.Kind is GitProblemKind.Unreachable or GitProblemKind.Node && nowMs - problem.SinceMs < PatienceMs);
+
+    private static Finding? FindNoStack(ClusterState state, GitSource source) =>
+        source.Head is null || source.Stacks.Any(stack =>
+            !stack.Vanished || state.Stacks.ContainsKey(stack.Name)) ? null
+            : Of(source, "empty", $"there is no compose file in '{source.Settings.Directory}' of the repository",
+                $"push one, or run orc git set {source.Name} --directory PATH");
+
+    private static Finding? Find(ClusterState state, GitSource source, GitStack stack, bool drifts, long? nowMs)
+    {
+        var (name, last) = (stack.Name, source.LastRunOf(stack.Name));
+        if (stack.Vanished)
+            return !state.Stacks.ContainsKey(name) ? null : OfStack(
+                name, "gone", $"stack {name} still runs, but its directory {stack.Directory} has left the repository",
+                $"run `orc stack rm {name}`, which keeps its volumes; an `orc apply` by hand keeps the stack instead");
+        if (stack.Obstacle.Length > 0)
+            return Of(source, $"directory {name}", $"directory {stack.Directory} is not deployed: {stack.Obstacle}",
+                $"remove the cause, and run orc git sync {source.Name}");
+        if (last is { State: GitRunState.Failed })
+            return OfRun(source, last, $"has failed for stack {name}: {last.Message}");
+        if (last is { State: GitRunState.Queued, Message.Length: > 0 } && source is { Problem: null, Paused: false })
+            return nowMs - last.CreatedMs < PatienceMs ? null : new Finding(
+                OfRun(source, last, $"waits for stack {name}: {last.Message}"))
+            {
+                Remedy = "remove the cause; the cluster tries again by itself",
+            };
+        return drifts ? OfDrift(stack) : null;
+    }
+
+    private static Finding OfDrift(GitStack stack) => OfStack(
+        stack.Name, "drift",
+        $"stack {stack.Name} differs from commit {GitRuns.NameOf(stack.Deployed)}"
+            + (stack.HeldBy.Length > 0 ? $", because {stack.HeldBy} has rolled it back or removed it" : ""),
+        $"`orc git diff {stack.Name}` shows how; commit the change, or undo it with orc git deploy {stack.Name}");
+
+    private static Finding OfStack(string stack, string part, string problem, string remedy) =>
+        new Finding { Subject = Subject, Stack = stack, About = stack, Part = part, Problem = problem,
+            Remedy = remedy };
+
+    private static string RemedyFor(GitSource source, GitProblem problem) => problem.Kind switch
+    {
+        GitProblemKind.Denied when source.Keys.DeployKey.Length > 0 =>
+            $"check the address, and add the key of `orc git deploy-key {source.Name}` to the repository",
+        GitProblemKind.Denied => $"check the address, and run orc git set {source.Name} --token-file FILE",
+        GitProblemKind.HostKey =>
+            $"if the forge's operator confirms the key, run orc git set {source.Name} --host-key {problem.Detail}",
+        GitProblemKind.NoRef => $"push it, or run `orc git set {source.Name}` with another --branch or --tags",
+        GitProblemKind.Rewritten =>
+            $"if that was intended, run orc git sync {source.Name} --accept {GitRuns.Shorten(problem.Detail)}",
+        GitProblemKind.BadCommit => "push a commit without that fault",
+        GitProblemKind.NoProgram => $"install it there, and run orc git sync {source.Name}",
+        GitProblemKind.Node => "check the workers with orc node ls",
+        GitProblemKind.Rights => $"give the right back, or let an owner run orc git set {source.Name} --take-over",
+        GitProblemKind.Locked => "orc cluster unlock",
+        _ => "check the forge; the cluster tries again by itself, and loses no commit",
+    };
+}
