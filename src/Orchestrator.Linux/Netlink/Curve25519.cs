@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>Computes public keys of WireGuard with OpenSSL, because .NET does not offer this curve.</summary>
-internal static unsafe class Curve25519
+/// <summary>Computes public keys of WireGuard and age with OpenSSL, because .NET does not offer this curve.</summary>
+public static unsafe class Curve25519
 {
     private const string Name = "libcrypto.so.3";
     private const int X25519 = 1034;
@@ -16,7 +16,7 @@ internal static unsafe class Curve25519
             var key = EVP_PKEY_new_raw_private_key(X25519, 0, given, (nuint)privateKey.Length);
             var isDone = key != 0 && EVP_PKEY_get_raw_public_key(key, result, &length) == 1;
             EVP_PKEY_free(key);
-            return isDone ? publicKey : throw new IOException($"{Name} cannot compute a key of WireGuard");
+            return isDone ? publicKey : throw new IOException($"{Name} cannot compute a public key");
         }
     }
 

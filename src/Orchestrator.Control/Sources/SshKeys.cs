@@ -1,0 +1,33 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Orchestrator.Control.Sources;
+
+/// <summary>Makes deploy keys.</summary>
+internal static class SshKeys
+{
+    private const string Kind = "ecdsa-sha2-nistp256", Curve = "nistp256";
+    private const byte Uncompressed = 4;
+
+    /// <summary>The key is of the kind ECDSA, because .NET has no Ed25519.</summary>
+    /// <returns>The private key, and the line for the forge.</returns>
+    public static (string Pem, string PublicLine) Create(string comment)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var point = key.ExportParameters(includePrivateParameters: false).Q;
+        byte[] blob =
+        [
+            .. Field(Encoding.ASCII.GetBytes(Kind)), .. Field(Encoding.ASCII.GetBytes(Curve)),
+            .. Field([Uncompressed, .. point.X!, .. point.Y!]),
+        ];
+        return (key.ExportECPrivateKeyPem() + "\n", $"{Kind} {Convert.ToBase64String(blob)} {comment}");
+    }
+
+    private static byte[] Field(byte[] content)
+    {
+        var length = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32BigEndian(length, content.Length);
+        return [.. length, .. content];
+    }
+}
