@@ -62,7 +62,7 @@ internal sealed class NodeRelay(ReplicatedStore store, Leader leader)
         ServerCallContext context)
         where T : IMessage<T>, new() => CallAsync(node, context.Method, requests, respond, context.CancellationToken);
 
-    private async Task CallAsync<T>(
+    public async Task CallAsync<T>(
         Node node, string method, IAsyncEnumerable<IMessage> requests, Func<T, CancellationToken, Task> respond,
         CancellationToken cancellation)
         where T : IMessage<T>, new()
