@@ -29,6 +29,7 @@ internal sealed class AuditWriter(
         AtMs = time.GetUtcNow().ToUnixTimeMilliseconds(), User = caller.Name, Login = caller.Login?.Id ?? "",
         Address = caller.Address, Method = method, Action = $"call {method}", TokenMadeBy = caller.Login?.CreatedBy
             ?? "",
+        Origin = caller.Login?.Run,
     };
 
     /// <summary>Returns when the record is committed. If the cluster accepts no changes, the record waits and the call

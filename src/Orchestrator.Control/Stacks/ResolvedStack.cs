@@ -16,6 +16,9 @@ internal sealed record ResolvedStack(
 
     public bool Reverts { get; init; }
 
+    /// <summary>For a rollback: the commit of the apply to which the stack returns.</summary>
+    public GitOrigin? EarlierOrigin { get; init; }
+
     /// <summary>The specs that a client of Docker has sent for services of the part.</summary>
     public Dictionary<string, string> DockerSpecs { get; init; } = [];
 

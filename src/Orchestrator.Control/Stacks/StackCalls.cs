@@ -3,6 +3,7 @@ using Orchestrator.Control.Images;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Planning;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -34,7 +35,7 @@ internal sealed class StackCalls(
         var hints = new ImageHints(request.BuiltImages, request.FromRegistry, []);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
         if (stack.Files.Needed.Count == 0)
-            return await CommitAsync(stack, request.RequestId, caller, cancellation);
+            return await CommitAsync(WithSourceWarning(stack, caller), request.RequestId, caller, cancellation);
         // Nothing was applied, so the call needs no audit record.
         caller.Actor.Call = null;
         return new() { Files = stack.Files };
@@ -54,7 +55,8 @@ internal sealed class StackCalls(
         resolver.Confine(caller, state).Check(spec);
         StackResolver.Validate(spec, state);
         var stack = new ResolvedStack(spec, state, [], [.. PartedData.Warnings(state, spec)], new());
-        return await CommitAsync(stack with { Reverts = true }, request.RequestId, caller, cancellation);
+        return await CommitAsync(
+            stack with { Reverts = true, EarlierOrigin = apply.Origin }, request.RequestId, caller, cancellation);
     }
 
     public async Task<RemoveStackResponse> RemoveAsync(
@@ -90,6 +92,17 @@ internal sealed class StackCalls(
         };
     }
 
+    private static ResolvedStack WithSourceWarning(ResolvedStack stack, Caller caller)
+    {
+        var name = stack.Spec.Name;
+        if (caller.Login?.Run is not null || stack.State.Sources.Values
+            .FirstOrDefault(source => source.FindStack(name)?.IsDeployable() == true) is not { } followed)
+            return stack;
+        var warning = $"stack {name} follows the source {followed.Name}, so its next commit "
+            + $"{(followed.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
+        return stack with { Warnings = [.. stack.Warnings, warning] };
+    }
+
     private Change ChangeOf(ResolvedStack stack, string requestId, Caller caller)
     {
         var put = new PutStack
@@ -97,7 +110,7 @@ internal sealed class StackCalls(
             Spec = stack.Spec, Secrets = { stack.Contents }, ChecksVolumeNames = true, AppliedBy = caller.Name,
             ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
             Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
-            DockerSpecs = { stack.DockerSpecs },
+            DockerSpecs = { stack.DockerSpecs }, Origin = stack.Reverts ? stack.EarlierOrigin : caller.Login?.Run,
         };
         var made = images.RecordMade(stack.Spec.Services, stack.State);
         return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };

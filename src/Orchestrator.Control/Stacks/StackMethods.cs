@@ -11,7 +11,7 @@ namespace Orchestrator.Control.Stacks;
 /// <summary>The methods for stacks and services, and the loop that scales services.</summary>
 internal static class StackMethods
 {
-    public static void Bind(MethodBinder api, ServerParts parts, ImageResolver images, NodeRelay relay)
+    public static StackCalls Bind(MethodBinder api, ServerParts parts, ImageResolver images, NodeRelay relay)
     {
         var resolver =
             new StackResolver(parts.Store, images, new(relay, parts.Key, parts.Time), parts.Key, parts.Leader);
@@ -22,6 +22,7 @@ internal static class StackMethods
         BindRuns(api, new(parts.Store, parts.Proposals, images, parts.Leader));
         new UploadsEndpoint(relay, parts.Proposals, parts.Key, new CopyWait(parts.Store, parts.Time).WaitAsync)
             .Bind(api);
+        return stacks;
     }
 
     public static void Lead(LeaderWork work) =>

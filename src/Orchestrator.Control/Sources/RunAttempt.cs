@@ -1,0 +1,134 @@
+using Google.Protobuf;
+using Orchestrator.Model;
+using Orchestrator.Model.Sources;
+using Orchestrator.Model.State;
+using Orchestrator.Transport;
+
+namespace Orchestrator.Control.Sources;
+
+/// <summary>Makes one attempt of a run on a node, or completes the attempt of an earlier leader.</summary>
+internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run, RunLog log)
+{
+    private const int Done = 0, Failed = 1, Usage = 2, ErrorMost = 1000;
+    private static readonly TimeSpan s_longest = TimeSpan.FromHours(1), s_tokenLife = TimeSpan.FromHours(2);
+
+    private GitRun? Now => parts.Find(source)?.FindRun(run.Number);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var limit = new CancellationTokenSource(s_longest, parts.Time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        EndGitRun? end;
+        try
+        {
+            end = run.IsUnderWay() ? await ResumeAsync(both.Token) : await BeginAsync(both.Token);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            end = End(GitRunState.Failed, "it has not ended within an hour; what it has applied stays");
+        }
+        if (end is null || Now is not { } now || (now.State, now.Message) == (end.State, end.Message))
+            return;
+        log.Add(PrivateText.Show(end.Message));
+        (end.Run, end.Log) = (run.Number, log.Pack());
+        await parts.ProposeAsync(source, new ChangeSource { End = end }, stop);
+    }
+
+    private async Task<EndGitRun?> ResumeAsync(CancellationToken stop)
+    {
+        log.Add("the leader has changed, so some lines are missing");
+        return run.AppliedRevision == 0 ? End(GitRunState.Queued, "")
+            : await new RunVerdict(parts, source, run, log).AwaitAsync(stop);
+    }
+
+    private async Task<EndGitRun?> BeginAsync(CancellationToken stop)
+    {
+        var owner = SourceOwner.Of(parts.State, source, parts.NowMs);
+        if (owner.FindObstacle(source.Settings, run.Stack) is { } lack)
+            return End(GitRunState.Queued, lack);
+        if (parts.Open(source) is not { } secrets)
+            return End(GitRunState.Queued, SourceParts.Locked.Message);
+        if (SourceSteps.ChooseNodes(parts.State, source.Id) is not [_, ..] nodes)
+            return End(GitRunState.Queued, GitOrders.NoNode.Message);
+        var node = nodes[run.Attempts % nodes.Count];
+        var token = AccessToken.Create(AccessToken.Access, parts.State.Cluster!.CaCertificatePem);
+        var begin = new BeginGitRun { Run = run.Number, Node = node.Hostname, Login = LoginOf(token, owner) };
+        if (!await parts.ProposeAsync(source, new ChangeSource { Begin = begin }, stop) || Now is not { } begun
+            || parts.Find(source)?.SettingsRevision != source.SettingsRevision)
+            return Now?.Login == token.Id ? End(GitRunState.Queued, "") : null;
+        var order = OrderOf(begun, secrets, token);
+        log.Add(Introduce(begun));
+        return await DeployAsync(node, order, token.Id, stop) is { } result && Now?.Login == token.Id
+            ? await JudgeAsync(order, result, stop) : null;
+    }
+
+    private string Introduce(GitRun begun) =>
+        $"{(begun.State == GitRunState.Planning ? "planning" : "deploying")} stack {run.Stack} on {begun.Node}"
+        + (run.ApprovedBy.Length > 0 ? $", approved by {run.ApprovedBy}" : "")
+        + $"\n{GitRuns.Describe(run.Commit)}: {run.Commit.Subject}";
+
+    private DeployOrder OrderOf(GitRun begun, GitSecrets secrets, AccessToken token) => new DeployOrder
+    {
+        Remote = GitOrders.RemoteOf(source, secrets, opensFiles: true),
+            Ref = RefChoice.RefOf(source.Settings, run.Commit),
+        Commit = run.Commit.Id, Directory = source.FindStack(run.Stack)!.Directory, Stack = run.Stack,
+        OnlyPlans = begun.State == GitRunState.Planning, Token = token.Text,
+    };
+
+    private Login LoginOf(AccessToken token, SourceOwner owner) => new Login
+    {
+        Id = token.Id, Hash = ByteString.CopyFrom(token.Hash), Kind = LoginKind.Git, Name = source.Name,
+        CreatedMs = parts.NowMs, ExpiresMs = parts.NowMs + (long)s_tokenLife.TotalMilliseconds, CreatedBy = owner.Name,
+        Run = new GitOrigin { Source = source.Name, Run = run.Number, Commit = run.Commit },
+        Grants =
+        {
+            new Grant { Stack = run.Stack, Role = UserRole.Deployer, Logs = owner.Rights.Has(Right.Logs, run.Stack) },
+        },
+    };
+
+    /// <returns>Null if a user has ended the attempt, for example by a pause.</returns>
+    private async Task<DeployResult?> DeployAsync(Node node, DeployOrder order, string login, CancellationToken stop)
+    {
+        DeployResult? result = null;
+        await Together.RunAsync(
+            stop,
+            async ended => result = await parts.Orders.DeployAsync(node, order, log, ended),
+            async ended =>
+            {
+                for (var revision = parts.State.Revision; Now?.Login == login;)
+                    revision = (await parts.Work.Store.WaitForRevisionAfterAsync(revision, ended)).Revision;
+            });
+        await parts.Work.Store.ReadBarrierAsync(stop);
+        return result;
+    }
+
+    private async Task<EndGitRun?> JudgeAsync(DeployOrder order, DeployResult result, CancellationToken stop)
+    {
+        var error = GitRuns.Clean(result.Error, ErrorMost);
+        if (Now is { AppliedRevision: > 0 } applied)
+            return await JudgeAppliedAsync(new RunVerdict(parts, source, applied, log), result, error, stop);
+        if (result.Problem is { } problem)
+            return End(
+                problem.Kind == GitProblemKind.BadCommit ? GitRunState.Failed : GitRunState.Queued,
+                GitOrders.Clean(problem).Message);
+        return result.ExitCode switch
+        {
+            Done when order.OnlyPlans => End(
+                GitRunState.AwaitsApproval, $"the plan awaits approval: orc git approve {source.Name} {run.Number}"),
+            Usage => End(GitRunState.Failed, $"its files are invalid: {new PrivateText(error)}"),
+            Failed => End(GitRunState.Failed, $"nothing was applied: {new PrivateText(error)}"),
+            _ => End(GitRunState.Queued, $"orc has ended with exit code {result.ExitCode}: {new PrivateText(error)}"),
+        };
+    }
+
+    private static Task<EndGitRun> JudgeAppliedAsync(
+        RunVerdict verdict, DeployResult result, string error, CancellationToken stop) => result switch
+        {
+            { Problem: null, ExitCode: Done } => Task.FromResult(RunVerdict.Success),
+            { Problem: null, ExitCode: Failed } => verdict.FailAsync(error, stop),
+            _ => verdict.AwaitAsync(stop),
+        };
+
+    private static EndGitRun End(GitRunState state, string message) =>
+        new EndGitRun { State = state, Message = message };
+}

@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+using Orchestrator.Model.Sources;
+
+namespace Orchestrator.Control.Sources;
+
+/// <summary>Keeps a task for the polls of each source, and starts the runs that are due.</summary>
+internal sealed class SourceLoop(SourceParts parts)
+{
+    private const int PollsOfHost = 4, RunsAtOnce = 16, DoublingsMost = 6;
+    private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(2), s_pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<string, Task> _polls = [];
+    private readonly Dictionary<(string Id, int Run), Task> _runs = [];
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = [];
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var state = parts.State;
+            ForgetEnded();
+            foreach (var source in state.Sources.Values)
+                await FollowAsync(source, stop);
+            using var timer = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            await Task.WhenAny(
+            [
+                parts.Work.Store.WaitForRevisionAfterAsync(state.Revision, timer.Token), .. _runs.Values,
+                Task.Delay(state.Sources.IsEmpty ? Timeout.InfiniteTimeSpan : s_tick, parts.Time, timer.Token),
+            ]);
+            await timer.CancelAsync();
+            await Task.Delay(state.Sources.IsEmpty ? s_tick / 10 : s_pause, parts.Time, stop);
+        }
+    }
+
+    private void ForgetEnded()
+    {
+        foreach (var key in _runs.Where(run => run.Value.IsCompleted).Select(run => run.Key).ToList())
+            _runs.Remove(key);
+        foreach (var id in _polls.Where(poll => poll.Value.IsCompleted).Select(poll => poll.Key).ToList())
+            _polls.Remove(id);
+    }
+
+    private async Task FollowAsync(GitSource seen, CancellationToken stop)
+    {
+        if (!_polls.ContainsKey(seen.Id))
+            _polls[seen.Id] = GuardAsync(seen, () => PollAsync(seen, stop), stop);
+        // An attempt may have ended since the state was read, so the decisions need the newest one.
+        if (parts.Find(seen) is not { } source)
+            return;
+        foreach (var run in SourceSteps.FindDue(source).Where(run => !_runs.ContainsKey((source.Id, run.Number))))
+            if (run.IsUnderWay() || HasRoom(source))
+                _runs[(source.Id, run.Number)] = GuardAsync(source, () => AttemptAsync(source, run, stop), stop);
+        var drifts = source.Settings.RepairsDrift ? parts.Memory.DriftsOf(parts.State, source) : [];
+        foreach (var needed in SourceSteps.FindNeeded(parts.State, source, drifts, parts.NowMs).ToList())
+            await parts.ProposeAsync(source, new ChangeSource { Queue = needed }, stop);
+    }
+
+    // Only attempts have a log, so a run that waits for its next attempt takes no room.
+    private bool HasRoom(GitSource source) => parts.Memory.Logs.Count < RunsAtOnce
+        && parts.Memory.Logs.Keys.Count(key => key.Id == source.Id) < SourceSteps.RunsAtOnce;
+
+    private async Task PollAsync(GitSource source, CancellationToken stop)
+    {
+        await new PollLoop(parts, source, host => _turns.GetOrAdd(host, _ => new SemaphoreSlim(PollsOfHost)))
+            .RunAsync(stop);
+        parts.Memory.Forget(source.Id);
+    }
+
+    private async Task AttemptAsync(GitSource source, GitRun run, CancellationToken stop)
+    {
+        var log = parts.Memory.Logs[(source.Id, run.Number)] = new RunLog(run.Log);
+        try
+        {
+            await Task.Yield();
+            await new RunAttempt(parts, source, run, log).RunAsync(stop);
+        }
+        finally
+        {
+            parts.Memory.Logs.TryRemove((source.Id, run.Number), out _);
+        }
+        if (parts.Find(source)?.FindRun(run.Number) is { State: GitRunState.Queued, Message.Length: > 0 } waiting)
+            await BackOffAsync(source, waiting, stop);
+    }
+
+    // A poll that succeeds shows that the forge and a node work again, so the run need not wait longer.
+    private async Task BackOffAsync(GitSource source, GitRun run, CancellationToken stop)
+    {
+        var (signal, began) = (parts.Memory.SignalOf(source.Id), parts.NowMs);
+        for (var left = 1 << Math.Clamp(run.Attempts - 1, 0, DoublingsMost); left > 0; left--)
+        {
+            await Task.Delay(s_retry, parts.Time, stop);
+            if (signal.PolledMs > began && parts.Find(source)?.Problem is null)
+                return;
+        }
+    }
+
+    // The fault of one source must not stop the other work of the leader.
+    private async Task GuardAsync(GitSource source, Func<Task> work, CancellationToken stop)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception e)
+        {
+            if (e is not (OperationCanceledException or NotLeaderException) && !stop.IsCancellationRequested)
+                parts.Work.Logger.LogError(e, "the work for source {Source} has failed, and starts again", source.Name);
+            await Task.Delay(s_retry, parts.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}
