@@ -11,7 +11,8 @@ internal static class ChangeText
     private const int Most = 5;
 
     public static string Of(Change change) =>
-        change is { Operations: [{ ChangeAccounts: not null } or { ChangeAlerts: not null }, ..] }
+        change is { Operations: [var first, ..] }
+        && first is { ChangeAccounts: not null } or { ChangeAlerts: not null } or { ChangeSource: not null }
         && change.Actor.Call is { } call ? call.Action : FirstOf(change.Operations, Of);
 
     /// <summary>Names the first items and counts the others, so that a log line stays short.</summary>

@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Routes;
+using Orchestrator.Control.Sources;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
@@ -34,7 +35,8 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
     public static IEnumerable<Finding> FindKnown(ClusterState state, LeaderWork work) =>
     [
         .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. UnclaimedReplicas.Findings(state),
-        .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state), .. WorkloadChecks.Of(state, NowMs),
+        .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state),
+        .. work.Get<SourceWork>().AddFindings(state, WorkloadChecks.Of(state, NowMs), NowMs),
         .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
         .. DataFindings.Of(state), .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
         .. work.Get<CertificateOrders>().List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),

@@ -19,6 +19,7 @@ using Orchestrator.Control.Replicas;
 using Orchestrator.Control.Roles;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
+using Orchestrator.Control.Sources;
 using Orchestrator.Control.Stacks;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
@@ -70,6 +71,7 @@ public sealed class ControlServer : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly bool _showsTokens;
     private readonly CancellationTokenSource _stop = new();
+    private SourceMethods? _sources;
     private Task _background = Task.CompletedTask;
 
     private ControlServer(ServerOptions options, ServerDirectory directory, ServerSettings settings, Identity identity, ReplicatedStore store,
@@ -83,7 +85,8 @@ public sealed class ControlServer : IAsyncDisposable
         DataKey Key() => directory.DataKey.For(store.State.Cluster);
         DataKey? FindKey() => directory.DataKey.Find(store.State.Cluster);
         _leader = new Leader(
-            new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers), s_leading);
+            new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers),
+            [.. s_leading, work => _sources!.Lead(work)]);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
         _upkeep = new Upkeep(directory, settings, identity, store, time, _logger);
         var calls = new OpenCalls(time);
@@ -272,7 +275,8 @@ public sealed class ControlServer : IAsyncDisposable
         ReplicaMethods.Bind(api, parts);
         RouteMethods.Bind(api, parts);
         SecretMethods.Bind(api, parts, registries);
-        StackMethods.Bind(api, parts, images, relay);
+        _sources = new SourceMethods(parts, relay, StackMethods.Bind(api, parts, images, relay));
+        _sources.Bind(api);
         UpgradeMethods.Bind(api, parts, _upgrade);
         UserMethods.Bind(api, parts, _audit);
         VolumeMethods.Bind(api, parts);

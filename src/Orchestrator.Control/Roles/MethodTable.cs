@@ -17,7 +17,7 @@ internal static class MethodTable
     public static IReadOnlyList<MethodRow> Rows { get; } =
     [
         .. Stacks(), .. Replicas(), .. Builds(), .. Volumes(), .. Resources(), .. Cluster(), .. Access(), .. Users(),
-        .. Monitoring(), .. Machines(),
+        .. Monitoring(), .. GitSources(), .. Machines(),
     ];
 
     private static readonly FrozenDictionary<string, MethodRow> s_byPath =
@@ -211,12 +211,31 @@ internal static class MethodTable
         OnCluster<ChannelName>("Alerting/TestChannel", Own, r => $"test alert channel {r.Name}"),
     ];
 
+    // A source may span stacks, so its handlers check the right on each.
+    private static MethodRow[] GitSources() =>
+    [
+        List("GitSources/ListSources"), List("GitSources/ReadRunLog"),
+        List<SourceRequest>("GitSources/AddSource", Deploy, r => $"add source {r.Name}"),
+        List<SourceRequest>("GitSources/UpdateSource", Deploy,
+            r => $"{(r.TakesOver ? "take over" : "change")} source {r.Name}"),
+        List<RemoveSourceRequest>("GitSources/RemoveSource", Deploy, r => $"remove source {r.Name}"),
+        List<RotateSourceKeyRequest>("GitSources/RotateSourceKey", Deploy,
+            r => $"change the {Word(r.Key)} key of source {r.Name}"),
+        List<PauseSourceRequest>("GitSources/PauseSource", Operate,
+            r => $"{(r.Paused ? "pause" : "resume")} source {r.Name}"),
+        List<SyncSourceRequest>("GitSources/SyncSource", Operate,
+            r => r.Accept.Length > 0 ? $"accept commit {r.Accept} for source {r.Name}" : null),
+        List<SourceRunName>("GitSources/ApproveRun", Deploy, r => $"approve run {r.Run} of source {r.Source}"),
+        OnStack<DeployFromSourceRequest>("GitSources/DeployFromSource", Deploy, (r, _) => r.Stack,
+            r => $"deploy stack {r.Stack} from its source"),
+    ];
+
     private static MethodRow[] Machines() =>
     [
         .. For(Admitted.Servers, "ServerHistory", "Store", "ReadMetrics", "ListEvents").Select(Local),
         // Only the leader checks join tokens, because a follower may not know yet that a token was removed.
         new("Joining/Join", Admitted.Strangers), Local(new("Joining/GetAuthority", Admitted.Strangers)),
-        new("Sources/NotifySource", Admitted.Strangers) { IsWebhook = true },
+        new("GitSources/NotifySource", Admitted.Strangers) { IsWebhook = true },
         new("Membership/Renew", Admitted.Servers | Admitted.Agents | Admitted.FormerAgents | Admitted.Contexts),
         new("Membership/LeaveCluster", Admitted.Agents),
         .. For(Admitted.Servers, "Membership", "AddServer", "RemoveServer", "ReportLocked", "RecordAudit"),

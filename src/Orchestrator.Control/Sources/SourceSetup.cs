@@ -1,0 +1,198 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Model;
+using Orchestrator.Model.Sources;
+
+namespace Orchestrator.Control.Sources;
+
+/// <summary>Adds sources, and changes their settings and keys.</summary>
+internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrders orders)
+{
+    private const int IdChars = 24, SecretBytes = 32, TokenMost = 1000, HostKeysMost = 10;
+    private const int AgeKeysMost = 5;
+
+    public async Task<SourceStatus> AddAsync(SourceRequest request, Caller caller, CancellationToken stop)
+    {
+        parts.Proposals.NeedLevel(FormatLevel.Fourth, "Git sources");
+        var source = new GitSource
+        {
+            Name = request.Name, Id = RandomNumberGenerator.GetHexString(IdChars, lowercase: true),
+            Owner = OwnerOf(caller), Keys = new GitKeys(),
+        };
+        var secrets = new GitSecrets { DigestKey = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SecretBytes)) };
+        AddAgeKey(source, secrets);
+        await ConfigureAsync(source, secrets, request, stop);
+        if (!SourceLayout.IsPattern(source.Settings))
+            caller.Actor.Call?.Stack = source.Settings.Stack;
+        await CommitAsync(new ChangeSource { Add = source }, secrets, caller, stop);
+        return lookup.Describe(source, caller, await lookup.FindMemoryAsync(stop));
+    }
+
+    public async Task<SourceStatus> UpdateAsync(SourceRequest request, Caller caller, CancellationToken stop)
+    {
+        var known = await lookup.FindManagedAsync(request.Name, caller, stop);
+        var (source, secrets) = (CopyOf(known), SourceSecrets.Open(known, parts.Key()));
+        source.SettingsRevision = request.SettingsRevision;
+        source.Owner = request.TakesOver ? OwnerOf(caller) : source.Owner;
+        if (known.Keys.HasToken && !request.HasToken && ReceiversOf(known.Settings) != ReceiversOf(request.Settings))
+            throw Refusals.Invalid($"source {known.Name}: its token would go to another address; give the token "
+                + "again with --token-file, or remove it with --token-file ''");
+        await ConfigureAsync(source, secrets, request, stop);
+        await CommitAsync(new ChangeSource { Edit = source }, secrets, caller, stop);
+        return lookup.Describe(source, caller, await lookup.FindMemoryAsync(stop));
+    }
+
+    public async Task<RotateSourceKeyResponse> RotateAsync(
+        RotateSourceKeyRequest request, Caller caller, CancellationToken stop)
+    {
+        var known = await lookup.FindManagedAsync(request.Name, caller, stop);
+        var (source, secrets) = (CopyOf(known), SourceSecrets.Open(known, parts.Key()));
+        switch (request.Key)
+        {
+            case SourceKey.Age: AddAgeKey(source, secrets); break;
+            case SourceKey.OldAge: RetireAgeKeys(known, source, secrets, request.Force); break;
+            case SourceKey.Deploy when source.Keys.DeployKey.Length > 0: MakeDeployKey(source, secrets); break;
+            case SourceKey.Webhook: secrets.WebhookSecret = CreateWebhookSecret(); break;
+            default: throw Refusals.Invalid($"source {known.Name} has no such key; a deploy key needs an SSH address");
+        }
+        await CommitAsync(new ChangeSource { Edit = source }, secrets, caller, stop);
+        return new RotateSourceKeyResponse
+        {
+            Keys = source.Keys, WebhookPath = $"/hooks/git/{source.Id}",
+            WebhookSecret = request.Key == SourceKey.Webhook ? secrets.WebhookSecret : "",
+        };
+    }
+
+    private async Task ConfigureAsync(GitSource source, GitSecrets secrets, SourceRequest request,
+        CancellationToken stop)
+    {
+        var (before, settings) = (source.Settings, source.Settings = request.Settings ?? new GitSettings());
+        secrets.Token = request.HasToken ? request.Token : secrets.Token;
+        if (FindError(source, secrets.Token) is { } error)
+            throw Refusals.Invalid($"source {GitRuns.Clean(source.Name, 100)}: {error}");
+        if (SourceOwner.Of(lookup.State, source, lookup.NowMs).FindObstacle(settings) is { } lack)
+            throw Refusals.Denied($"source {source.Name}: {lack}");
+        var (old, url) = (GitUrl.Parse(before?.Url ?? ""), GitUrl.Parse(settings.Url)!);
+        if (!url.IsSsh)
+        {
+            (source.Keys.DeployKey, secrets.DeployKeyPem) = ("", "");
+            source.Keys.HostKeys.Clear();
+            return;
+        }
+        if (secrets.DeployKeyPem.Length == 0)
+            MakeDeployKey(source, secrets);
+        if (request.HostKey.Length > 0 || (old?.IsSsh, old?.Host, old?.Port) != (true, url.Host, url.Port))
+            await PinAsync(source, request.HostKey, stop);
+    }
+
+    private async Task PinAsync(GitSource source, string fingerprint, CancellationToken stop)
+    {
+        var remote = new GitRemote { SourceId = source.Id, Settings = source.Settings, Secrets = new GitSecrets() };
+        var (scanned, problem) = await orders.ScanAsync(SourceSteps.ChooseNodes(lookup.State, source.Id), remote, stop);
+        var shown = scanned.HostKeys.Where(HostKeys.IsKey).Take(HostKeysMost).ToList();
+        if (problem is not null || shown.Count == 0)
+            throw Refusals.Precondition($"source {source.Name}: {problem?.Message ?? "the host shows no key"}");
+        source.Keys.HostKeys.Clear();
+        source.Keys.HostKeys.Add(
+            shown.Where(key => fingerprint.Length == 0 || HostKeys.FingerprintOf(key) == fingerprint));
+        if (source.Keys.HostKeys.Count == 0)
+            throw Refusals.Precondition($"source {source.Name}: the host has no key {GitRuns.Clean(fingerprint, 100)}; "
+                + $"it shows {string.Join(", ", shown.Select(HostKeys.Describe))}");
+    }
+
+    private async Task CommitAsync(ChangeSource change, GitSecrets secrets, Caller caller, CancellationToken stop)
+    {
+        var source = change.Add ?? change.Edit;
+        (source.Keys.HasToken, source.Keys.HasWebhook) = (secrets.Token.Length > 0, secrets.WebhookSecret.Length > 0);
+        source.Secrets = SourceSecrets.Seal(source.Id, secrets, parts.Key());
+        await lookup.CommitAsync(source.Name, change, caller, stop);
+        (await lookup.FindMemoryAsync(stop)).PollSoon(source.Name);
+    }
+
+    private Login OwnerOf(Caller caller)
+    {
+        if (caller.Login is not { } login)
+            return new Login
+            {
+                Kind = LoginKind.Context, Name = caller.Id, Origin = caller.Serial, Grants = { caller.Rights.Grants },
+            };
+        var (owner, accounts) = (new Login(login) { Hash = ByteString.Empty }, lookup.State.Accounts);
+        if (login.Kind == LoginKind.Password)
+            owner.CreatedMs = accounts.Users.GetValueOrDefault(login.Name)?.CreatedMs ?? 0;
+        if (login.Kind == LoginKind.Oidc)
+            owner.Origin = accounts.Oidc?.Issuer ?? "";
+        return owner;
+    }
+
+    private static GitSource CopyOf(GitSource known) => new GitSource
+    {
+        Name = known.Name, Id = known.Id, Settings = known.Settings, Owner = known.Owner, Keys = known.Keys.Clone(),
+        SettingsRevision = known.SettingsRevision,
+    };
+
+    private static (string?, string?) ReceiversOf(GitSettings? settings) =>
+        (GitUrl.Parse(settings?.Url ?? "")?.Host, settings?.ForgeUrl);
+
+    private static string? FindError(GitSource source, string token)
+    {
+        var settings = source.Settings;
+        if ((SourceRules.FindError(source.Name, settings) ?? RefChoice.FindError(settings.Tags)) is { } error)
+            return error;
+        if (token.Length > TokenMost || token.Any(c => c is <= ' ' or > '~'))
+            return $"the token must be one word of up to {TokenMost} characters";
+        if (token.Length > 0 && SourceRules.UsesPlainHttp(settings) && !settings.AllowsHttp)
+            return "the token would travel without TLS; use https://, or add --allow-http";
+        return settings.RootPem.Length == 0 || HasCertificates(settings.RootPem) ? null
+            : "ca-file must have certificates in the format PEM, and no private key";
+    }
+
+    private static bool HasCertificates(string pem)
+    {
+        try
+        {
+            var certificates = new X509Certificate2Collection();
+            certificates.ImportFromPem(pem);
+            return certificates.Count > 0 && !pem.Contains("PRIVATE KEY", StringComparison.Ordinal);
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
+
+    // GitLab signs only with a secret of this form, and other forges take any text.
+    private static string CreateWebhookSecret() =>
+        "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretBytes));
+
+    private static void MakeDeployKey(GitSource source, GitSecrets secrets) =>
+        (secrets.DeployKeyPem, source.Keys.DeployKey) = SshKeys.Create($"orc-{source.Name}");
+
+    private static void AddAgeKey(GitSource source, GitSecrets secrets)
+    {
+        if (secrets.AgeIdentities.Count >= AgeKeysMost)
+            throw Refusals.Precondition(
+                $"source {source.Name} has {AgeKeysMost} keys; first run orc git key {source.Name} --retire");
+        var (identity, recipient) = AgeKeys.Create();
+        secrets.AgeIdentities.Insert(0, identity);
+        source.Keys.AgeRecipients.Insert(0, recipient);
+    }
+
+    // A deleted key cannot be made again, and it may be the only one that opens a file.
+    private static void RetireAgeKeys(GitSource known, GitSource source, GitSecrets secrets, bool isForced)
+    {
+        if (!isForced && known.ReadRevision != known.SettingsRevision)
+            throw Refusals.Precondition($"the repository was not read since the last change of source {known.Name}; "
+                + $"run `orc git sync {known.Name}` first, or add --force");
+        if (!isForced && known.OldKeyFiles.Count > 0)
+            throw Refusals.Precondition($"only an earlier key opens {string.Join(", ", known.OldKeyFiles)}; encrypt "
+                + $"these files for {known.Keys.AgeRecipients[0]} and push them, or add --force");
+        while (secrets.AgeIdentities.Count > 1)
+        {
+            secrets.AgeIdentities.RemoveAt(1);
+            source.Keys.AgeRecipients.RemoveAt(1);
+        }
+    }
+}
