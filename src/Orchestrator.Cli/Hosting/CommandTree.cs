@@ -9,6 +9,7 @@ using Orchestrator.Cli.Images;
 using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Migrating.Hosting;
 using Orchestrator.Cli.Operating;
+using Orchestrator.Cli.Sources;
 using Orchestrator.Cli.Stacks;
 using Orchestrator.Cli.Upgrading;
 using Orchestrator.Cli.Users;
@@ -103,6 +104,7 @@ internal static class CommandTree
         ("service", ServiceCommands.Create),
         ("rollout", RolloutCommands.Create),
         ("stack", StackCommands.Create),
+        ("git", SourceCommands.Create),
         ("node", NodeCommands.Create),
         ("network", NetworkCommands.Create),
         ("endpoint", EndpointCommands.Create),

@@ -6,6 +6,7 @@ using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
+using Orchestrator.Model.Sources;
 
 namespace Orchestrator.Cli.Stacks;
 
@@ -28,7 +29,9 @@ internal static class StackCommands
             var applies = (await session.Api.ListAppliesAsync(request, cancellationToken: stop)).Applies;
             var table = new Table("APPLY", "TIME", "USER", "CHANGES");
             foreach (var apply in applies)
-                table.Add($"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", apply.Changes));
+                table.Add(
+                    $"{apply.Number}", Times.Of(apply.AtMs), apply.User, string.Join("; ", apply.Origin is { } origin
+                        ? apply.Changes.Prepend(GitRuns.Describe(origin.Commit)) : apply.Changes));
             return session.Show(() => JsonOutput.List(applies, JsonOutput.Of), () => table);
         });
     }

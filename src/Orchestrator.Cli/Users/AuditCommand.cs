@@ -3,6 +3,7 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Model.Sources;
 
 namespace Orchestrator.Cli.Users;
 
@@ -41,7 +42,8 @@ internal static class AuditCommand
                 $"{DateTimeOffset.FromUnixTimeMilliseconds(record.AtMs):u}", record.User.Length > 0 ? record.User : "-",
                 record.Address, record.Stack,
                 $"{record.Outcome}{(record.Repeats > 0 ? $" {record.Repeats + 1} times" : "")}".ToLowerInvariant(),
-                record.Reason.Length > 0 ? $"{record.Action}: {record.Reason}" : record.Action);
+                (record.Reason.Length > 0 ? $"{record.Action}: {record.Reason}" : record.Action)
+                    + (record.Origin is { } origin ? $" ({GitRuns.Describe(origin.Commit)})" : ""));
         return table.Render(0);
     }
 }
