@@ -75,6 +75,7 @@ internal static partial class ServiceReader
         { "cgroup", (f, s) => s.Container.CgroupMode = ModeReader.Read(f, "private") },
         { "userns_mode", (f, _) => ModeReader.Read(f) },
         { "pull_policy", ModeReader.ReadPullPolicy },
+        { "x-orc-update", UpdateReader.Read },
         { "runtime", ModeReader.ReadRuntime },
         { "cpus", LimitReader.Cpus },
         { "cpu_quota", LimitReader.CpuQuota },

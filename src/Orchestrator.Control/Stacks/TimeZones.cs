@@ -21,6 +21,9 @@ internal static class TimeZones
         foreach (var service in spec.Services.Where(s => s.IsScheduled()))
             service.Job.Cron.Zone = service.Job.Cron.TimeZone is "" or "UTC" ? null : RulesOf(service.Job.Cron.TimeZone)
                 ?? throw Refusals.Invalid($"service {service.Name}: x-orc-cron time_zone '{service.Job.Cron.TimeZone}' {Reason()}");
+        foreach (var (name, policy) in spec.Services.Select(s => (s.Name, s.AutoUpdate)))
+            policy?.Zone = policy.TimeZone is "" or "UTC" ? null : RulesOf(policy.TimeZone)
+                ?? throw Refusals.Invalid($"service {name}: x-orc-update time_zone '{policy.TimeZone}' {Reason()}");
     }
 
     /// <summary>Returns the rules of a time zone, or null if this server does not know it.</summary>

@@ -49,7 +49,7 @@ internal static class JobCheck
         return cron.Zone is null || IsGood(cron.Zone) ? null : "x-orc-cron: the rules of its time zone make no sense";
     }
 
-    private static bool IsGood(ZoneRules zone) =>
+    public static bool IsGood(ZoneRules zone) =>
         zone.AtS.Count == zone.OffsetsS.Count && zone.AtS.Count <= ZoneChangesMax && zone.OffsetsS.Append(zone.FirstOffsetS).All(o => Math.Abs((long)o) <= OffsetSMax)
         && zone.AtS.All(a => a is > 0 and < LocalTime.LastMs / 1000) && zone.AtS.Zip(zone.AtS.Skip(1)).All(pair => pair.First < pair.Second);
 

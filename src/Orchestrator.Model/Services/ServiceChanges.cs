@@ -22,7 +22,9 @@ internal static class ServiceChanges
             CreatedMs = draft.NowMs,
         };
         spec = Autoscaler.Keep(known?.Spec, spec);
-        if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec))
+        // A leader of an earlier release accepts x-orc-update as an unknown field, whose change replaces replicas.
+        if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec)
+            || (draft.Level < FormatLevel.Fourth && !Equals(known.Spec.AutoUpdate, spec.AutoUpdate)))
         {
             if (known is not null && IsFirstVersionUp(draft, known))
                 next.Rollout.Good = true;

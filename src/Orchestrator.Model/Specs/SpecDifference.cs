@@ -30,6 +30,7 @@ internal static class SpecDifference
         part.VolumeOverlap = false;
         part.Update = part.Rollback = null;
         part.Autoscale = null;
+        part.AutoUpdate = null;
         part.DependsOn.Clear();
         part.Job = null;
         part.Http.Clear();

@@ -43,6 +43,7 @@ internal static class ServiceFields
             ["reservations"] = Resources(spec.Reservations),
             ["x-orc-identity"] = spec.StableIdentity ? "stable" : "",
             ["x-orc-fence-after"] = spec.FenceAfterMs == 0 ? "" : Amount.Seconds(spec.FenceAfterMs),
+            ["x-orc-update"] = UpdateSpecs.Describe(spec.AutoUpdate),
             ["x-orc-volume-overlap"] = spec.VolumeOverlap ? "true" : "",
         };
         fields["job"] = JobText.Of(spec.Job);

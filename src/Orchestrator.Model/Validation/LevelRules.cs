@@ -40,7 +40,8 @@ public static class LevelRules
             .Distinct(StringComparer.Ordinal).Select(TooEarly);
 
     private static IEnumerable<string> FourthParts(StackSpec spec) => spec.Services.SelectMany(
-        service => service.Container.NamedHooks().Select(hook => $"service {service.Name}: {hook.Name}"));
+        service => service.Container.NamedHooks().Select(hook => $"service {service.Name}: {hook.Name}"))
+        .Concat(spec.Services.Where(s => s.AutoUpdate is not null).Select(s => $"service {s.Name}: x-orc-update"));
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>
         spec.Services.SelectMany(service => ThirdParts(service).Select(part => $"service {service.Name}: {part}"));

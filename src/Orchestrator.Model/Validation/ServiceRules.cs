@@ -42,6 +42,7 @@ internal sealed class ServiceRules(StackSpec stack, ServiceSpec service, List<st
             .. IdentityCheck.Errors(stack, service), .. PlacementCheck.Errors(stack, service), .. ProbeCheck.Errors(_container.Probes), .. AutoscaleCheck.Errors(service),
             .. JobCheck.Errors(stack, service), .. SecretRules.Errors(stack, service), .. EndpointCheck.Errors(stack, service),
             .. HttpRoutes.Errors(stack, service), .. Hooks.Errors(_container),
+            .. UpdateCheck.Errors(service.AutoUpdate),
         ];
         errors.AddRange(more.Select(e => $"service {service.Name}: {e}"));
     }

@@ -15,7 +15,7 @@ public sealed class SpecFieldTests
         ServiceSpec: replicas container ports networks depends_on limits reservations constraints restart labels
         ServiceSpec: platform update rollback mode spread max_replicas_per_node affinity anti_affinity strategy job http
         ServiceSpec: stable_identity fence_after_ms volume_overlap drain_ms autoscale min_available allow sticky
-        ServiceSpec: min_available_percent dns_round_robin prefer_local image_platforms partner_platforms
+        ServiceSpec: min_available_percent dns_round_robin prefer_local image_platforms partner_platforms auto_update
         ContainerSpec: entrypoint entrypoint_set command command_set environment working_dir user mounts healthcheck
         ContainerSpec: stop_signal stop_grace_period_ms labels cap_drop read_only init ulimits devices group_add tty
         ContainerSpec: shm_size_bytes extra_hosts dns_search dns_options stdin_open domainname log annotations probes
@@ -33,6 +33,7 @@ public sealed class SpecFieldTests
         SecretMount: source kind target uid gid mode
         Callers: services
         Autoscale: min max cpu_percent memory_percent down_after_ms warmup_ms requests_per_second
+        AutoUpdate: min_age_ms every_ms window time_zone zone
         JobSpec: parallelism deadline_ms cron
         CronSpec: schedule time_zone zone overlap skip_missed keep
         ZoneRules: first_offset_s at_s offsets_s
