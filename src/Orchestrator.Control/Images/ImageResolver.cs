@@ -52,8 +52,9 @@ internal sealed class ImageResolver(RegistryClient registry)
         var questions = new ImageQuestions(registry, Fetched, SpecPlatforms.Of(state.Nodes.Values), cancellation);
         var nodes = new ImagesOfNodes(Nodes() ?? new Dictionary<string, SharingNode>(), state);
         var answers = await Task.WhenAll(
-            pulled.Select(s =>
-                AnswerAsync(s, Known(state, spec.Name, s), nodes, questions, hints ?? ImageHints.None, cancellation)));
+            pulled.Select(s => AnswerAsync(
+                s, Known(state, spec.Name, s), isRun ? null : UpdateRecords.FindHolder(state, spec, s), nodes,
+                questions, hints ?? ImageHints.None, cancellation)));
         var warnings = new List<string>();
         foreach (var (service, answer) in pulled.Zip(answers).Where(a => a.Second.Error is null))
         {
@@ -63,6 +64,10 @@ internal sealed class ImageResolver(RegistryClient registry)
                 warnings.AddRange(UnnamedVolumes.Resolve(service, answer.Volumes));
             if (answer.Warning is not null)
                 warnings.Add($"service {service.Name}: image {service.Container.Image} {answer.Warning}");
+            if (!isRun && UpdateRecords.FindHolder(state, spec, service) is { UpdateRecord.BehindSinceMs: > 0 } behind
+                && behind.Name == service.Name && behind.UpdateRecord.Newest != answer.Digest)
+                warnings.Add($"service {service.Name}: x-orc-update keeps the running digest, although the tag has a "
+                    + $"new one; `orc image outdated {spec.Name}` tells why");
         }
         if (!isRun)
             RecordedPlatforms.Link(state, spec);
@@ -92,13 +97,16 @@ internal sealed class ImageResolver(RegistryClient registry)
     }
 
     private async Task<ImageAnswer> AnswerAsync(
-        ServiceSpec service, ServiceSpec? known, ImagesOfNodes nodes, ImageQuestions questions,
+        ServiceSpec service, ServiceSpec? known, Service? holder, ImagesOfNodes nodes, ImageQuestions questions,
         ImageHints hints, CancellationToken cancellation)
     {
         if (!ImageReference.TryParse(service.Container.Image, out var reference, out var error))
             return new ImageAnswer("", []) { Error = error };
         if (hints.Built.Contains(service.Container.ImageDigest))
             return nodes.FindBuilt(service, known);
+        // With x-orc-update, only the cluster chooses a new digest, so that an apply cannot bypass the minimum age.
+        if (Oci.Digest.TryParse(holder?.Spec.Container.ImageDigest ?? "", out var running))
+            reference = reference.WithDigest(running);
         if (nodes.FindInRegistry(reference, service) is { } registered)
             return registered;
         // If a user gave this name to an image on a node, that image is used and not the registry's, as in Docker.

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
@@ -87,8 +88,8 @@ internal sealed class StackCalls(
         var result = await proposals.ProposeAsync(ChangeOf(stack, requestId, caller), caller.Actor, cancellation);
         return result.Refusal is { } refusal ? throw Refusals.Of(refusal) : new()
         {
-            Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Resolved = stack.Spec,
-            Files = stack.Files,
+            Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
+            Resolved = UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts),
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
@@ -32,6 +33,9 @@ internal sealed class RolloutProgress
     {
         (_round, _service, _asked, _slots) = (round, service, asked, views.Count);
         _policy = (service.IsRollback() ? service.Spec.Rollback : service.Spec.Update) ?? new();
+        // Nobody may be watching an update of the image, so it must not stay half done.
+        if (UpdateRecords.IsUpdating(service))
+            _policy = new RolloutPolicy(_policy) { FailureAction = FailureAction.Rollback };
         _troubled = views.FindAll(IsTroubled).ToHashSet();
         IsHalted = AreTooMany(_troubled);
         _canariesLeft = IsCanary ? _policy.Canary - views.Count(HasBegun) : int.MaxValue;

@@ -84,6 +84,7 @@ internal static class ClockChanges
         foreach (var version in next.History)
             version.ReplacedMs = Moved(version.ReplacedMs, byMs);
         next.Run?.FinishedMs = Moved(next.Run.FinishedMs, byMs);
+        UpdateRecords.Shift(next.UpdateRecord, time => Moved(time, byMs));
         return next;
     }
 

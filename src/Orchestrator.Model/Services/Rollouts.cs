@@ -1,5 +1,6 @@
 using Orchestrator.Model.Autoscaling;
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Routes;
@@ -141,9 +142,20 @@ internal static class Rollouts
             return Refuse.Conflict($"service {service.Id}: {obstacle}");
         if (draft.Level >= FormatLevel.Fourth)
             StopFailingSteps(draft, service);
+        var (left, wasConfined) = (service.Spec, service.Rollout?.Confined == true);
         Return(service, to, message, draft.NowMs, draft.Level);
+        if (draft.Level >= FormatLevel.Fourth)
+            NoteReturn(service, left, wasConfined, hasFailed: message.Length > 0);
         OrderedCertificates.Give(draft, service);
         return ServiceChanges.GiveVirtualIps(draft, service);
+    }
+
+    // An update has changed nothing but the digest, so the version before it is from the same user.
+    private static void NoteReturn(Service service, ServiceSpec left, bool wasConfined, bool hasFailed)
+    {
+        UpdateRecords.NoteReturn(service, left, hasFailed);
+        service.Rollout!.Confined = wasConfined && service.UpdateRecord is not null
+            && !SpecDifference.ReplacesReplicas(left, service.Spec.WithDigest(left.Container.ImageDigest, []));
     }
 
     public static Refusal? Steer(Draft draft, SteerRollout steer)

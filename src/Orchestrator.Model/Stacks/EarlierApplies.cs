@@ -1,3 +1,4 @@
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.State;
 
@@ -28,7 +29,7 @@ public static class EarlierApplies
     /// users, as in the rollback of one service.</summary>
     public static StackSpec Restore(ClusterState state, StackApply apply)
     {
-        var spec = apply.Spec.Clone();
+        var spec = UpdateRecords.Refresh(apply.Spec.Clone(), state.Services.GetValueOrDefault, reverts: true);
         foreach (var (index, service) in spec.Services.Index().ToList())
             if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name)) is { } current)
                 spec.Services[index] = HttpRoutes.KeepCertificates(current.Spec, KeepScale(state, current, service));

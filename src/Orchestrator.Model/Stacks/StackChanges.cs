@@ -1,4 +1,5 @@
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Restoring;
@@ -19,9 +20,11 @@ internal static class StackChanges
         if (SpecRules.Check(spec) is { Count: > 0 } errors)
             return Refuse.Invalid(string.Join("; ", errors));
         var known = draft.Stack(spec.Name);
-        if (put.ExpectedRevision != 0 && put.ExpectedRevision != (known?.Revision ?? 0))
+        if (put.ExpectedRevision != 0 && !IsUnchangedSince(known, put.ExpectedRevision))
             return Refuse.Conflict($"stack {spec.Name}: it is at revision {known?.Revision ?? 0}, not {put.ExpectedRevision}: somebody changed it meanwhile; "
                 + "look at the plan again");
+        spec = UpdateRecords.Refresh(spec, draft.Service, put.Reverts);
+        var reverted = put.Reverts ? ServicesOf(draft, spec.Name) : [];
         if (SecretChanges.PutOf(draft, put) is { } refusal)
             return refusal;
         if (put.ChecksVolumeNames && draft.Level >= FormatLevel.Second
@@ -39,6 +42,7 @@ internal static class StackChanges
         RemoveUnlisted(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
             return obstacle;
+        UpdateRecords.NoteRevert(draft, reverted);
         Adoption.Claim(draft, spec.Name);
         PathFindings.Put(draft, put);
         return null;
@@ -57,6 +61,11 @@ internal static class StackChanges
         draft.Put(name, history: null);
         return null;
     }
+
+    // Updates of images do not count, because the apply keeps their digests.
+    private static bool IsUnchangedSince(Stack? stack, ulong revision) => revision == stack?.Revision
+        || (stack is { RevisionBeforeUpdates: > 0 } && revision >= stack.RevisionBeforeUpdates
+            && revision < stack.Revision);
 
     // An apply of the whole stack may have changed a password, whose old value must not stay in such a spec.
     private static Dictionary<string, string> KeepDockerSpecs(Stack? known, PutStack put) => put.DockerSpecs
