@@ -24,12 +24,12 @@ internal sealed class PoolCleaning(StandbyParts parts)
         _spareSince = orders.Spare.Keys.ToDictionary(name => name, name => _spareSince.GetValueOrDefault(name, nowMs));
         foreach (var order in orders.Owned.Concat(orders.Followed))
             foreach (var volume in order.Volumes)
-                Thin(volume.Name, order.KeepMs, [.. owned.SelectMany(group => group.Bases)]);
+                Thin(volume.Name, order.KeepMs, [.. owned.SelectMany(group => group.Bases), .. Kept(orders)]);
         foreach (var (volume, keepMs) in orders.Spare)
             if (nowMs - _spareSince[volume] > keepMs)
                 DeleteSpare(volume);
             else
-                Thin(volume, keepMs, []);
+                Thin(volume, keepMs, [.. Kept(orders)]);
         foreach (var volume in Snapshots.Volumes)
             Snapshots.DeleteUnfinished(volume);
     }
@@ -49,12 +49,15 @@ internal sealed class PoolCleaning(StandbyParts parts)
         if (!isTight && !IsOverBudget(freeBytes - parts.Volumes.Pool.FreeBytes))
             return;
         HashSet<string> bases = [.. owned.SelectMany(group => group.Bases)];
-        if (DeleteOldest(bases) == 0 && isTight && orders.Spare.Keys.Except(orders.Unknown).Sum(DeleteSpare) == 0
-            && freeBytes < reserveBytes)
+        if (DeleteOldest([.. bases, .. Kept(orders)]) == 0 && isTight && DeleteOldest(bases) == 0
+            && orders.Spare.Keys.Except(orders.Unknown).Sum(DeleteSpare) == 0 && freeBytes < reserveBytes)
             foreach (var group in owned)
                 GiveUpBases(group);
         parts.Volumes.Pool.Sync();
     }
+
+    // The volumes of a group share the names of their snapshots, and return to them together.
+    private static IEnumerable<string> Kept(StandbyOrders orders) => orders.Kept.Select(snapshot => snapshot.Name);
 
     private void Thin(string volume, long keepMs, HashSet<string> bases)
     {

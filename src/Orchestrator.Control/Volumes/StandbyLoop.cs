@@ -9,8 +9,8 @@ namespace Orchestrator.Control.Volumes;
 
 /// <summary>Chooses standbys, promotes them, and sends the nodes their orders.</summary>
 internal sealed class StandbyLoop(
-    ReplicatedStore store, LeaderProposals proposals, Sessions sessions, RunningTransfers transfers, TimeProvider time,
-    ILogger logger)
+    ReplicatedStore store, LeaderProposals proposals, Sessions sessions, RunningTransfers transfers,
+    SnapshotRequests requests, TimeProvider time, ILogger logger)
 {
     // Services stand still during a handover, and each of its steps waits for the next round.
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200), s_hurried = s_pause / 10;
@@ -33,7 +33,8 @@ internal sealed class StandbyLoop(
             FollowClock(facts);
             if (!ReferenceEquals(state, store.State))
                 groups = StandbyGroups.Of(state = store.State);
-            Order(new NodeOrders(state, groups, facts), new UnusedArrivals(state, running, facts));
+            var orders = new NodeOrders(state, groups, facts) { Hurried = requests.ServiceIds };
+            Order(orders, new UnusedArrivals(state, running, facts));
             var operations = new StandbyPlan(groups, facts).Next(state);
             var applied = await Task.WhenAll(operations.Select(operation => ProposeAsync(operation, cancellation)));
             var isUrgent = applied.Contains(true) || groups.Any(group => group.Held == StandbyGroup.HandingOver);

@@ -26,8 +26,9 @@ internal static class VolumeMethods
         if (VolumeHold.All(work.Store.State) is [_, ..] held)
             work.AddFirstStep(cancellation => work.Proposals.ProposeAsync(held, cancellation));
         var transfers = work.Keep(new RunningTransfers());
-        work.AddLoop(
-            new StandbyLoop(work.Store, work.Proposals, work.Sessions, transfers, work.Clock, work.Logger).RunAsync);
+        var requests = work.Keep(new SnapshotRequests(work.Clock));
+        work.AddLoop(new StandbyLoop(
+            work.Store, work.Proposals, work.Sessions, transfers, requests, work.Clock, work.Logger).RunAsync);
     }
 
     private static void BindStandbys(MethodBinder api, ServerParts parts)

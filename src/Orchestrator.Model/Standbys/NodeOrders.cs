@@ -11,11 +11,21 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
     // A cluster that was restored or made anew may not know a volume whose last copy this is.
     private const long UnknownMs = 7 * StandbySpecs.DayMs;
 
+    /// <summary>The ids of the services that wait for a new snapshot of their volumes.</summary>
+    public IReadOnlyList<string> Hurried { get; init; } = [];
+
     public IEnumerable<string> NodeIds => Active.SelectMany(group => new[] { group.OwnerId, group.Record.NodeId })
         .Union(groups.SelectMany(group => group.Copies).SelectMany(copy => copy.Standby?.Extenders ?? []))
         .Union(facts.Reports.Keys);
 
     private IEnumerable<StandbyGroup> Active => groups.Where(group => group is { Policy: not null, HasEpochs: true });
+
+    private List<UpdateSnapshot> Kept => field ??=
+    [
+        .. state.Services.Values.Where(service => service.UpdateRecord is not null)
+            .SelectMany(service => UpdateRecords.Recent(service, facts.ClusterMs + (state.Cluster?.ClockShiftMs ?? 0)))
+            .SelectMany(update => update.Snapshots),
+    ];
 
     public StandbyOrders For(string nodeId)
     {
@@ -25,6 +35,7 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
             Followed = { Active.Where(g => g.Record.NodeId == nodeId).Select(Follow) },
             Recalls = { groups.Where(g => !g.IsOwnerReady).SelectMany(g => LeaseRecalls.For(g, nodeId)) },
             HandedOver = { Active.SelectMany(g => HandedOver(g, nodeId)) },
+            Kept = { Kept.Where(snapshot => facts.On(nodeId, snapshot.Volume) is not null) },
         };
         foreach (var pooled in facts.Reports.GetValueOrDefault(nodeId)?.Volumes ?? [])
             if (Retire(nodeId, pooled) is { } retired)
@@ -44,10 +55,10 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
         where standby.Handover?.NodeId == nodeId
         select new HandedOverVolume { Name = each.First.Name, Epoch = standby.Epoch, Copy = standby.Handover };
 
-    private static StandbyOrder Order(StandbyGroup group, string peerId) => new()
+    private StandbyOrder Order(StandbyGroup group, string peerId) => new()
     {
         PeerId = peerId,
-        EveryMs = group.MustLeave ? StandbySpecs.EveryMsMin : group.Policy!.EveryMs,
+        EveryMs = group.MustLeave || Hurried.Any(group.IsUsedBy) ? StandbySpecs.EveryMsMin : group.Policy!.EveryMs,
         KeepMs = group.Policy!.KeepMs,
         ExtendsLease = LeaseRecalls.MayExtend(group),
         AssignedRevision = group.Record.AssignedRevision,

@@ -60,6 +60,9 @@ public sealed record StandbyGroup(
 
     public bool Has(string volume) => Volumes.Any(own => own.Name == volume);
 
+    /// <summary>Returns whether a service mounts the volumes. The runs of a job count for it.</summary>
+    public bool IsUsedBy(string serviceId) => Members.Any(member => member.Service.Id.Split('@')[0] == serviceId);
+
     /// <summary>Returns the operation for a change that holds only while the volumes are as in this state.</summary>
     public Operation Change(ChangeStandby change) => new()
     {

@@ -71,6 +71,20 @@ public sealed class PoolCleaningTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_snapshot_from_before_an_update_outlasts_its_age_and_goes_last_for_room()
+    {
+        string[] all = [Rewrite(10), Rewrite(120), Rewrite(10)];
+        var orders = new StandbyOrders(Owned) { Kept = { new UpdateSnapshot { Volume = Name, Name = all[0] } } };
+        FillUntil(Volumes.Pool.ReserveBytes * 3 / 2);
+
+        await MakeRoomAsync(orders, 0, rounds: 3);
+        Volumes.Clock.Set(NowMs + 3 * KeepMs);
+        _cleaning.Thin(orders, []);
+
+        Assert.Equal([all[0], all[2]], Volumes.History(Name));
+    }
+
+    [Fact]
     public void Without_orders_only_the_rests_of_transfers_are_deleted()
     {
         string[] all = [Aged(99 * HourMs), Aged(98 * HourMs), Aged(97 * HourMs)];

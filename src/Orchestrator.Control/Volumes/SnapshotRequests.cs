@@ -1,0 +1,45 @@
+using Orchestrator.Control.Calls;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>The services that wait for a new snapshot of their volumes. Their standbys copy without the usual pause. A
+/// request ends unless it is repeated. The class is thread-safe.</summary>
+internal sealed class SnapshotRequests(LeaderClock clock)
+{
+    private const long LifeMs = 10_000;
+
+    private readonly Lock _lock = new Lock();
+    private readonly Dictionary<string, (long FirstMs, long LastMs)> _requests = [];
+
+    public IReadOnlyList<string> ServiceIds
+    {
+        get
+        {
+            lock (_lock)
+            {
+                foreach (var (id, _) in _requests.Where(request => IsOver(request.Value.LastMs)).ToList())
+                    _requests.Remove(id);
+                return [.. _requests.Keys];
+            }
+        }
+    }
+
+    /// <returns>The cluster's time since which the service waits.</returns>
+    public long Ask(string serviceId)
+    {
+        lock (_lock)
+        {
+            var nowMs = clock.ClusterMs;
+            var goesOn = _requests.TryGetValue(serviceId, out var known) && !IsOver(known.LastMs);
+            return (_requests[serviceId] = (FirstMs: goesOn ? known.FirstMs : nowMs, LastMs: nowMs)).FirstMs;
+        }
+    }
+
+    public void End(string serviceId)
+    {
+        lock (_lock)
+            _requests.Remove(serviceId);
+    }
+
+    private bool IsOver(long lastMs) => clock.ClusterMs - lastMs > LifeMs;
+}
