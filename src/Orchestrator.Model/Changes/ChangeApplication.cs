@@ -15,6 +15,7 @@ using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
+using Orchestrator.Model.Updates;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Changes;
@@ -115,6 +116,8 @@ public static class ChangeApplication
         Operation.KindOneofCase.KeepVolume => IdentityChanges.Keep(draft, operation.KeepVolume),
         Operation.KindOneofCase.AnnounceStop => NodeChanges.AnnounceStop(draft, operation.AnnounceStop),
         Operation.KindOneofCase.ChangeSource => SourceChanges.Apply(draft, operation.ChangeSource),
+        Operation.KindOneofCase.NoteImage => UpdateChanges.Note(draft, operation.NoteImage),
+        Operation.KindOneofCase.UpdateImage => UpdateChanges.Update(draft, operation.UpdateImage),
         Operation.KindOneofCase.SetPathKind => PathChanges.SetKind(draft, operation.SetPathKind),
         Operation.KindOneofCase.InheritVolume => InheritedVolumes.Apply(draft, operation.InheritVolume),
         Operation.KindOneofCase.SetSurroundings => NodeChanges.SetSurroundings(draft, operation.SetSurroundings),

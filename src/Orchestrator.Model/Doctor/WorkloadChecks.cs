@@ -1,4 +1,5 @@
 using Orchestrator.Model.State;
+using Orchestrator.Model.Updates;
 
 namespace Orchestrator.Model.Doctor;
 
@@ -12,7 +13,7 @@ public static class WorkloadChecks
         .. Workers(state),
         .. ServicesOf(state).SelectMany(service =>
             new[] { new ServiceCheck(state, service, nowMs).Find() }.OfType<Finding>()
-                .Concat(OfRollout(service, nowMs))),
+                .Concat(OfRollout(service, nowMs)).Concat(UpdateFindings.OfAge(service, nowMs))),
     ];
 
     /// <summary>Returns a finding for each service that serves nobody, even if it has only just begun to start.
@@ -49,12 +50,12 @@ public static class WorkloadChecks
                 Stack = service.Stack, About = service.Id, Part = "rollout",
             };
         if (FindRolledBack(service) is { } failed && nowMs - failed.ReplacedMs < RolledBackMs)
-            yield return new()
+            yield return UpdateFindings.Explain(service, failed, new Finding
             {
                 Subject = "rollout", Stack = service.Stack, About = service.Id,
                 Problem = $"version {failed.Version} of {service.Id} has failed and was rolled back: {failed.Message}",
                 Remedy = $"read orc logs --all {service.Id}, and apply a corrected file",
-            };
+            });
     }
 
     private static ServiceVersion? FindRolledBack(Service service) =>

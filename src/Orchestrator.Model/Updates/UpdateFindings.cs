@@ -1,0 +1,42 @@
+using Orchestrator.Model.Images;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Model.Updates;
+
+/// <summary>Tells users about updates of images that have failed, or that cannot happen.</summary>
+public static class UpdateFindings
+{
+    public static Finding Create(Service service, string problem, string remedy) => new Finding
+    {
+        Subject = "update", Stack = service.Stack, About = service.Id,
+        Problem = $"{service.Id} is not updated, because {problem}", Remedy = remedy,
+    };
+
+    /// <summary>Finds a tag that always moves on before its digest is old enough.</summary>
+    internal static IEnumerable<Finding> OfAge(Service service, long nowMs)
+    {
+        if (service is { Spec.AutoUpdate: { } policy, UpdateRecord: { BehindSinceMs: > 0 } record }
+            && record.Newest != service.Spec.Container.ImageDigest && nowMs - record.BehindSinceMs > 2 * policy.AgeMs()
+            && nowMs - UpdateRecords.FindFirstSightMs(service, record.Newest) < policy.AgeMs())
+            yield return Create(
+                service, $"{record.Image} changes more often than its min_age of {Amount.Time(policy.AgeMs())}",
+                $"lower min_age, choose a steadier tag, or run `orc image update {service.Id}`");
+    }
+
+    /// <summary>Rewords the finding about a rollback if it has ended an update, so that there is one alert.</summary>
+    internal static Finding Explain(Service service, ServiceVersion failed, Finding rollback)
+    {
+        if (service.UpdateRecord?.Updates is not [.., var last] || last.Digest != failed.Spec.Container.ImageDigest
+            || UpdateRecords.FindRejected(service, last.Digest) is null)
+            return rollback;
+        var restore = last.Snapshots.Count == 0 ? ""
+            : $"; if it has changed the data, run {UpdateSnapshots.Describe(last.Snapshots)}";
+        return new Finding(rollback)
+        {
+            Problem = $"the update of {service.Id} to a new digest of {failed.Spec.Container.Image} has failed and was "
+                + $"rolled back: {failed.Message}",
+            Remedy = $"read `orc logs --all {service.Id}`{restore}; only `orc image update --retry {service.Id}` tries "
+                + "this digest again",
+        };
+    }
+}
