@@ -54,7 +54,7 @@ internal sealed class ImageQuestions(
         return resolved;
     }
 
-    private static Platform PlatformOf(string platform) =>
+    public static Platform PlatformOf(string platform) =>
         platform.Split('/') is [var os, var architecture, ..] parts
             ? new Platform(os, architecture, parts.Length > 2 ? parts[2] : null) : Platform.Current;
 }
