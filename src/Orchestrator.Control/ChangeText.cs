@@ -26,6 +26,7 @@ internal static class ChangeText
     private static string Of(Operation operation) => operation.KindCase switch
     {
         Operation.KindOneofCase.PutStack => $"apply stack {operation.PutStack.Spec?.Name}",
+        Operation.KindOneofCase.UpdateImage => $"update the image of service {operation.UpdateImage.ServiceId}",
         Operation.KindOneofCase.RemoveStack => $"remove stack {operation.RemoveStack.Name}",
         Operation.KindOneofCase.ScaleService => $"scale service {operation.ScaleService.ServiceId} to "
             + operation.ScaleService.Replicas.ToString(CultureInfo.InvariantCulture),

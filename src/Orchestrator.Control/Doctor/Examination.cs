@@ -5,6 +5,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Sources;
 using Orchestrator.Control.Store;
+using Orchestrator.Control.Updates;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Reporting;
@@ -37,7 +38,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         .. work.Sessions.Claims.Refused.Select(c => c.ToFinding()), .. UnclaimedReplicas.Findings(state),
         .. BackupChecks.Of(state, NowMs), .. RotationRules.Findings(state),
         .. work.Get<SourceWork>().AddFindings(state, WorkloadChecks.Of(state, NowMs), NowMs),
-        .. Troubles(state, work), .. ImageChecks.Of(state, NowMs),
+        .. Troubles(state, work), .. ImageChecks.Of(state, NowMs), .. work.Get<UpdateLoop>().Findings(state),
         .. DataFindings.Of(state), .. StandbyHealth.Findings(state, work.Sessions.Standbys()),
         .. work.Get<CertificateOrders>().List(state).SelectMany(c => c.Findings(DateTimeOffset.UtcNow)),
     ];

@@ -24,6 +24,7 @@ using Orchestrator.Control.Stacks;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Trust;
+using Orchestrator.Control.Updates;
 using Orchestrator.Control.Upgrading;
 using Orchestrator.Control.Users;
 using Orchestrator.Control.Volumes;
@@ -62,6 +63,7 @@ public sealed class ControlServer : IAsyncDisposable
     private readonly OwnAdmission _admission;
     private readonly LevelUpkeep _levelUpkeep;
     private readonly RegistryClient _registry;
+    private readonly ImageLookups _lookups;
     private readonly MachineUpgrade _upgrade;
     private readonly AuditWriter _audit;
     private readonly WebUpkeep _web;
@@ -86,7 +88,7 @@ public sealed class ControlServer : IAsyncDisposable
         DataKey? FindKey() => directory.DataKey.Find(store.State.Cluster);
         _leader = new Leader(
             new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers),
-            [.. s_leading, work => _sources!.Lead(work)]);
+            [.. s_leading, work => _sources!.Lead(work), work => UpdateMethods.Lead(work, _lookups!)]);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
         _upkeep = new Upkeep(directory, settings, identity, store, time, _logger);
         var calls = new OpenCalls(time);
@@ -107,6 +109,7 @@ public sealed class ControlServer : IAsyncDisposable
         CertificateMetrics.AddTo(metrics, () => RouteMethods.List(Parts));
         _metrics = options.Metrics is { } address ? metrics.ServerOn(address) : null;
         var images = new ImageResolver(_registry) { Nodes = () => _leader.Current?.Sessions.Images.Nodes };
+        _lookups = new ImageLookups(registries, images.Fetched, options.UpdatePause);
         _upgrade = UpgradeOf(options, store, identity);
         // During the trial of an upgrade, this server may still return to its earlier release. So it must not accept a
         // format level that the earlier release cannot read.
@@ -227,6 +230,7 @@ public sealed class ControlServer : IAsyncDisposable
         _servers.Dispose();
         _directory.Dispose();
         _registry.Dispose();
+        _lookups.Dispose();
         _upgrade.Dispose();
         _stop.Dispose();
     }
@@ -277,6 +281,7 @@ public sealed class ControlServer : IAsyncDisposable
         SecretMethods.Bind(api, parts, registries);
         _sources = new SourceMethods(parts, relay, StackMethods.Bind(api, parts, images, relay));
         _sources.Bind(api);
+        UpdateMethods.Bind(api, parts, _lookups);
         UpgradeMethods.Bind(api, parts, _upgrade);
         UserMethods.Bind(api, parts, _audit);
         VolumeMethods.Bind(api, parts);

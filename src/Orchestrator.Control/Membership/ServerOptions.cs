@@ -48,6 +48,10 @@ public sealed record ServerOptions
     /// <summary>The time after which a connection is closed whose client has not answered a ping.</summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>The time for which a registry's answer is fresh, and for which a changed stack gets no update.
+    /// </summary>
+    public TimeSpan UpdatePause { get; init; } = TimeSpan.FromMinutes(1);
+
     public HeartbeatRule Heartbeat { get; init; } = HeartbeatRule.Default;
     public TimeSpan ElectionTimeout { get; init; } = StoreOptions.DefaultElectionTimeout;
 

@@ -45,6 +45,8 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
 
     public void Check(StackSpec spec) => Demand(() => NeedsOf(spec));
 
+    public void CheckImageOf(ServiceSpec spec) => Demand(() => [OfImage(spec)]);
+
     /// <summary>Checks one service. It may keep the needs of <paramref name="present"/>, which was accepted.</summary>
     public void CheckService(ServiceSpec spec, ServiceSpec? present = null) => Demand(() =>
         NeedsOf(Alone(spec)).Except(present is null ? [] : NeedsOf(Alone(present)))

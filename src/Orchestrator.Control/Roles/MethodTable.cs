@@ -28,7 +28,7 @@ internal static class MethodTable
     private static MethodRow[] Stacks() =>
     [
         List("Api/ListStacks"), List("Api/ListServices"), List("Api/ListEndpoints"), List("Api/WatchCluster"),
-        List("Api/ListPolicies"),
+        List("Api/ListPolicies"), List("Api/ListOutdated"),
         OnStack<WatchStackRequest>("Api/WatchStack", View, (r, _) => r.Stack),
         OnStack<AwaitStackRequest>("Api/AwaitStack", View, (r, _) => r.Stack),
         OnStack<ListAppliesRequest>("Api/ListApplies", View, (r, _) => r.Stack),
@@ -46,6 +46,8 @@ internal static class MethodTable
         OnStack<RemoveStackRequest>("Api/RemoveStack", Deploy, (r, _) => r.Name, r => $"remove stack {r.Name}"),
         OnStack<RemoveServiceRequest>("Api/RemoveService", Deploy, (r, of) => of.Service(r.Service),
             r => $"remove service {r.Service}"),
+        OnStack<UpdateImageRequest>("Api/UpdateImage", Deploy, (r, of) => of.Service(r.Service),
+            r => $"update service {r.Service}"),
         OnStack<ScaleServiceRequest>("Api/ScaleService", Operate, (r, of) => of.Service(r.Service),
             r => $"scale service {r.Service} to {r.Replicas}"),
         OnStack<SteerRolloutRequest>("Api/SteerRollout", Operate, (r, of) => of.Service(r.Service),

@@ -15,7 +15,7 @@ internal static class MethodCases
           Api/ListStacks; Api/ListServices; Api/ListEndpoints; Api/ListReplicas 'all':true; Api/ListNodes; Api/GetWeb
           Api/ListVolumes; Api/ListVolumeBackups; Api/ListNetworks; Api/ListPolicies; Api/WatchCluster; Auth/WhoAmI
           Api/GetClusterInfo; LocalContainers/Stats; Accounts/ListLogins; Accounts/RevokeLogin; Auth/CreateLink
-          Histories/ListUsage; Histories/ListEvents; Alerting/ListAlerts; Alerting/ListCertificates
+          Histories/ListUsage; Histories/ListEvents; Alerting/ListAlerts; Alerting/ListCertificates; Api/ListOutdated
         viewer shop
           Api/WatchStack 'stack':'shop'; Api/AwaitStack 'stack':'shop'; Api/ListApplies 'stack':'shop'
           Api/WhyReplica 'replica':'shop/web.1'; Api/WatchRun 'run':'shop/web@1'
@@ -40,6 +40,7 @@ internal static class MethodCases
           LocalImages/Inspect 'name':'shop-web'; LocalImages/Push 'reference':'shop-web'
           LocalImages/Save 'names':['shop-web']; LocalImages/ExportImage 'name':'shop-web'
           LocalImages/Join 'names':['shop-web']; Api/StartRun 'service':'shop/web','spec':{}
+          Api/UpdateImage 'service':'shop/web'
         owner any
           Accounts/ListAudit; Accounts/RotateToken
         owner shop

@@ -1,0 +1,86 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Policies;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Updates;
+
+namespace Orchestrator.Control.Updates;
+
+/// <summary>Answers <c>orc image update</c>.</summary>
+internal sealed class ManualUpdates(ServerParts parts, ImageLookups lookups)
+{
+    private static readonly TimeSpan s_snapshotPatience = TimeSpan.FromSeconds(60), s_poll = TimeSpan.FromSeconds(0.1);
+
+    public async Task<UpdateImageResponse> UpdateAsync(
+        UpdateImageRequest request, Caller caller, CancellationToken stop)
+    {
+        parts.Proposals.NeedLevel(FormatLevel.Fourth, "orc image update");
+        var work = await parts.Leader.CurrentAsync(stop);
+        var service = Lookup.Service(await parts.Store.ReadAsync(caller, stop), request.Service);
+        var (state, nodes) = (parts.Store.State, work.Sessions.Images.Nodes);
+        var source = new ImageSource(state, service, nodes, lookups);
+        var confinement = new Confinement(caller, state, nodes);
+        CheckSource(source);
+        confinement.CheckImageOf(service.Spec);
+        var digest = Demand(service, await source.FindDigestAsync(TimeSpan.Zero).WaitAsync(stop));
+        var answer = new UpdateImageResponse { Service = service.Id, Digest = digest };
+        caller.Actor.Call?.Action += $" to {digest}";
+        if (digest == service.Spec.Container.ImageDigest)
+            return answer;
+        CheckRejection(state, service, digest, request.Retry);
+        var next = Demand(service, await source.ReadAsync(digest, TimeSpan.Zero).WaitAsync(stop));
+        if (next.FindObstacle(state, service) is { } obstacle)
+            throw Refusals.Precondition($"service {service.Id}: {obstacle}");
+        source.CheckPermits(confinement, next);
+        answer.Snapshots.Add(await AwaitSnapshotsAsync(service, work, stop));
+        var update = next.Update(state, service, new UpdateImage
+        {
+            AppliedBy = caller.Name, Confined = caller.Actor.Confined, Snapshots = { answer.Snapshots },
+        });
+        var result = await parts.Proposals.ProposeAsync(update, request.RequestId, caller.Actor, stop);
+        answer.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
+        return answer;
+    }
+
+    private static void CheckSource(ImageSource source)
+    {
+        var (id, image) = (source.Service.Id, source.Service.Spec.Container.Image);
+        if (source.Service.Run is not null)
+            throw Refusals.Invalid($"{id} is a run; name its service");
+        if (source.IsLocal)
+            throw Refusals.Precondition(
+                $"service {id}: its image {image} was made on a node; `orc apply` builds it or takes a newer one");
+        if (source.IsPinned)
+            throw Refusals.Precondition($"service {id}: its file names a digest; change that, and run `orc apply`");
+    }
+
+    private static void CheckRejection(ClusterState state, Service service, string digest, bool retries)
+    {
+        var all = UpdatePlan.ServicesOf(state, service.Stack);
+        if (!retries && UpdatePlan.FindRejection(all, service, digest) is { } why)
+            throw Refusals.Precondition($"service {service.Id}: the digest {digest} is skipped, because {why}; "
+                + $"`orc image update --retry {service.Id}` tries it again");
+    }
+
+    private static T Demand<T>(Service service, Found<T> found)
+        where T : class => found.Value ?? throw Refusals.Precondition($"service {service.Id}: {found.Problem}");
+
+    private async Task<IReadOnlyList<UpdateSnapshot>> AwaitSnapshotsAsync(
+        Service service, LeaderWork work, CancellationToken stop)
+    {
+        var (began, sinceMs) = (parts.Time.GetTimestamp(), work.Clock.ClusterMs);
+        while (true)
+        {
+            work.Get<SnapshotRequests>().Ask(service.Id);
+            var found = UpdateSnapshots.Find(parts.Store.State, service, work.Sessions.Standbys(), sinceMs);
+            if (found.Obstacle is null)
+                return found.All;
+            if (parts.Time.GetElapsedTime(began) > s_snapshotPatience)
+                throw Refusals.Precondition($"service {service.Id}: {found.Obstacle}; `orc volume ls` shows the "
+                    + "standby, and an apply without x-orc-update needs no snapshot");
+            await Task.Delay(s_poll, parts.Time, stop);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Updates;
+
+namespace Orchestrator.Control.Updates;
+
+/// <summary>Follows the tags of services with x-orc-update. It never waits for a registry, but looks again in the next
+/// round.</summary>
+internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
+{
+    public const string User = "cluster:update";
+
+    // Registries and standbys have short troubles often, and an update is in no hurry.
+    private const long AlertAfterMs = 6 * 3_600_000;
+
+    private static readonly TimeSpan s_period = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<string, Obstacle> _obstacles = new(StringComparer.Ordinal);
+
+    private long NowMs => work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Returns why a service has not got a digest whose update was due, or null.</summary>
+    public string? FindObstacle(Service service, string digest) =>
+        _obstacles.GetValueOrDefault(service.Id) is { } known && known.Digest == digest ? known.Text : null;
+
+    public IEnumerable<Finding> Findings(ClusterState state) =>
+        from each in _obstacles
+        where !each.Value.IsHarmless && NowMs - each.Value.SinceMs > AlertAfterMs
+        let service = state.Services.GetValueOrDefault(each.Key)
+        where service is not null
+        select UpdateFindings.Create(
+            service, each.Value.Text, $"correct the cause, which `orc image outdated {service.Stack}` shows, too");
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // Only the nodes can tell which images they have made.
+        await work.Sessions.Returned.WaitAsync(stop);
+        while (true)
+        {
+            await RunRoundAsync(work.Store.State, stop);
+            await Task.Delay(lookups.Pause < s_period ? lookups.Pause : s_period, work.Clock, stop);
+        }
+    }
+
+    private async Task RunRoundAsync(ClusterState state, CancellationToken stop)
+    {
+        var sources = state.Services.Values
+            .Where(service => service is { Spec.AutoUpdate: not null, Removing: false, Run: null })
+            .Select(service => new ImageSource(state, service, work.Sessions.Images.Nodes, lookups))
+            .Where(source => state.FormatLevel >= FormatLevel.Fourth && !source.IsPinned && !source.IsLocal).ToList();
+        foreach (var gone in _obstacles.Keys.Except(sources.Select(source => source.Service.Id)))
+            _obstacles.TryRemove(gone, out _);
+        foreach (var stack in sources.GroupBy(source => source.Service.Stack))
+        {
+            var next = stack.Select(source => Decide(state, source)).OfType<Operation>().ToList();
+            if (next.FindAll(operation => operation.NoteImage is not null) is [_, ..] notes)
+                await work.Proposals.TryProposeAsync(notes, stop);
+            if (next.Find(operation => operation.UpdateImage is not null) is { } update)
+                await UpdateAsync(state.Services[update.UpdateImage.ServiceId], update, stop);
+        }
+    }
+
+    private Operation? Decide(ClusterState state, ImageSource source)
+    {
+        var service = source.Service;
+        var interval = TimeSpan.FromMilliseconds(service.Spec.AutoUpdate.IntervalMs());
+        if (source.MustAsk(interval) && source.FindMissingPermit() is { } denied)
+            return Hold(service, "", denied);
+        if (Peek(source.FindDigestAsync(interval)) is not { } found)
+            return null;
+        if (found.Value is not { } digest)
+            return Hold(service, "", found.Problem);
+        var plan = digest == service.Spec.Container.ImageDigest ? null
+            : UpdatePlan.Of(state, service, digest, NowMs, lookups.PauseMs);
+        if (plan is not { AtMs: > 0 } || FindObstacle(service, digest) is null)
+            _obstacles.TryRemove(service.Id, out _);
+        if (service.UpdateRecord?.Newest != digest || service.UpdateRecord.Image != service.Spec.Container.Image)
+            return Note(service, digest);
+        return plan is { IsDue: true } ? Examine(state, source, digest) : null;
+    }
+
+    private Operation? Examine(ClusterState state, ImageSource source, string digest)
+    {
+        var service = source.Service;
+        if (source.FindMissingPermit() is { } denied)
+            return Hold(service, digest, denied);
+        if (Peek(source.ReadAsync(digest, TimeSpan.MaxValue)) is not { } found)
+            return null;
+        if (found.Value is not { } next)
+            return Hold(service, digest, found.Problem);
+        if (next.IsSame)
+            return Hold(service, digest, "only other platforms have changed", isHarmless: true);
+        return (next.FindObstacle(state, service) ?? source.FindMissingPermit(next)) is { } obstacle
+            ? Hold(service, digest, obstacle) : Prepare(state, source, next);
+    }
+
+    private Operation? Prepare(ClusterState state, ImageSource source, NewImage next)
+    {
+        var service = source.Service;
+        var sinceMs = work.Get<SnapshotRequests>().Ask(service.Id);
+        var snapshots = UpdateSnapshots.Find(state, service, work.Sessions.Standbys(), sinceMs);
+        if (snapshots.Obstacle is { } missing)
+            return Hold(service, next.Digest, missing);
+        _obstacles.TryRemove(service.Id, out _);
+        // The publisher may have withdrawn the digest since the last regular question.
+        if (Peek(source.FindDigestAsync(lookups.Pause + 2 * s_period))?.Value != next.Digest)
+            return null;
+        return next.Update(
+            state, service, new UpdateImage { IsAutomatic = true, AppliedBy = User, Snapshots = { snapshots.All } });
+    }
+
+    private async Task UpdateAsync(Service service, Operation operation, CancellationToken stop)
+    {
+        var (update, image) = (operation.UpdateImage, service.Spec.Container.Image);
+        var after = string.Concat(update.Snapshots.Take(1).Select(first => $" after snapshot {first.Name}"));
+        var action = $"update service {service.Id}{after} to {image}@{update.Digest}";
+        var call = new AuditRecord
+        {
+            AtMs = NowMs, User = User, Method = "Api/UpdateImage", Stack = service.Stack, Action = action,
+        };
+        var actor = new Actor(Actors.Leader) { Call = call };
+        if (await work.Proposals.TryProposeAsync([operation], stop, actor) is not { Refusal: null })
+            return;
+        work.Get<SnapshotRequests>().End(service.Id);
+        work.Logger.LogInformation("x-orc-update: {Action}", action);
+    }
+
+    private Operation? Hold(Service service, string digest, string reason, bool isHarmless = false)
+    {
+        var sinceMs = _obstacles.GetValueOrDefault(service.Id) is { IsHarmless: false } old ? old.SinceMs : NowMs;
+        _obstacles[service.Id] = new Obstacle(digest, reason, sinceMs, isHarmless);
+        return null;
+    }
+
+    private static Operation Note(Service service, string digest) => new Operation
+    {
+        NoteImage = new NoteImage { ServiceId = service.Id, Image = service.Spec.Container.Image, Digest = digest },
+    };
+
+    private static T? Peek<T>(Task<T> answer)
+        where T : class => answer.IsCompletedSuccessfully ? answer.Result : null;
+
+    /// <param name="Digest">The digest that the service does not get; empty if the tag could not be looked up.</param>
+    private sealed record Obstacle(string Digest, string Text, long SinceMs, bool IsHarmless);
+}
