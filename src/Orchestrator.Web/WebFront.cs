@@ -23,8 +23,9 @@ public static class WebFront
     {
         using var certificate = PemChain.Parse(settings.CertificatePem);
         using var server = new ServerChannel([settings.Server], TrustedAuthorities.Parse(settings.CaCertificatePem));
+        using var hooks = new HookFront(server, settings.FrontKey, TimeProvider.System);
         await using var app = Build(settings, certificate);
-        var bridge = new Bridge(server, settings);
+        var bridge = new Bridge(server, settings, hooks);
         app.UseWebSockets(
             new() { KeepAliveInterval = EventStream.KeepAlive, KeepAliveTimeout = TimeSpan.FromMinutes(1) });
         app.Use(new DashboardFiles().HandleAsync);

@@ -18,8 +18,9 @@ public static class WebhookProof
 
     public static IReadOnlyList<string> Headers { get; } = [GitHub, Gitea, Forgejo, Token, Id, Timestamp, Signature];
 
+    /// <summary>Gitea sends empty signatures if its webhook has no secret.</summary>
     public static bool HasProof(NotifySourceRequest hook) =>
-        hook.Headers.Any(header => header.Key is not (Id or Timestamp) && header.Value.Length > 0);
+        hook.Headers.Any(header => header is { Key: not (Id or Timestamp), Value: not ("" or "sha256=") });
 
     /// <summary>A repeated webhook is valid, too. It can only start a poll.</summary>
     public static bool IsValid(NotifySourceRequest hook, string secret) => secret.Length > 0

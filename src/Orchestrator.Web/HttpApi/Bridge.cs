@@ -6,7 +6,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Web.HttpApi;
 
 /// <summary>Finds the gRPC method for a request, and turns refusals into JSON.</summary>
-internal sealed class Bridge(CallInvoker server, WebSettings settings)
+internal sealed class Bridge(CallInvoker server, WebSettings settings, HookFront hooks)
 {
     public const string DescriptionPath = "/v1/openapi.json";
 
@@ -20,8 +20,7 @@ internal sealed class Bridge(CallInvoker server, WebSettings settings)
         (response.Headers.CacheControl, response.Headers.XContentTypeOptions) = ("no-store", "nosniff");
         try
         {
-            await (context.Request.Path == DescriptionPath ? WriteAsync(response, _description.Value)
-                : new BridgedCall(context, Find(context), server, settings.FrontKey).RunAsync());
+            await AnswerAsync(context);
         }
         catch (Exception e) when (ApiException.From(e) is { } refusal && !response.HasStarted)
         {
@@ -40,6 +39,14 @@ internal sealed class Bridge(CallInvoker server, WebSettings settings)
     {
         response.ContentType = "application/json";
         return response.WriteAsync(json + "\n");
+    }
+
+    private Task AnswerAsync(HttpContext context)
+    {
+        if (HookFront.IsHook(context.Request))
+            return hooks.HandleAsync(context);
+        return context.Request.Path == DescriptionPath ? WriteAsync(context.Response, _description.Value)
+            : new BridgedCall(context, Find(context), server, settings.FrontKey).RunAsync();
     }
 
     private ApiMethod Find(HttpContext context)
