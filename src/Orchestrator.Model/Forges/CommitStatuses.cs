@@ -1,0 +1,80 @@
+using Orchestrator.Model.Sources;
+
+namespace Orchestrator.Model.Forges;
+
+/// <summary>Decides which statuses a forge still needs.</summary>
+public static class CommitStatuses
+{
+    // GitHub refuses longer descriptions.
+    public const int DescriptionMost = 140;
+
+    /// <summary>Returns the statuses that the forge lacks, newest first. Only the newest run of a commit and a context
+    /// counts, so an older one can never overwrite it.</summary>
+    public static IReadOnlyList<CommitStatus> Due(GitSource source)
+    {
+        if (source.Keys is not { HasToken: true } || source.Settings.Forge == Forge.None)
+            return [];
+        return
+        [
+            .. from run in source.Runs
+               where run.Commit is { Id.Length: > 0 }
+               group run by (run.Commit.Id, Context: ContextOf(source, run)) into runs
+               let newest = WithoutLiftedRefusal(source, runs.Last())
+               where !newest.HasTold || newest.Told != newest.State
+               orderby newest.Number descending
+               select StatusOf(newest, [.. runs], runs.Key.Context),
+        ];
+    }
+
+    /// <summary>Returns the address of a run in the dashboard, or an empty text if there is no dashboard.</summary>
+    public static string LinkTo(GitSource source, GitRun run, Cluster? cluster) =>
+        DashboardOf(source.Settings, cluster) is { Length: > 0 } dashboard
+            ? $"{dashboard.TrimEnd('/')}/#/runs/{source.Name}/{run.Number}" : "";
+
+    private static string DashboardOf(GitSettings settings, Cluster? cluster)
+    {
+        if (settings.DashboardUrl.Length > 0 || cluster is not { Web.Port: > 0, Servers: [var server, ..] })
+            return settings.DashboardUrl;
+        var host = cluster.Web.Hosts.FirstOrDefault(name => !name.Contains('*'))
+            ?? new Uri($"https://{server.ApiAddress}").Host;
+        return new UriBuilder("https", host, cluster.Web.Port).Uri.AbsoluteUri;
+    }
+
+    private static string ContextOf(GitSource source, GitRun run) =>
+        $"orc/{(run.Stack.Length > 0 ? run.Stack : source.Name)}";
+
+    // A commit that was refused at first, such as a forced push, must not stay red once its stacks have runs.
+    private static GitRun WithoutLiftedRefusal(GitSource source, GitRun run) =>
+        run is { Stack: "", State: GitRunState.Failed }
+        && source.Runs.Any(later => later.Number > run.Number && later.Commit?.Id == run.Commit.Id)
+            ? new GitRun(run) { State = GitRunState.Skipped, Message = "the commit was accepted later" } : run;
+
+    // A run that has deployed nothing must not turn the commit green after a failure.
+    private static CommitStatus StatusOf(GitRun newest, List<GitRun> runs, string context)
+    {
+        var lastDeploy = runs.FindLast(run => run is { Stack.Length: > 0, State: not GitRunState.Skipped });
+        var didNothing = newest is { State: GitRunState.Skipped } or { Stack: "", State: GitRunState.Succeeded };
+        return didNothing && lastDeploy is { State: GitRunState.Failed }
+            ? new CommitStatus(newest, context, GitRunState.Failed, Describe(lastDeploy))
+            : new CommitStatus(newest, context, newest.State, Describe(newest));
+    }
+
+    // GitHub also refuses characters that take four bytes.
+    private static string Describe(GitRun run)
+    {
+        var text = run.HasEnded() && run.Message.Length > 0
+            ? $"{WordsOf(run)}: {PrivateText.Hide(run.Message)}" : WordsOf(run);
+        return ShortText.Line(string.Concat(text.Where(c => !char.IsSurrogate(c))), DescriptionMost);
+    }
+
+    private static string WordsOf(GitRun run) => run.State switch
+    {
+        GitRunState.Queued => "Queued",
+        GitRunState.Planning => "Planning",
+        GitRunState.AwaitsApproval => "Awaits approval",
+        GitRunState.Deploying => "Deploying",
+        GitRunState.Succeeded => "Succeeded",
+        GitRunState.Failed => run.RolledBack ? "Rolled back" : "Failed",
+        _ => "Skipped",
+    };
+}
