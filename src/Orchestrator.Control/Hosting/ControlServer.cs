@@ -47,7 +47,7 @@ public sealed class ControlServer : IAsyncDisposable
     private static readonly Action<LeaderWork>[] s_leading =
     [
         ReplicaMethods.Lead, NodeMethods.Lead, StackMethods.Lead, ImageMethods.Lead, BackupMethods.Lead,
-        RouteMethods.Lead, VolumeMethods.Lead,
+        RouteMethods.Lead, VolumeMethods.Lead, ForgeMethods.Lead,
     ];
 
     private readonly ServerDirectory _directory;
@@ -272,6 +272,7 @@ public sealed class ControlServer : IAsyncDisposable
         var (api, parts, relay) = (new MethodBinder(_store), Parts, new NodeRelay(_store, _leader));
         AccessMethods.Bind(api, parts, _servers);
         BackupMethods.Bind(api, parts);
+        ForgeMethods.Bind(api, parts);
         ImageMethods.Bind(api, parts, images.Fetched);
         NetworkMethods.Bind(api, parts);
         NodeMethods.Bind(api, parts, logins);
