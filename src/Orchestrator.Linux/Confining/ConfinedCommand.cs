@@ -30,4 +30,7 @@ public sealed record ConfinedCommand(string Program, IReadOnlyList<string> Argum
 
     /// <summary>If true, the process gives way to the caller when processors or memory are short.</summary>
     public bool GivesWay { get; init; }
+
+    /// <summary>If set, the program and the directory are paths in the root of the process.</summary>
+    public Isolation? Isolation { get; init; }
 }

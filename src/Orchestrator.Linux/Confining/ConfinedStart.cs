@@ -11,7 +11,7 @@ public static class ConfinedStart
 {
     private const int FirstFree = 3, FilesMost = 1 << 20, Niceness = 5;
     private const int FileLimit = 7, CoreLimit = 4, SetMask = 2, NoNewPrivileges = 38, CloseRangeOnExec = 4;
-    private const int EmptyPath = 0x1000;
+    private const int EmptyPath = 0x1000, CpuLimit = 0, SizeLimit = 1, ParentDeathSignal = 1;
     private const int KeepCapabilities = 8, BindLowPorts = 10, Ambient = 47, AmbientRaise = 2;
     private const uint CapabilityVersion = 0x20080522;
     private const string OomScore = "500";
@@ -24,12 +24,14 @@ public static class ConfinedStart
         using var unified = command.Cgroup is ({ Unified: { } hierarchy }, var path)
             ? FileSystem.Open(hierarchy.Directory(path), OpenFlags.Path | OpenFlags.Directory) : null;
         using var failure = FileDescriptors.CreatePipe();
+        using var lifeline = command.Isolation is null ? null : FileDescriptors.CreatePipe();
         // All descriptors are copied to high numbers first, so that none is overwritten while they get their places.
         using var errors = Up(failure.Writer);
         using var program = image is null ? null : Up(image);
         var copies = command.Descriptors.ToDictionary(each => each.Key, each => Up(each.Value));
-        var tape = Steps(command, copies, program);
-        var child = Launch(tape, errors.Number(), unified?.Number() ?? -1);
+        var tape = Steps(command, copies, program, lifeline);
+        var namespaces = command.Isolation?.Namespaces ?? NamespaceKinds.None;
+        var child = Launch(tape, errors.Number(), new CloneOptions(namespaces, unified?.Number() ?? -1));
         foreach (var copy in copies.Values.Append(failure.Writer).Append(errors))
             copy.Dispose();
         if (Launcher.ReadFailure(failure.Reader.Number()) is not { } failed)
@@ -42,15 +44,15 @@ public static class ConfinedStart
     }
 
     // The default seccomp filter of Docker knows no clone3, and a server may run in such a container.
-    private static ChildProcess Launch(Tape tape, int errors, int cgroup)
+    private static ChildProcess Launch(Tape tape, int errors, CloneOptions options)
     {
         try
         {
-            return Launcher.Launch(tape, errors, new CloneOptions(CgroupFd: cgroup));
+            return Launcher.Launch(tape, errors, options);
         }
-        catch (LinuxException e) when (e.Errno == Errno.ENOSYS && cgroup < 0)
+        catch (LinuxException e) when (e.Errno == Errno.ENOSYS && options.CgroupFd < 0)
         {
-            var pid = Launcher.Launch(tape, errors, new CloneOptions(Plain: true)).Pid;
+            var pid = Launcher.Launch(tape, errors, options with { Plain = true }).Pid;
             return new ChildProcess(pid, Processes.OpenPidFd(pid));
         }
     }
@@ -58,7 +60,8 @@ public static class ConfinedStart
     private static SafeFileHandle Up(SafeHandle handle) =>
         FileDescriptors.MoveUp(new SafeFileHandle(FileDescriptors.Copy(handle.Number(), closeOnExec: true), true), 100);
 
-    private static Tape Steps(ConfinedCommand command, Dictionary<int, SafeFileHandle> copies, SafeFileHandle? program)
+    private static Tape Steps(
+        ConfinedCommand command, Dictionary<int, SafeFileHandle> copies, SafeFileHandle? program, Pipe? lifeline)
     {
         var (tape, free) = (new Tape(), Math.Max(FirstFree, copies.Keys.DefaultIfEmpty().Max() + 1));
         tape.Add("", Syscall.setsid);
@@ -72,8 +75,12 @@ public static class ConfinedStart
         tape.Add("", Syscall.prlimit64, 0, FileLimit, Limit(FilesMost), Argument.Null).Tolerate(Errno.EPERM);
         // A core dump would write private keys to a file.
         tape.Add("", Syscall.prlimit64, 0, CoreLimit, Limit(0), Argument.Null);
+        if (command.Isolation is { } isolation)
+            Isolate(tape, isolation);
         if (Environment.IsPrivilegedProcess)
             ChangeUser(tape, command);
+        if (lifeline is not null)
+            DieWithParent(tape, lifeline);
         tape.Add("user", Syscall.prctl, NoNewPrivileges, 1, 0, 0, 0);
         tape.Add("user", Syscall.chdir, command.Directory);
         tape.Add("", Syscall.rt_sigprocmask, SetMask, Argument.Of(new byte[8], "none"), Argument.Null, 8);
@@ -83,6 +90,23 @@ public static class ConfinedStart
         else
             tape.Add("program", Syscall.execveat, program.Number(), "", arguments, variables, EmptyPath);
         return tape;
+    }
+
+    private static void Isolate(Tape tape, Isolation isolation)
+    {
+        new IsolatedRoot(tape).Enter(isolation);
+        if (isolation.FileBytesMost is { } bytes)
+            tape.Add("", Syscall.prlimit64, 0, SizeLimit, Limit((ulong)bytes), Argument.Null);
+        if (isolation.CpuSecondsMost is { } seconds)
+            tape.Add("", Syscall.prlimit64, 0, CpuLimit, Limit((ulong)seconds), Argument.Null);
+    }
+
+    // A change of the user would clear the signal. If the parent has died before, the pipe has no reader left.
+    private static void DieWithParent(Tape tape, Pipe lifeline)
+    {
+        tape.Add("", Syscall.prctl, ParentDeathSignal, Signals.Kill, 0, 0, 0);
+        tape.Add("", Syscall.close, lifeline.Reader.Number());
+        tape.Add("", Syscall.write, lifeline.Writer.Number(), "0", 1);
     }
 
     private static void SetShare(Tape tape, ConfinedCommand command)

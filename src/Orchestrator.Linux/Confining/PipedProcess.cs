@@ -23,7 +23,7 @@ public sealed class PipedProcess : IAsyncDisposable
         _errors = readsErrors ? new AnonymousPipeServerStream(PipeDirection.In) : null;
         try
         {
-            _child = ConfinedStart.Run(command with
+            (_child, _ended) = Start(command with
             {
                 Descriptors = Pipes.Index().ToDictionary(p => p.Index, SafeHandle (p) => p.Item.ClientSafePipeHandle),
             });
@@ -37,8 +37,6 @@ public sealed class PipedProcess : IAsyncDisposable
         {
             Pipes.ForEach(pipe => pipe.DisposeLocalCopyOfClientHandle());
         }
-        _ended = Task.Factory.StartNew(
-            AwaitEnd, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     public Stream Input => _input;
@@ -59,13 +57,26 @@ public sealed class PipedProcess : IAsyncDisposable
         Pipes.ForEach(pipe => pipe.Dispose());
     }
 
-    // Until the process is reaped, no other group can get its number.
-    private ExitStatus AwaitEnd()
+    // An isolated process dies with the thread that has started it, and a thread of the pool may end at any time.
+    private static (ChildProcess, Task<ExitStatus>) Start(ConfinedCommand command)
     {
-        while (!Processes.WaitForExit(_child.PidFd, int.MaxValue))
+        var start = new Task<ChildProcess>(() => ConfinedStart.Run(command));
+        var ended = Task.Factory.StartNew(
+            () =>
+            {
+                start.RunSynchronously(TaskScheduler.Default);
+                return start.IsCompletedSuccessfully ? AwaitEnd(start.Result) : default;
+            }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return (start.GetAwaiter().GetResult(), ended);
+    }
+
+    // Until the process is reaped, no other group can get its number.
+    private static ExitStatus AwaitEnd(ChildProcess child)
+    {
+        while (!Processes.WaitForExit(child.PidFd, int.MaxValue))
         {
         }
-        Processes.SignalChild(-_child.Pid, Signals.Kill);
-        return Processes.Reap(_child.PidFd);
+        Processes.SignalChild(-child.Pid, Signals.Kill);
+        return Processes.Reap(child.PidFd);
     }
 }
