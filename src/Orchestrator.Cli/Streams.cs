@@ -19,6 +19,10 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
 
     public TextWriter Error { get; } = Writer(RawError);
 
+    /// <summary>Gets the message with which a command fails. In the error stream, notes look like such a message.
+    /// </summary>
+    public Action<string> Failed { get; init; } = _ => { };
+
     public static Streams OfProcess() => new(
         OperatingSystem.IsWindows() ? WindowsConsole.OpenInput() : Descriptor(0, FileAccess.Read),
         Output(1, Console.OpenStandardOutput),

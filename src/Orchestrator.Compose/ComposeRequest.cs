@@ -42,6 +42,10 @@ public sealed record ComposeRequest(string Directory, Func<string, Stream?> Open
     /// </summary>
     public string? StackName { get; init; }
 
+    /// <summary>True for the stack of a Git source. No compose file is then searched above the project's directory, and
+    /// another name in the files gives a warning.</summary>
+    public bool IsOfSource { get; init; }
+
     /// <summary>Returns the cluster's default for <c>x-orc-traefik</c>, or an empty text. It is called only for files
     /// that need it.</summary>
     public Func<string> TraefikLabels { get; init; } = () => "";

@@ -168,6 +168,8 @@ internal sealed class BuildCall : IDisposable
     {
         if (!OperatingSystem.IsLinux())
             throw ContextOpener.RefuseGit(wanted.Url);
+        if (_session.LoadSource is not null)
+            throw new RefusedException($"ADD: {Session.NoRemoteContext}");
         var clone = await GitClone.MakeAsync(wanted.Url, wanted.KeepGitDirectory, wanted.Commit, cancellation);
         _clones.Add(clone);
         return clone.Read(Dockerfiles.Ignoring.IgnoreRules.None);

@@ -38,7 +38,7 @@ internal sealed class ContextOpener(Stream input, string? cacheDirectory, TimePr
     public static RefusedException RefuseGit(string address) => new(
         $"{RemoteSource.Shown(address)}: orc reads git repositories only on Linux; clone it, and use the directory");
 
-    private OpenedContext OpenDirectory(string path)
+    public OpenedContext OpenDirectory(string path)
     {
         var ignore = Path.Combine(path, ".dockerignore");
         var read = OperatingSystem.IsLinux() ? ReaderOf(path) : (r, wanted) => PortableContext.Read(path, r, wanted);

@@ -11,6 +11,8 @@ internal sealed record DockerfileSource(string Name, string Text, string? Ignore
 
     private static readonly string[] s_standardNames = ["Dockerfile", "dockerfile", "Containerfile"];
 
+    public static IReadOnlyList<string> StandardNames => s_standardNames;
+
     /// <param name="named">The path that the user gave; null for the standard names.</param>
     public static bool Exists(string directory, string? named) => named is not null ? File.Exists(named)
         : s_standardNames.Any(n => File.Exists(Path.Combine(directory, n)));

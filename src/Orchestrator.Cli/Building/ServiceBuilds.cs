@@ -123,7 +123,7 @@ internal static class ServiceBuilds
             ? TimeSpan.FromMilliseconds(milliseconds) : TimeSpan.Zero,
     };
 
-    private static BuildRequest Request(ServiceBuild build, IReadOnlyList<ServiceBuild> all, BuildOptions more)
+    public static BuildRequest Request(ServiceBuild build, IReadOnlyList<ServiceBuild> all, BuildOptions more)
     {
         var options = Options(build);
         options.MergeFrom(more);

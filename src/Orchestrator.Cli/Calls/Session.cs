@@ -3,6 +3,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Output;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -14,6 +15,9 @@ internal sealed class Session(
     Streams streams, Func<CallInvoker> connect, bool json, string? context, Func<CallInvoker>? connectEngine,
     TimeProvider time) : IDisposable
 {
+    public const string NoRemoteContext = "a source builds only from its own repository, and not from an address; "
+        + "add the other repository as a submodule, or use an image that was built elsewhere";
+
     private CallInvoker? _invoker;
     private CallInvoker? _engine;
     private Grpc.Net.Client.GrpcChannel? _engineChannel;
@@ -25,6 +29,10 @@ internal sealed class Session(
     public TextWriter Error => streams.Error;
 
     public bool Json => json;
+
+    /// <summary>If the command runs for a Git source, this loads its stack in place of the user's files. It gets the
+    /// function for the cluster's Traefik setting.</summary>
+    public Func<Func<string>, ComposeResult>? LoadSource { get; init; }
 
     /// <summary>The clock that measures how long a command waits.</summary>
     public TimeProvider Time => time;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using Orchestrator.Compose.Loading;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Calls;
@@ -16,6 +17,9 @@ internal sealed class Shell(
     TimeProvider? time = null)
 {
     public Streams Streams => streams;
+
+    /// <inheritdoc cref="Session.LoadSource"/>
+    public Func<Func<string>, ComposeResult>? LoadSource { get; init; }
 
     public Option<string?> Context { get; } = new Option<string?>("--context")
     {
@@ -49,7 +53,10 @@ internal sealed class Shell(
     }
 
     public Session OpenSession(string? context, bool json) =>
-        new Session(streams, () => connect(context), json, context, connectEngine, time ?? TimeProvider.System);
+        new Session(streams, () => connect(context), json, context, connectEngine, time ?? TimeProvider.System)
+        {
+            LoadSource = LoadSource,
+        };
 
     private async Task<int> GuardedAsync(Func<Task<int>> run, CancellationToken cancellation)
     {
@@ -92,6 +99,7 @@ internal sealed class Shell(
 
     private int Say(string message, int exitCode)
     {
+        streams.Failed(message);
         foreach (var line in message.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
             streams.Error.WriteLine($"orc: {line}");
         return exitCode;

@@ -54,6 +54,14 @@ internal sealed class ComposeOptions
     /// <exception cref="RefusedException">The files are invalid. The message lists all errors.</exception>
     public ComposeResult Read(Session session, ParseResult parse)
     {
+        string TraefikLabels() => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "";
+        var result = session.LoadSource?.Invoke(TraefikLabels) ?? LoadNamed(session, parse, TraefikLabels);
+        session.Warn(result.Warnings);
+        return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
+    }
+
+    private ComposeResult LoadNamed(Session session, ParseResult parse, Func<string> traefikLabels)
+    {
         var files = parse.GetValue(_files) ?? [];
         if (files.Count(f => f == "-") > 1)
             throw new RefusedException(
@@ -61,16 +69,14 @@ internal sealed class ComposeOptions
         // Relative paths in a compose file begin at the directory of the first file. Paths in the options, such as
         // --file, begin at the current directory.
         var directory = ComposeRequest.DirectoryOf(files, Directory.GetCurrentDirectory());
-        var result = ComposeLoader.Load(new ComposeRequest(directory, path => Open(session, path), ProcessEnvironment())
+        return ComposeLoader.Load(new ComposeRequest(directory, path => Open(session, path), ProcessEnvironment())
         {
             Files = files,
             EnvFiles = parse.GetValue(_environmentFiles) ?? [],
             Profiles = parse.GetValue(_profiles) ?? [],
             StackName = parse.GetValue(_name),
-            TraefikLabels = () => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "",
+            TraefikLabels = traefikLabels,
         });
-        session.Warn(result.Warnings);
-        return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
     }
 
     private static Stream? Open(Session session, string path) =>

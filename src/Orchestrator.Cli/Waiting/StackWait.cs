@@ -58,6 +58,7 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
 
     private async Task<int> ExplainAsync(Verdict verdict, CancellationToken cancellation)
     {
+        session.Streams.Failed(verdict.Message);
         session.Error.WriteLine($"orc: {verdict.Message}");
         foreach (var service in verdict.Causes)
         {

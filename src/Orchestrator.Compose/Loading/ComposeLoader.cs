@@ -37,6 +37,8 @@ public static class ComposeLoader
         if (report.HasErrors)
             return new ComposeResult(null, report.Errors, report.Warnings);
         name = StackName.Find(roots, request.StackName, request.Directory, variables.Find, report);
+        if (request.IsOfSource)
+            StackName.WarnOfOthers(roots, name, variables.Find, report);
         return tree.Merge(roots, []) is { } merged ? Read(merged, request, name, Lookup, report) : new ComposeResult(null, report.Errors, report.Warnings);
     }
 

@@ -24,6 +24,18 @@ internal static partial class StackName
         return FromDirectory(directory, report);
     }
 
+    /// <summary>Warns if the files ask for another name than the stack has.</summary>
+    public static void WarnOfOthers(
+        IReadOnlyList<YamlMapping> roots, string name, Func<string, string?> lookup, Report report)
+    {
+        var message = $"has no effect, because the Git source calls this stack \"{name}\"";
+        if (lookup(Variable) is { Length: > 0 } named && named != name)
+            report.Warn(default, "", $"{Variable} {message}");
+        if (roots.SelectMany(r => r.Entries).LastOrDefault(e => e.Key == "name").Value is YamlScalar written
+            && !written.IsNull && Template.Expand(written.Value, lookup) is { Error: null } own && own.Value != name)
+            report.Warn(written.At, "name", message);
+    }
+
     private static string Checked(string name, Position at, string field, string what, Report report)
     {
         if (!Valid().IsMatch(name))

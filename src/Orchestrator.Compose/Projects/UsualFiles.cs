@@ -25,7 +25,8 @@ internal static class UsualFiles
     {
         if (lookup("COMPOSE_FILE") is { Length: > 0 } named)
             return named.Split(lookup("COMPOSE_PATH_SEPARATOR") is { Length: > 0 } separator ? separator : ":", StringSplitOptions.RemoveEmptyEntries);
-        for (var directory = request.Directory; directory is not null; directory = Path.GetDirectoryName(directory))
+        for (var directory = request.Directory; directory is not null;
+            directory = request.IsOfSource ? null : Path.GetDirectoryName(directory))
             if (Choose(s_names, directory) is { } file)
                 return Choose(s_overrides, directory) is { } over ? [file, over] : [file];
         return [];
