@@ -1,0 +1,111 @@
+using System.Runtime.Versioning;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Orchestrator.Cli.LocalFiles;
+using Orchestrator.Linux;
+using Orchestrator.Model;
+
+namespace Orchestrator.Cli.Checkouts;
+
+/// <summary>Decides which files of a checkout a stack may read. The sandbox has nothing else to offer, so this class
+/// mainly gives each refusal a reason.</summary>
+/// <param name="root">The path at which the stack sees the repository.</param>
+[SupportedOSPlatform("linux")]
+internal sealed partial class CheckoutFiles(string root, SourceStepOrder order, SecretMask mask)
+{
+    private const int LinksMost = 40, TextBytesMost = 4 << 20;
+
+    private readonly string _real = FileSystem.RealPath(root);
+    private readonly HashSet<string> _unseenSecrets = [.. order.Decrypted], _decrypted = [.. order.Decrypted];
+
+    /// <summary>The hashes of the files that <see cref="Open"/> has opened.</summary>
+    public List<byte[]> Opened { get; } = [];
+
+    public string Root => root;
+
+    /// <summary>Opens a file for the loader of compose files. Returns null if there is none.</summary>
+    /// <exception cref="IOException">The stack may not read the file.</exception>
+    public Stream? Open(string path)
+    {
+        if (path == "/dev/null")
+            return Stream.Null;
+        var name = Check(path);
+        if (new FileInfo($"{_real}/{name}") is not { Exists: true } file)
+            return null;
+        // The loader refuses such a file by its size.
+        if (file.Length > TextBytesMost)
+            return file.OpenRead();
+        var bytes = File.ReadAllBytes(file.FullName);
+        Opened.Add(SHA256.HashData(bytes));
+        if (_decrypted.Contains(name))
+            return new MemoryStream(bytes);
+        var text = Encoding.UTF8.GetString(bytes);
+        if (CipherText().IsMatch(text))
+            throw new IOException($"{name} has values that SOPS has encrypted, but lacks the data to decrypt them");
+        mask.AddPlain(text);
+        return new MemoryStream(bytes);
+    }
+
+    /// <summary>Checks a path, which need not exist. Returns its path in the repository, without links.</summary>
+    /// <exception cref="IOException">The stack may not read the path.</exception>
+    public string Check(string path)
+    {
+        var name = Follow(Path.GetFullPath(path));
+        for (var part = name; part.Length > 0; part = Path.GetDirectoryName(part)!)
+            if (order.Unreadable.TryGetValue(part, out var reason))
+                throw new IOException(reason);
+        if (_unseenSecrets.Remove(name))
+            mask.AddSecret(File.ReadAllText($"{_real}/{name}"));
+        return name;
+    }
+
+    /// <summary>Checks a path and all that is below it.</summary>
+    /// <exception cref="IOException">The stack may not read one of the paths.</exception>
+    public void CheckTree(string path)
+    {
+        var top = Path.Combine(_real, Check(path));
+        if (Directory.Exists(top))
+            foreach (var (file, _) in LocalEntries.Walk(new DirectoryInfo(top), "."))
+                Check(root + file.FullName[_real.Length..]);
+    }
+
+    private string Follow(string path)
+    {
+        if (!$"{path}/".StartsWith($"{root}/", StringComparison.Ordinal))
+            throw new IOException($"{path} is outside the repository, and a source reads only its own files");
+        var (done, left, links) = (new List<string>(), new Stack<string>(), new List<string>());
+        Push(left, path[root.Length..]);
+        while (left.TryPop(out var name))
+        {
+            if (name == "..")
+            {
+                done.RemoveAt(done.Count > 0 ? done.Count - 1 : throw Leaves(links[0]));
+                continue;
+            }
+            var here = string.Join('/', [.. done, name]);
+            if (new FileInfo($"{_real}/{here}").LinkTarget is not { } target)
+            {
+                done.Add(name);
+                continue;
+            }
+            links.Add(here);
+            if (links.Count > LinksMost)
+                throw new IOException($"the links at {links[0]} form a circle");
+            Push(left, !target.StartsWith('/') ? target : throw Leaves(here));
+        }
+        return string.Join('/', done);
+    }
+
+    private static void Push(Stack<string> left, string path)
+    {
+        foreach (var name in Enumerable.Reverse(path.Split('/')).Where(name => name is not ("" or ".")))
+            left.Push(name);
+    }
+
+    private static IOException Leaves(string link) =>
+        new IOException($"the link {link} leaves the repository, and a source reads only its own files");
+
+    [GeneratedRegex(@"ENC\[AES256_GCM,data:[A-Za-z0-9+/=]*,iv:[A-Za-z0-9+/=]{44},tag:")]
+    private static partial Regex CipherText();
+}
