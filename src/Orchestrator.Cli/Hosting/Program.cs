@@ -1,7 +1,9 @@
 using Orchestrator.Cli;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Checkouts;
 using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Hosting;
+using Orchestrator.Model.Sources;
 using Orchestrator.Transport;
 
 // Hide values in this program's own command line, such as that of `orc exec -e PASSWORD=...`. Every user of the machine
@@ -12,5 +14,8 @@ if (OperatingSystem.IsLinux() && args.Any(a => a.Contains('=', StringComparison.
 // The default TLS library of macOS lacks version 1.3, which the servers demand.
 if (OperatingSystem.IsMacOS())
     AppContext.SetSwitch("System.Net.Security.UseNetworkFramework", true);
+
+if (OperatingSystem.IsLinux() && args is [StepProtocol.Command])
+    return await SourceStep.RunAsync(Streams.OfProcess(), CommandTree.RunAsync);
 
 return await new Shell(Streams.OfProcess(), ClusterConnection.Open).RunAsync(args);
