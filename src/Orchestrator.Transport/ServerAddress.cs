@@ -24,7 +24,7 @@ public static class ServerAddress
             : null;
     }
 
-    internal static async Task<Socket> ConnectAsync(string address, CancellationToken cancellation)
+    public static async Task<Socket> ConnectAsync(string address, CancellationToken cancellation)
     {
         var endPoint = Parse(address)
             ?? throw new IOException($"'{address}' is not a server address: expected HOST:PORT");
