@@ -11,6 +11,7 @@ using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Sources;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
@@ -118,9 +119,10 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         var machine = new MachineUseCases(
             local, listed.WithContainers, registries, options.Time, kept.Images, builder.Cache);
         await docker.StartAsync(machine, builder);
+        await using var sources = SourcesOf(servers, membership, logger);
         await using var socket = await EngineSocket.StartAsync(
             options.RunDirectory, machine, builder, listed, new(files, kept),
-            new(replicas, engine, logs, http, options), loggers);
+            new(replicas, engine, logs, http, options), new NodeGitEndpoint(sources), loggers);
         var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
@@ -167,6 +169,13 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private SecretFiles SecretFilesOf(Dispatcher.DispatcherClient dispatcher, NodeMembership membership) => new(
         Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
         options.Time);
+
+    private SourceNode SourcesOf(ServerChannel servers, NodeMembership membership, ILogger logger) => new SourceNode(
+        new SourceOptions(options.DataDirectory, options.RunDirectory, options.CgroupParent, options.Hostname)
+        {
+            Servers = () => servers.Addresses, Authorities = () => membership.Identity.Current.Trusted.ToPem(),
+        },
+        logger);
 
     private LogArchive OpenLogArchive(ILogger logger) =>
         new(Path.Combine(options.DataDirectory, "log-history"), options.LogHistory, options.LogHistoryBytes, logger);

@@ -18,7 +18,7 @@ public sealed class MachineDeparture(AgentOptions options, bool force, Action<st
     // These parts of the data directory are deleted. Volumes and images stay, because they belong to the user and may
     // be needed again.
     private static readonly string[] s_records =
-        ["replicas", "local", "containers", "http", "log-history", "dataplane", "networks.json", "agent"];
+        ["replicas", "local", "containers", "http", "log-history", "dataplane", "networks.json", "git", "agent"];
 
     /// <exception cref="LeaveException">The machine cannot leave, and nothing has changed.</exception>
     public async Task RunAsync(CancellationToken cancellation)

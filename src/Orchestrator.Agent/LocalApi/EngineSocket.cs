@@ -27,7 +27,7 @@ internal sealed class EngineSocket : IAsyncDisposable
     /// <exception cref="IOException">The socket cannot be created.</exception>
     public static async Task<EngineSocket> StartAsync(
         string runDirectory, MachineUseCases machine, ImageBuilder builder, ReplicaList replicas,
-        NodeFilesEndpoint files, NodeHistoryEndpoint history, ILoggerFactory loggers)
+        NodeFilesEndpoint files, NodeHistoryEndpoint history, NodeGitEndpoint git, ILoggerFactory loggers)
     {
         var path = Path.Combine(runDirectory, FileName);
         // Delete the socket of an earlier agent. That agent has ended, because the lock of the data directory allows
@@ -36,7 +36,8 @@ internal sealed class EngineSocket : IAsyncDisposable
         var app = Build(
             path, loggers, new ContainersEndpoint(machine, replicas), new VolumesEndpoint(machine.Volumes),
             new ImagesEndpoint(machine.Images, machine.Pushes, machine.Commits, machine.Copies, machine.Disk),
-            new BuildsEndpoint(builder, machine.Images), new CheckpointsEndpoint(machine.Checkpoints), files, history);
+            new BuildsEndpoint(builder, machine.Images), new CheckpointsEndpoint(machine.Checkpoints), files, history,
+            git);
         await app.StartAsync();
         FileSystem.ChangeMode(path, OwnerOnly);
         return new EngineSocket(app);
@@ -78,6 +79,7 @@ internal sealed class EngineSocket : IAsyncDisposable
         app.MapGrpcService<BuildsEndpoint>();
         app.MapGrpcService<NodeFilesEndpoint>();
         app.MapGrpcService<NodeHistoryEndpoint>();
+        app.MapGrpcService<NodeGitEndpoint>();
         return app;
     }
 }
