@@ -8,6 +8,7 @@ using Orchestrator.Control.Audit;
 using Orchestrator.Control.Backups;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Doctor;
+using Orchestrator.Control.Forges;
 using Orchestrator.Control.Images;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Membership;
