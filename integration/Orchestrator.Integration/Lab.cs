@@ -107,6 +107,7 @@ public sealed class Lab : IAsyncLifetime
             ["ORC_LAB_OWN_FILES"] = "1",
             ["ORC_LAB_OWN_PROGRAMS"] = OwnPrograms ? "1" : "",
             ["ORC_LAB_SERVER_FLAGS"] = Timers,
+            ["ORC_LAB_SOPS"] = "1",
         });
 
     /// <summary>Runs orc on a worker without the administrator's context, so that it reaches the worker's
