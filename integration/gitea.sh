@@ -11,6 +11,7 @@
 #   gitea.sh webhook DIR NAME URL SECRET send a signed webhook after each push
 #   gitea.sh statuses DIR NAME COMMIT    print the context, state, link and description of each status
 #   gitea.sh host-key DIR [--replace]    print the fingerprint of its SSH key; a new key counts from the next start
+#   gitea.sh token DIR SCOPES            print a new token, such as one for read:repository
 #   gitea.sh api DIR METHOD PATH [JSON]  call its API below /api/v1
 # With --https, the port 3000 has TLS, and DIR/laptop/gitea-ca.pem is its CA. The password of ann is "a long password".
 set -euo pipefail
@@ -169,6 +170,7 @@ case $verb in
       jq -r '.statuses // [] | sort_by(.context)[] | "\(.context) \(.status) \(.target_url) \(.description)"'
     ;;
   host-key) host_key "$@" ;;
+  token) "${gitea[@]}" admin user generate-access-token --username ann --token-name "$RANDOM" --scopes "$1" --raw ;;
   api) api "$@" ;;
   *) echo "gitea.sh: unknown verb $verb" >&2; exit 2 ;;
 esac
