@@ -6,8 +6,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Sources;
 
-/// <summary>The commands of <c>orc git</c> for keys. Each prints only the key to its output, so that scripts can use it.
-/// </summary>
+/// <summary>The commands of <c>orc git</c> for keys. Each prints only the key, so that scripts can use it.</summary>
 internal static class SourceKeyCommands
 {
     public static Command Age(Shell shell)

@@ -104,7 +104,7 @@ internal static class SourceRunCommands
             if (status.Source.FindStack(name) is not { Deployed: not null } found || !found.IsDeployable()
                 || status.Source.Runs.Any(run => run.Stack == name && run.State == GitRunState.Deploying))
                 throw new RefusedException(
-                    $"stack {name} has no commit to compare it with now; `orc git show {status.Source.Name}` tells why");
+                    $"stack {name} has no commit to compare with now; `orc git show {status.Source.Name}` tells why");
             var drift = status.Drifts.FirstOrDefault(each => each.Stack == name) ?? new StackDrift { Stack = name };
             return session.Say(drift, PlanCommand.Describe(name, drift.Actions).TrimEnd('\n'));
         });

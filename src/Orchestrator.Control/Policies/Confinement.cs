@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
@@ -93,7 +94,14 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
     private StackSpec Alone(ServiceSpec service) => new() { Name = caller.Stack, Services = { service } };
 
     private IEnumerable<Need> NeedsOf(StackSpec spec) => new StackNeeds(state, spec).Find()
-        .Concat(spec.Services.Where(service => service.Container is not null).Select(OfImage).OfType<Need>());
+        .Concat(spec.Services.Where(service => service.Container is not null).Select(OfImage).OfType<Need>())
+        .Where(IsNotGivenWith(spec));
+
+    private Func<Need, bool> IsNotGivenWith(StackSpec spec)
+    {
+        var given = OwnPaths.Find(state, caller.Login, spec);
+        return need => !given.Contains(need.Permit);
+    }
 
     private Need? OfImage(ServiceSpec service)
     {

@@ -50,7 +50,8 @@ internal sealed class SourceCalls(ServerParts parts, SourceLookup lookup)
         if (accepts && (request.Accept.Length is < CommitLeast or > CommitMost
             || !request.Accept.All(char.IsAsciiHexDigitLower)))
             throw Refusals.Invalid(
-                $"accept is '{GitRuns.Clean(request.Accept, 100)}'; it must be at least {CommitLeast} digits of a commit");
+                $"accept is '{GitRuns.Clean(request.Accept, 100)}'; "
+                + $"it must be {CommitLeast} or more digits of a commit");
         if (accepts)
             await lookup.CommitAsync(source.Name, new ChangeSource { Accept = request.Accept }, caller, stop);
         var work = await parts.Leader.CurrentAsync(stop);
@@ -107,7 +108,8 @@ internal sealed class SourceCalls(ServerParts parts, SourceLookup lookup)
     }
 
     private static bool IsHeldUp(GitSource source, GitRun run) =>
-        run.State == GitRunState.Queued && (source.Paused || (run.Message.Length > 0 && run.Attempts != 1));
+        run.State == GitRunState.Queued
+        && (source.Paused || source.Problem is not null || (run.Message.Length > 0 && run.Attempts != 1));
 
     private async Task WriteEndAsync(
         GitSource source, GitRun run, IServerStreamWriter<RunLogPart> answers, Caller caller, CancellationToken stop)

@@ -4,7 +4,6 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Planning;
-using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -36,7 +35,7 @@ internal sealed class StackCalls(
         var hints = new ImageHints(request.BuiltImages, request.FromRegistry, []);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
         if (stack.Files.Needed.Count == 0)
-            return await CommitAsync(WithSourceWarning(stack, caller), request.RequestId, caller, cancellation);
+            return await CommitAsync(FollowedStacks.Check(stack, caller), request.RequestId, caller, cancellation);
         // Nothing was applied, so the call needs no audit record.
         caller.Actor.Call = null;
         return new() { Files = stack.Files };
@@ -91,17 +90,6 @@ internal sealed class StackCalls(
             Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
             Resolved = UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts),
         };
-    }
-
-    private static ResolvedStack WithSourceWarning(ResolvedStack stack, Caller caller)
-    {
-        var name = stack.Spec.Name;
-        if (caller.Login?.Run is not null || stack.State.Sources.Values
-            .FirstOrDefault(source => source.FindStack(name)?.IsDeployable() == true) is not { } followed)
-            return stack;
-        var warning = $"stack {name} follows the source {followed.Name}, so its next commit "
-            + $"{(followed.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
-        return stack with { Warnings = [.. stack.Warnings, warning] };
     }
 
     private Change ChangeOf(ResolvedStack stack, string requestId, Caller caller)

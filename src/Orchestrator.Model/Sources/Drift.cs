@@ -1,3 +1,4 @@
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -21,11 +22,11 @@ public static class Drift
     private static bool IsChange(PlannedAction action) =>
         action is not ({ Verb: PlannedVerb.Unchanged } or { Verb: PlannedVerb.Remove, Kind: "network" });
 
-    // The file names a tag, so another digest of that tag is no difference from the file.
+    // The file has asked the cluster to update these images, so their new digests are no drift.
     private static StackSpec WithPresentImages(ClusterState state, StackSpec applied)
     {
         var spec = applied.Clone();
-        foreach (var service in spec.Services)
+        foreach (var service in spec.Services.Where(each => UpdateSpecs.FindOwner(spec, each) is not null))
             if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec.Container is { } now
                 && now.Image == service.Container.Image)
                 service.Container.ImageDigest = now.ImageDigest;

@@ -54,13 +54,18 @@ public static class SourceChanges
             return Refuse.Conflict($"source {source.Name}: somebody has changed it meanwhile; try again");
         if (SourceRules.FindError(source.Name, next.Settings ?? new GitSettings()) is { } error)
             return Refuse.Invalid($"source {source.Name}: {error}");
+        // A new secret for the webhook must neither stop a build nor replace a plan that somebody is reading.
+        var readsAlike = before.Equals(next.Settings) && source.ReadRevision == source.SettingsRevision
+            && source.Owner.Equals(next.Owner) && source.Keys.AgeRecipients.Equals(next.Keys.AgeRecipients);
         (source.Settings, source.Owner, source.Keys, source.Secrets) =
             (next.Settings, next.Owner, next.Keys, next.Secrets);
         (source.SettingsRevision, source.Problem) = (edit.Draft.Revision, null);
+        source.ReadRevision = readsAlike ? source.SettingsRevision : source.ReadRevision;
         // Another branch does not build on the old one, and the user has chosen it.
         if ((before.Url, before.Branch, before.Tags) != (next.Settings!.Url, next.Settings.Branch, next.Settings.Tags))
             source.Accepted = AnyCommit;
-        edit.Interrupt();
+        if (!readsAlike)
+            edit.Interrupt();
         return ClaimSingle(edit);
     }
 
