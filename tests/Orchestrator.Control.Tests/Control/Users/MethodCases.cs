@@ -16,6 +16,7 @@ internal static class MethodCases
           Api/ListVolumes; Api/ListVolumeBackups; Api/ListNetworks; Api/ListPolicies; Api/WatchCluster; Auth/WhoAmI
           Api/GetClusterInfo; LocalContainers/Stats; Accounts/ListLogins; Accounts/RevokeLogin; Auth/CreateLink
           Histories/ListUsage; Histories/ListEvents; Alerting/ListAlerts; Alerting/ListCertificates; Api/ListOutdated
+          GitSources/ListSources; GitSources/ReadRunLog
         viewer shop
           Api/WatchStack 'stack':'shop'; Api/AwaitStack 'stack':'shop'; Api/ListApplies 'stack':'shop'
           Api/WhyReplica 'replica':'shop/web.1'; Api/WatchRun 'run':'shop/web@1'
@@ -23,6 +24,8 @@ internal static class MethodCases
           Histories/ReadMetrics 'subject':'service:shop/web'; Histories/ListEvents 'stacks':['shop']
         viewer cluster
           Api/Examine; Api/ListRegistry; Api/ListReplacedFiles; Histories/ReadMetrics 'subject':'node:a'
+        operator any
+          GitSources/PauseSource; GitSources/SyncSource
         operator shop
           Alerting/SetSilence 'silence':{'stack':'shop'}
           Api/ScaleService 'service':'shop/web','replicas':1; Api/SteerRollout 'service':'shop/web'
@@ -31,7 +34,8 @@ internal static class MethodCases
         operator cluster
           Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
         deployer any
-          Builders/Choose
+          GitSources/AddSource; GitSources/UpdateSource; GitSources/RemoveSource; GitSources/RotateSourceKey
+          GitSources/ApproveRun; Builders/Choose
         deployer shop
           Api/PlanStack 'spec':{'name':'shop'}; Api/ApplyStack 'spec':{'name':'shop','services':[{}]}
           Api/ApplyStackPart 'spec':{'name':'shop','services':[{}]}; Api/RemoveStackPart 'stack':'shop'
@@ -41,6 +45,7 @@ internal static class MethodCases
           LocalImages/Save 'names':['shop-web']; LocalImages/ExportImage 'name':'shop-web'
           LocalImages/Join 'names':['shop-web']; Api/StartRun 'service':'shop/web','spec':{}
           Api/UpdateImage 'service':'shop/web'
+          GitSources/DeployFromSource 'stack':'shop'
         owner any
           Accounts/ListAudit; Accounts/RotateToken
         owner shop

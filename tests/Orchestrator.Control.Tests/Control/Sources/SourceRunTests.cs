@@ -1,0 +1,171 @@
+using Orchestrator.Control.Sources;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Sources;
+
+public sealed class SourceRunTests
+{
+    [Fact]
+    public async Task The_history_and_the_audit_trail_name_the_commit()
+    {
+        await using var team = await SourceTeam.StartAsync();
+
+        var run = await team.AddAsync();
+
+        Assert.Equal(GitRunState.Succeeded, run.State);
+        Assert.Equal(("git:shop", run.Commit), (team.Applies[0].User, team.Applies[0].Origin.Commit));
+        var record = Assert.Single(await team.Cluster.AuditAsync(), each => each.User == "git:shop");
+        Assert.Equal(("Ann <ann@example.com>", "context:admin"), (record.Origin.Commit.Author, record.TokenMadeBy));
+        Assert.Contains("Change the shop\nline of the  [31mbuild\nall services are up\n", RunLog.Unpack(run.Log));
+        Assert.Empty(team.Cluster.State.Accounts.Logins);
+    }
+
+    [Fact]
+    public async Task A_poll_without_news_writes_nothing()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        await team.AddAsync();
+        var before = team.Source;
+
+        await team.SyncAsync();
+
+        Assert.Same(before, team.Source);
+        Assert.Single(team.Node.Orders.OfType<ReadOrder>());
+    }
+
+    [Fact]
+    public async Task A_failed_verdict_rolls_the_stack_back()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        var good = await team.AddAsync();
+        team.Node.Deploy = async (_, apply) =>
+        {
+            await apply();
+            return 1;
+        };
+
+        team.Node.Push("command: [crash]");
+        var run = await team.SyncAsync();
+
+        Assert.Equal("service web does not start; the stack was rolled back to apply 1", run.Message);
+        Assert.Equal([good.Commit, run.Commit, good.Commit], team.Applies.Select(apply => apply.Origin.Commit));
+        Assert.Empty(team.Cluster.State.Services["shop/web"].Spec.Container.Command);
+        Assert.Equal(good.Commit.Id, team.Node.Orders.OfType<ReadOrder>().Last().Ancestor);
+    }
+
+    [Fact]
+    public async Task A_source_of_the_cluster_owner_needs_permits_and_hides_its_errors_from_viewers()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        team.Node.Push("volumes: ['/etc/hunter2:/host:ro']");
+
+        var run = await team.AddAsync();
+
+        Assert.Contains("orc stack allow shop read-path:/etc/hunter2", run.Message);
+        Assert.Empty(team.Cluster.State.Stacks);
+        var viewer = await team.Cluster.AsAsync("shop=viewer");
+        var seen = $"{await viewer.AskAsync("GitSources/ListSources")}"
+            + await viewer.AskAsync("GitSources/ReadRunLog", "'source':'shop','run':1");
+        Assert.Contains("nothing was applied: (hidden)", seen);
+        Assert.DoesNotContain("hunter2", seen);
+        Assert.DoesNotContain("line of the", seen);
+    }
+
+    [Fact]
+    public async Task A_writable_path_of_the_checkout_needs_no_permit()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        team.Node.Push("volumes: ['/srv/orc-git/shop/data:/data']");
+
+        var run = await team.AddAsync();
+
+        Assert.Equal("all services are up", run.Message);
+    }
+
+    [Fact]
+    public async Task A_commit_parts_a_service_from_its_data_only_on_request()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        team.Node.Push("volumes: ['/srv/orc-git/shop/data:/data']");
+        await team.AddAsync();
+        await Wait.UntilAsync(() => team.Cluster.State.Volumes.Values.Any(v => v.Copies.Any(copy => copy.Filled)));
+
+        team.Node.Push("volumes: ['/srv/orc-git/shop/other:/data']");
+        var refused = await team.SyncAsync();
+        await team.Cluster.Owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop'");
+
+        Assert.Matches("will no longer see its data.*orc git deploy shop", refused.Message);
+        await Wait.UntilAsync(() => team.Applies.Count == 2);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_leader_in_the_middle_of_a_run_deploys_the_commit_once(bool afterApply)
+    {
+        await using var team = await SourceTeam.StartAsync(servers: 3);
+        var stalled = new TaskCompletionSource<Func<Task>>();
+        team.Node.Deploy = async (_, apply) =>
+        {
+            team.Node.Deploy = null;
+            await (afterApply ? apply() : Task.CompletedTask);
+            stalled.SetResult(apply);
+            return await new TaskCompletionSource<int>().Task;
+        };
+        await team.Cluster.Owner.AskAsync("GitSources/AddSource", SourceTeam.Request());
+        var lateApply = await stalled.Task.WaitAsync(ServerGroup.Deadline);
+
+        await team.Cluster.Group.StopAsync(await team.Cluster.Group.LeaderAsync());
+        var run = await team.AwaitRunAsync();
+        await lateApply();
+
+        Assert.Equal(GitRunState.Succeeded, run.State);
+        Assert.Equal(afterApply ? 1 : 2, team.Node.Orders.OfType<DeployOrder>().Count());
+        Assert.Single(await team.Cluster.AuditAsync(), r => r is { User: "git:shop", Outcome: AuditOutcome.Done });
+    }
+
+    [Fact]
+    public async Task A_commit_is_deployed_when_the_forge_is_back()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        await team.AddAsync();
+        team.Node.Problem = new GitProblem { Message = "no answer" };
+        var commit = team.Node.Push("command: [next]");
+
+        var status = await team.Cluster.Owner.AskAsync("GitSources/SyncSource", SourceTeam.Name);
+        team.Node.Problem = null;
+
+        Assert.Equal("source shop: no answer", (string?)status["findings"]![0]!["problem"]);
+        Assert.Equal(commit, (await team.SyncAsync()).Commit.Id);
+        Assert.Null(team.Source.Problem);
+    }
+
+    [Fact]
+    public async Task A_plan_waits_for_a_deployer()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        var planned = await team.AddAsync(request => request.Settings.NeedsApproval = true);
+        const string Run = "'source':'shop','run':1";
+        Assert.Equal((GitRunState.AwaitsApproval, 0), (planned.State, team.Applies.Count));
+
+        await (await team.Cluster.AsAsync("shop=operator other=deployer")).RefusedAsync("GitSources/ApproveRun", Run);
+        await (await team.Cluster.AsAsync("shop=deployer")).AskAsync("GitSources/ApproveRun", Run);
+
+        var run = await team.AwaitRunAsync();
+        Assert.Equal((GitRunState.Succeeded, "token:ci", 1), (run.State, run.ApprovedBy, team.Applies.Count));
+    }
+
+    [Fact]
+    public async Task An_apply_by_hand_is_warned_of_and_repaired_by_the_setting()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        await team.AddAsync(request => request.Settings.RepairsDrift = true);
+
+        var answer = await team.Cluster.Owner.AskAsync("Api/ApplyCompose", team.Cluster.Shop("command: [by-hand]"));
+
+        Assert.Contains("follows the source shop", $"{answer["warnings"]}");
+        await Wait.UntilAsync(() => team.Source.Runs[^1] is { IsRepair: true, State: GitRunState.Succeeded });
+        Assert.Empty(team.Cluster.State.Services["shop/web"].Spec.Container.Command);
+    }
+}
