@@ -1,0 +1,119 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Alerts;
+using Orchestrator.Model.Sources;
+using Xunit;
+using static Orchestrator.Tests.Model.Sources.SourceCluster;
+
+namespace Orchestrator.Tests.Model.Sources;
+
+public sealed class DriftTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Drift_is_a_plan_and_is_repaired_only_by_the_setting(bool repairs)
+    {
+        var cluster = Deployed(repairs);
+        Assert.Empty(cluster.Findings);
+
+        cluster.Act(null, Specs.Scale("shop/web", 3));
+        cluster.Cluster.Settle();
+
+        Assert.Equal(["replicas: 3 -> 1"], Assert.Single(Assert.Single(cluster.Drifts).Actions).Fields);
+        Assert.Contains("orc git deploy shop", Assert.Single(cluster.Findings).Remedy);
+        Assert.Equal(repairs, Repairs(cluster).Any());
+    }
+
+    [Theory]
+    [InlineData("rollback")]
+    [InlineData("undo")]
+    [InlineData("remove")]
+    public void A_step_back_by_hand_holds_until_a_commit_changes_the_stack(string step)
+    {
+        var cluster = Deployed(repairs: true);
+        cluster.Push("shop=2");
+        cluster.Deploy(Shop("next"));
+
+        Assert.Null(step switch
+        {
+            "rollback" => cluster.Apply(null, Shop(), reverts: true),
+            "remove" => cluster.Act(null, new Operation { RemoveStack = new RemoveStack { Name = "shop" } }),
+            _ => cluster.Act(null, new Operation
+            {
+                SteerRollout = new SteerRollout { ServiceId = "shop/web", Verb = RolloutVerb.RolloutUndo },
+            }),
+        });
+        cluster.Cluster.Settle();
+        cluster.Push("shop=2");
+
+        Assert.Empty(Repairs(cluster).Concat(SourceSteps.FindDue(cluster.Source)));
+        Assert.Contains("because bob has rolled it back", Assert.Single(cluster.Findings).Problem);
+        cluster.Push("shop=3");
+        cluster.Deploy(Shop("mended"));
+        Assert.Equal("", cluster.Source.Stacks[0].HeldBy);
+    }
+
+    [Fact]
+    public void A_rollback_by_hand_ends_a_repair_that_is_under_way()
+    {
+        var cluster = Deployed(repairs: true);
+        cluster.Apply(null, Shop("by-hand"));
+        cluster.Do(new ChangeSource { Queue = Repairs(cluster).Single() });
+        var repair = cluster.Begin();
+
+        cluster.Apply(null, Shop("earlier"), reverts: true);
+
+        Assert.NotNull(cluster.Apply(repair, Shop()));
+    }
+
+    [Theory]
+    [InlineData(FailureAction.Rollback)]
+    [InlineData(FailureAction.Pause)]
+    public void A_bad_commit_is_one_problem_from_its_apply_to_its_correction(FailureAction action)
+    {
+        var cluster = Deployed(repairs: true);
+        cluster.Push("shop=2");
+        var (attempt, bad) = (cluster.Begin(), Shop("bad"));
+        bad.Services[0].Update = new RolloutPolicy { FailureAction = action, MonitorMs = 5000 };
+        cluster.Apply(attempt, bad);
+        var keys = new HashSet<string>();
+
+        for (var step = 0; step < 900; step++)
+        {
+            cluster.Cluster.Step();
+            keys.UnionWith(cluster.Findings.Select(AlertRules.KeyOf));
+        }
+        cluster.Apply(attempt, Shop(), reverts: true);
+        cluster.End(GitRunState.Failed);
+        cluster.Cluster.Settle();
+
+        Assert.Single(keys.Append(AlertRules.KeyOf(Assert.Single(cluster.Findings))).Distinct());
+        Assert.Empty(Repairs(cluster));
+        cluster.Push("shop=1");
+        cluster.Deploy(Shop());
+        Assert.Empty(cluster.Findings);
+    }
+
+    [Fact]
+    public void A_forge_that_is_down_for_a_moment_raises_no_alert()
+    {
+        var cluster = Deployed(repairs: false);
+
+        cluster.Do(new ChangeSource { SetProblem = new GitProblem { Message = "no answer" } });
+
+        Assert.Empty(cluster.Findings);
+        cluster.Cluster.Sleep(300_000);
+        Assert.Equal("source infra: no answer", Assert.Single(cluster.Findings).Problem);
+    }
+
+    private static SourceCluster Deployed(bool repairs)
+    {
+        var cluster = Following(settings => settings.RepairsDrift = repairs);
+        cluster.Push("shop=1");
+        cluster.Deploy(Shop());
+        return cluster;
+    }
+
+    private static IEnumerable<GitRun> Repairs(SourceCluster cluster) =>
+        SourceSteps.FindNeeded(cluster.State, cluster.Source, cluster.Drifts, cluster.Cluster.NowMs);
+}
