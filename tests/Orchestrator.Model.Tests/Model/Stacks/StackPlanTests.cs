@@ -101,6 +101,7 @@ public sealed class StackPlanTests
         };
         everything.Container.PostStart.Add(new Hook());
         everything.Container.PreStop.Add(new Hook());
+        everything.AutoUpdate = new AutoUpdate();
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything).Where(f => f != "healthcheck.test: added").ToList();
         // The two lists of platforms follow from the images, whose changes are shown.
         var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 5
