@@ -27,8 +27,11 @@ internal static class ImageCommands
 
     public static Command Create(Shell shell)
     {
-        var command = new Command("image", "Manage images of this machine and push images to a registry")
-            { BuildCommand.Create(shell), Import(shell), Push(shell) };
+        var command = new Command("image", "Manage images of this machine, push them, and update those of services")
+        {
+            BuildCommand.Create(shell), Import(shell), Push(shell), UpdateCommands.Outdated(shell),
+            UpdateCommands.Update(shell),
+        };
         foreach (var local in LocalImageCommands.All(shell))
             command.Add(local);
         return command;

@@ -55,6 +55,8 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public GetClusterInfoResponse Info { get; } = new();
 
+    public List<ServiceImage> Outdated { get; } = [];
+
     public List<Finding> Findings { get; } = [];
 
     public BackupRecord Backups { get; } = new();
@@ -155,6 +157,16 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
     public override Task<DeleteRegistryUserResponse> DeleteRegistryUser(
         DeleteRegistryUserRequest request, ServerCallContext context) =>
         Answer(request, new DeleteRegistryUserResponse());
+
+    public override Task<ListOutdatedResponse> ListOutdated(ListOutdatedRequest request, ServerCallContext context) =>
+        Answer(request, new ListOutdatedResponse { Images = { Outdated } });
+
+    public override Task<UpdateImageResponse> UpdateImage(UpdateImageRequest request, ServerCallContext context) =>
+        Answer(request, new UpdateImageResponse
+        {
+            Service = "shop/db", Digest = "sha256:12", Revision = 1,
+            Snapshots = { new UpdateSnapshot { Volume = "shop_data", Name = "s1" } },
+        });
 
     public override Task<ListRegistryResponse> ListRegistry(ListRegistryRequest request, ServerCallContext context) =>
         Answer(request, new ListRegistryResponse
