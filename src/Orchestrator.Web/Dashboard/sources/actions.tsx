@@ -1,0 +1,69 @@
+import { callApi } from "../api/client";
+import { may } from "../api/session";
+import { Action } from "../ui/Action";
+import { linkTo } from "../ui/route";
+import { Commit } from "./marks";
+import { awaitsApproval, mayOnSource, type Run, type Source } from "./states";
+
+export function SourceActions({ source }: { source: Source }) {
+  const { name, paused } = source;
+  if (!mayOnSource("operate", source)) return null;
+  return (
+    <>
+      {!paused && (
+        <Action
+          label="Sync"
+          title={`Look for a new commit of ${name} now?`}
+          command={() => ["git", "sync", name]}
+          run={() => callApi("GitSources/SyncSource", { name })}
+        />
+      )}
+      <Action
+        label={paused ? "Resume" : "Pause"}
+        title={`${paused ? "Resume" : "Pause"} ${name}?`}
+        command={() => ["git", paused ? "resume" : "pause", name]}
+        run={() => callApi("GitSources/PauseSource", { name, paused: !paused })}
+      >
+        <p>{paused ? "The newest commit is deployed." : "No commit is deployed until you resume the source."}</p>
+      </Action>
+    </>
+  );
+}
+
+export function Approve({ source, run }: { source: Source; run: Run }) {
+  if (!awaitsApproval(run) || !may("deploy", run.stack)) return null;
+  return (
+    <Action
+      label="Approve"
+      title={`Apply the plan of run ${run.number} to ${run.stack}?`}
+      command={() => ["git", "approve", source.name, `${run.number}`]}
+      run={() => callApi("GitSources/ApproveRun", { source: source.name, run: run.number })}
+    >
+      <p>
+        <Commit commit={run.commit} />
+      </p>
+    </Action>
+  );
+}
+
+export function DeployAgain({ source, stack }: { source: Source; stack: string }) {
+  const known = source.stacks.find(({ name }) => name === stack);
+  if (!may("deploy", stack) || source.paused || !source.head || !known || known.vanished || known.obstacle) return null;
+  const deploy = async () => {
+    const { run } = await callApi("GitSources/DeployFromSource", { stack });
+    location.hash = linkTo(`runs/${source.name}/${run}`);
+  };
+  return (
+    <Action
+      label="Deploy again"
+      title={`Deploy ${stack} from the newest commit?`}
+      command={() => ["git", "deploy", stack]}
+      run={deploy}
+    >
+      <p>
+        <Commit commit={source.head} />
+      </p>
+      <p>Changes that were made by hand are undone.</p>
+    </Action>
+  );
+}
