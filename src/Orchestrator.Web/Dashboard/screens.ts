@@ -8,6 +8,8 @@ import { OverviewPage } from "./OverviewPage";
 import { ReplicaPage } from "./services/ReplicaPage";
 import { ServicePage } from "./services/ServicePage";
 import { ShellPage } from "./services/ShellPage";
+import { RunPage } from "./sources/RunPage";
+import { SourcesPage } from "./sources/SourcesPage";
 import { ApplyPage } from "./stacks/ApplyPage";
 import { RoutesPage } from "./stacks/RoutesPage";
 import { VolumesPage } from "./stacks/VolumesPage";
@@ -38,6 +40,12 @@ export const screens: Screen[] = [
   },
   { path: "apply", right: "deploy", Body: ApplyPage, menu: ["Apply", "M12 15V4M7 9l5-5 5 5M4 16v4h16v-4"] },
   {
+    path: "sources",
+    right: "view",
+    Body: SourcesPage,
+    menu: ["Sources", "M6 3v12M6 15a3 3 0 1 0 .01 0M18 3a3 3 0 1 0 .01 0M18 9c0 6-4 9-9 9"],
+  },
+  {
     path: "volumes",
     right: "view",
     Body: VolumesPage,
@@ -48,5 +56,6 @@ export const screens: Screen[] = [
   { path: "services", right: "view", Body: ServicePage },
   { path: "replicas", right: "view", Body: ReplicaPage },
   { path: "machine", right: "view", Body: MachinePage },
+  { path: "runs", right: "view", Body: RunPage },
   { path: "shell", right: "shell", Body: ShellPage },
 ];

@@ -71,7 +71,8 @@ function Problem({ alert, finding }: { alert: Omit<Message<"Alert">, "finding">;
   const { stack, about, machine } = finding;
   const service = clusterStore.value.services.get(about);
   const isNode = [...clusterStore.value.nodes.values()].some((node) => node.hostname === machine);
-  const link = service ? linkTo(`services/${about}`) : isNode && linkTo(`machine/${machine}`);
+  const ofSource = finding.subject === "git" && linkTo("sources");
+  const link = ofSource || (service ? linkTo(`services/${about}`) : isNode && linkTo(`machine/${machine}`));
   const name = service?.id || machine || about || "Cluster";
   const silence = { stack, service: service?.name ?? "", machine: stack ? "" : machine };
   return (

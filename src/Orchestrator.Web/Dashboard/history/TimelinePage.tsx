@@ -3,9 +3,10 @@ import { listStacks } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
+import { RunLink } from "../sources/marks";
 import { Action } from "../ui/Action";
 import { QuerySelect, QueryTime, useQueryTime } from "../ui/filters";
-import { formatEnum, formatTime } from "../ui/format";
+import { formatEnum, formatTime, showControls } from "../ui/format";
 import { Empty, Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge, Diff, Prose, type Tone } from "../ui/marks";
@@ -77,7 +78,7 @@ export function TimelinePage() {
 }
 
 function Entry({ event }: { event: Message<"ClusterEvent"> }) {
-  const { stack, service, replicaId, apply, details } = event;
+  const { stack, service, replicaId, apply, details, origin } = event;
   const atMs = Number(event.atMs);
   const until = atMs + 300_000 < nowMs() ? atMs + 300_000 : 0;
   return (
@@ -87,7 +88,8 @@ function Entry({ event }: { event: Message<"ClusterEvent"> }) {
         <Badge tone={tones.get(event.kind) ?? "idle"}>{formatEnum(event.kind)}</Badge>
       </span>
       <div>
-        <Prose text={event.text} />
+        {/* Backticks in the subject of a commit must not make it look like a command of ours. */}
+        {origin ? showControls(event.text) : <Prose text={event.text} />}
         {apply > 0 ? (
           <Diff lines={details} />
         ) : (
@@ -99,6 +101,7 @@ function Entry({ event }: { event: Message<"ClusterEvent"> }) {
         )}
       </div>
       <div class="row">
+        {origin && <RunLink source={origin.source} run={origin.run} />}
         {replicaId && may("logs", stack) && <a href={linkTo("logs", { stack, source: replicaId })}>Log</a>}
         {service && <a href={linkTo(`services/${service}`, { until, range: until && "6h" })}>Service</a>}
         {apply > 1 && may("deploy", stack) && (

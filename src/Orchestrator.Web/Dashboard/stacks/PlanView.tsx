@@ -37,14 +37,7 @@ export function PlanView({ project, plan }: Planned) {
   return (
     <>
       <Warnings texts={plan.warnings} />
-      <ul>
-        {plan.actions.map(({ verb, kind, name, fields, placement }) => (
-          <li key={kind + name}>
-            <Badge tone={verbTones[verb]}>{formatEnum(verb)}</Badge> {kind} <strong>{name}</strong>
-            <Diff lines={[...fields, ...placement]} />
-          </li>
-        ))}
-      </ul>
+      <PlannedActions actions={plan.actions} />
       {revision ? (
         <Progress stack={project.stack} revision={revision} />
       ) : (
@@ -53,6 +46,19 @@ export function PlanView({ project, plan }: Planned) {
         </Form>
       )}
     </>
+  );
+}
+
+export function PlannedActions({ actions }: { actions: Message<"PlannedAction">[] }) {
+  return (
+    <ul>
+      {actions.map(({ verb, kind, name, fields, placement }) => (
+        <li key={kind + name}>
+          <Badge tone={verbTones[verb]}>{formatEnum(verb)}</Badge> {kind} <strong>{name}</strong>
+          <Diff lines={[...fields, ...placement]} />
+        </li>
+      ))}
+    </ul>
   );
 }
 

@@ -3,9 +3,10 @@ import { callApi } from "../api/client";
 import { loginStore, may, mayAnywhere } from "../api/session";
 import type { Message, RequestOf } from "../api/types";
 import { useCall } from "../api/useCall";
+import { Origin } from "../sources/marks";
 import { Action } from "../ui/Action";
 import { Field } from "../ui/Form";
-import { formatEnum, formatGrants } from "../ui/format";
+import { formatEnum, formatGrants, showControls } from "../ui/format";
 import { Loaded, Notice } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge, Command } from "../ui/marks";
@@ -16,7 +17,16 @@ type Reveal = (credential: { about: string; text: string }) => void;
 
 const auditColumns: Column<Message<"AuditRecord">>[] = [
   textColumn("Action", (record) => record.action || record.method),
-  textColumn("User", (record) => record.user),
+  {
+    title: "User",
+    sort: (record) => record.user,
+    cell: (record) => (
+      <>
+        {showControls(record.user) || "–"}
+        <Origin origin={record.origin} />
+      </>
+    ),
+  },
   textColumn("From", (record) => record.address),
   timeColumn("Time", (record) => record.atMs),
   {
