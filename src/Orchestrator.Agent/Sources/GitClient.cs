@@ -10,7 +10,9 @@ namespace Orchestrator.Agent.Sources;
 /// <summary>Runs git and ssh in the sandbox, for one call about one source.</summary>
 internal sealed partial class GitClient
 {
-    private const int RefBytesMost = 400, ScanBytesMost = 65_536, SshPort = 22;
+    public const string Tags = "refs/tags/";
+
+    private const int ScanBytesMost = 65_536, SshPort = 22;
 
     // A small download can unpack to a huge size, which only the time of its check reveals.
     private const int CpuSecondsMost = 90;
@@ -56,18 +58,14 @@ internal sealed partial class GitClient
     /// <summary>Returns commits by the names of the refs that the source follows.</summary>
     public async Task<Dictionary<string, string>> ListRefsAsync(CancellationToken stop)
     {
-        var (arguments, wanted, missing) = QuestionOf(_remote.Settings);
-        var result = await AskAsync(Address, null, arguments, (long)Limits.Refs * RefBytesMost, stop);
-        if (result.Code != 0 && !result.IsTooLong && !result.IsOutOfMemory)
-            throw await FindRemoteAsync(Address, result, stop) ?? Unreachable(Address, result);
-        var refs = new Dictionary<string, string>(StringComparer.Ordinal);
-        // The commit of an annotated tag follows the tag itself, with "^{}" after the name.
-        foreach (Match line in RefLine().Matches(Encoding.UTF8.GetString(result.Output)))
-            if (wanted(line.Groups[2].Value))
-                refs[line.Groups[2].Value] = line.Groups[1].Value;
-        if (result.Code != 0 || refs.Count > Limits.Refs)
-            throw new GitProblemException(
-                GitProblemKind.BadCommit, $"{Address} has more than {Limits.Refs} branches or tags, which is the limit");
+        var (arguments, prefix, missing) = QuestionOf(_remote.Settings);
+        var listed = Url.IsSsh ? null
+            : await HttpRefs.TryListAsync(_remote.Settings, prefix, _setup.FindLogin(), _options, stop);
+        var refs = (listed ?? await ListByGitAsync(arguments, stop))
+            .Where(each => prefix == Tags ? each.Key.StartsWith(Tags, StringComparison.Ordinal) : each.Key == prefix)
+            .ToDictionary();
+        if (refs.Count > Limits.Refs)
+            throw TooManyRefs();
         return refs.Count > 0 ? refs : throw new GitProblemException(GitProblemKind.NoRef, $"{Address} has {missing}");
     }
 
@@ -116,16 +114,32 @@ internal sealed partial class GitClient
     public GitProblemException Unreachable(string address, SandboxResult result) =>
         new GitFailures(Url, address, _options.Hostname).Unreachable(result);
 
-    private static (string[] Arguments, Func<string, bool> Wanted, string Missing) QuestionOf(GitSettings settings)
+    private static (string[] Arguments, string Prefix, string Missing) QuestionOf(GitSettings settings)
     {
         if (settings.Tags.Length > 0)
-            return (["ls-remote", "--tags", "origin"], n => n.StartsWith("refs/tags/", StringComparison.Ordinal),
-                "no tags");
+            return (["ls-remote", "--tags", "origin"], Tags, "no tags");
         var branch = $"refs/heads/{settings.Branch}";
         return settings.Branch.Length > 0
-            ? (["ls-remote", "--heads", "origin", branch], name => name == branch, $"no branch {settings.Branch}")
-            : (["ls-remote", "origin", "HEAD"], name => name == "HEAD", "no commit on its default branch");
+            ? (["ls-remote", "--heads", "origin", branch], branch, $"no branch {settings.Branch}")
+            : (["ls-remote", "origin", "HEAD"], "HEAD", "no commit on its default branch");
     }
+
+    private async Task<Dictionary<string, string>> ListByGitAsync(string[] arguments, CancellationToken stop)
+    {
+        var result = await AskAsync(Address, null, arguments, Limits.RefsBytes, stop);
+        if (result.IsTooLong || result.IsOutOfMemory)
+            throw TooManyRefs();
+        if (result.Code != 0)
+            throw await FindRemoteAsync(Address, result, stop) ?? Unreachable(Address, result);
+        var refs = new Dictionary<string, string>(StringComparer.Ordinal);
+        // The commit of an annotated tag follows the tag itself, with "^{}" after the name.
+        foreach (Match line in RefLine().Matches(Encoding.UTF8.GetString(result.Output)))
+            refs[line.Groups[2].Value] = line.Groups[1].Value;
+        return refs;
+    }
+
+    private GitProblemException TooManyRefs() => new GitProblemException(
+        GitProblemKind.BadCommit, $"{Address} has more than {Limits.Refs} branches or tags, which is the limit");
 
     private SandboxJob JobOf(Isolation isolation, string? directory, string[] arguments, bool isWriting)
     {

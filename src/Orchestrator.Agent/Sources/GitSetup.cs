@@ -49,7 +49,7 @@ internal sealed class GitSetup(GitRemote remote, GitUrl url, EnvironmentProxy pr
         StrictHostKeyChecking yes
         UpdateHostKeys no
         CheckHostIP no
-        KexAlgorithms ^curve25519-sha256,curve25519-sha256@libssh.org
+        KexAlgorithms ^ecdh-sha2-nistp256,curve25519-sha256,curve25519-sha256@libssh.org
         ConnectTimeout 20
         ServerAliveInterval 20
 
@@ -60,6 +60,17 @@ internal sealed class GitSetup(GitRemote remote, GitUrl url, EnvironmentProxy pr
     /// <summary>The user and the token as they are in a request.</summary>
     public string Login => Convert.ToBase64String(Encoding.UTF8.GetBytes(
         $"{(remote.Settings.User.Length > 0 ? remote.Settings.User : UsualUser)}:{Token}"));
+
+    /// <summary>Returns the login for requests, or null if the source has no token.</summary>
+    /// <exception cref="GitProblemException">The token would travel without TLS.</exception>
+    public string? FindLogin()
+    {
+        if (Token.Length == 0)
+            return null;
+        return url.Scheme == "https" || remote.Settings.AllowsHttp ? Login : throw new GitProblemException(
+            GitProblemKind.Denied,
+            $"the token is not sent to {url.Host} without TLS; use an address with https://, or --allow-http");
+    }
 
     public static Isolation WithoutNetwork() => new Isolation
     {
@@ -102,17 +113,10 @@ internal sealed class GitSetup(GitRemote remote, GitUrl url, EnvironmentProxy pr
     }
 
     // Git would send the header with the token to the target of a redirect, so it follows none.
-    private string Http(Uri address)
-    {
-        if (Token.Length > 0 && url.Scheme == "http" && !remote.Settings.AllowsHttp)
-            throw new GitProblemException(
-                GitProblemKind.Denied,
-                $"the token is not sent to {url.Host} without TLS; use an address with https://, or --allow-http");
-        return "[http]\nfollowRedirects = false\nlowSpeedLimit = 1\nlowSpeedTime = 60\n"
-            + (Token.Length > 0 ? $"extraHeader = Authorization: Basic {Login}\n" : "")
-            + (remote.Settings.RootPem.Length > 0 ? $"sslCAInfo = {Home}/ca.pem\nsslCAPath = {Home}\n" : "")
-            + Proxy(address);
-    }
+    private string Http(Uri address) => "[http]\nfollowRedirects = false\nlowSpeedLimit = 1\nlowSpeedTime = 60\n"
+        + (FindLogin() is { } login ? $"extraHeader = Authorization: Basic {login}\n" : "")
+        + (remote.Settings.RootPem.Length > 0 ? $"sslCAInfo = {Home}/ca.pem\nsslCAPath = {Home}\n" : "")
+        + Proxy(address);
 
     private string Proxy(Uri address)
     {

@@ -14,6 +14,9 @@ internal sealed record SourceLimits
 
     public int Refs { get; init; } = 20_000;
 
+    /// <summary>The size of the list of refs.</summary>
+    public long RefsBytes => Refs * 400L;
+
     public int EncryptedFiles { get; init; } = 1000;
 
     public long EncryptedBytes { get; init; } = 64L << 20;

@@ -10,7 +10,6 @@ namespace Orchestrator.Agent.Sources;
 internal sealed partial class SourceNode : IAsyncDisposable
 {
     private const int PollsAtOnce = 64, ReadsAtOnce = 4, DeploysAtOnce = 16, OldKeyFilesMost = 100;
-    private const string Tags = "refs/tags/";
 
     private readonly SemaphoreSlim _polls = new SemaphoreSlim(PollsAtOnce), _reads = new SemaphoreSlim(ReadsAtOnce),
         _deploys = new SemaphoreSlim(DeploysAtOnce);
@@ -50,7 +49,8 @@ internal sealed partial class SourceNode : IAsyncDisposable
     {
         Check(order);
         var answer = new ReadResult { Commit = new GitCommit { Id = order.Commit } };
-        answer.Commit.Tag = order.Ref.StartsWith(Tags, StringComparison.Ordinal) ? order.Ref[Tags.Length..] : "";
+        if (order.Ref.StartsWith(GitClient.Tags, StringComparison.Ordinal))
+            answer.Commit.Tag = order.Ref[GitClient.Tags.Length..];
         answer.Problem = await TryAsync(order.Remote, _reads, _options.Limits.Read, async limit =>
         {
             var checkout = await _store.OpenAsync(order, answer.Commit.MergeFrom, limit);
