@@ -80,8 +80,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         using var registry = new RegistryClient(registries);
         using var reports = new ObservedReports();
         using var images = OpenImages(registry, servers, reports, logger);
-        var credentials = new SharingCredentials(
-            Path.Combine(options.RunDirectory, "images"), SharingProcess.User, options.Time);
+        var credentials = CredentialsForSharing();
         await using var kept = await RegistryNode.StartAsync(
             OptionsForRegistry(images, servers, reports, credentials, logger), loggers);
         await using var sharing = StartSharing(images, credentials, logger);
@@ -169,6 +168,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private SecretFiles SecretFilesOf(Dispatcher.DispatcherClient dispatcher, NodeMembership membership) => new(
         Path.Combine(options.RunDirectory, "secrets"), dispatcher, membership.Identity.Current.Id, options.Hostname,
         options.Time);
+
+    private SharingCredentials CredentialsForSharing() =>
+        new SharingCredentials(Path.Combine(options.RunDirectory, "images"), SharingProcess.User, options.Time);
 
     private SourceNode SourcesOf(ServerChannel servers, NodeMembership membership, ILogger logger) => new SourceNode(
         new SourceOptions(options.DataDirectory, options.RunDirectory, options.CgroupParent, options.Hostname)

@@ -12,8 +12,7 @@ namespace Orchestrator.Agent.Sources;
 /// <param name="copies">The directory for the copies of the submodules.</param>
 internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string copies) : IDisposable
 {
-    public const uint FileMode = 0x1A4, ProgramMode = 0x1ED;
-
+    private const uint DirectoryMode = 0x1ED;
     private const int ExaminedBytesMost = 4 << 20, LinkBytesMost = 4095, PointerBytesMost = 1024, Sha1Digits = 40;
     private const long SpareBytes = 128L << 20, BlockBytes = 4096;
 
@@ -30,7 +29,7 @@ internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string co
     {
         await WriteAsync(copy, checkout.Head.Commit.Id, [], stop);
         foreach (var directory in _directories)
-            Finish(Encoding.Latin1.GetBytes(directory.Length == 0 ? "." : directory), ProgramMode);
+            Finish(Encoding.Latin1.GetBytes(directory.Length == 0 ? "." : directory), DirectoryMode);
     }
 
     public void Dispose() => _top.Dispose();
@@ -97,7 +96,7 @@ internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string co
             checkout.Names.Add(entry.Name);
             return;
         }
-        if (!_top.TryMakeDirectory(entry.Path, ProgramMode))
+        if (!_top.TryMakeDirectory(entry.Path, DirectoryMode))
             throw Unsafe(entry);
         _directories.Add(path);
         checkout.Directories.Add(entry.Name);
@@ -129,10 +128,8 @@ internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string co
         while (done < entry.Size);
         if (Convert.ToHexStringLower(hash.GetHashAndReset()) != entry.Id)
             throw DamagedCopyException.Because("a file does not match its hash");
-        Finish(entry.Path, entry.IsLink ? null : ModeOf(entry));
+        Finish(entry.Path, entry.IsLink ? null : entry.Permissions);
     }
-
-    public static uint ModeOf(TreeEntry file) => file.Mode == "100755" ? ProgramMode : FileMode;
 
     private void MakeLink(TreeEntry entry, ReadOnlySpan<byte> target)
     {
@@ -146,6 +143,8 @@ internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string co
         if (entry.Size < PointerBytesMost && start.StartsWith("version https://git-lfs.github.com/spec/"u8))
             checkout.Unreadable[entry.Name] =
                 $"{entry.Name} is a pointer of Git LFS, whose files a source does not fetch; commit the file itself";
+        else if (start.StartsWith("\0GITCRYPT\0"u8))
+            checkout.Unreadable[entry.Name] = $"{entry.Name} is encrypted with git-crypt; a source needs SOPS instead";
         else if (entry.Size > start.Length && SopsFile.HasCipherText(start))
             checkout.Unreadable[entry.Name] =
                 $"{entry.Name} is encrypted, and such a file may have at most {Amount.Bytes(ExaminedBytesMost)}";

@@ -89,7 +89,7 @@ internal sealed class Decryption(Sandbox sandbox, SourceOptions options, GitRemo
             var path = Path.Combine(checkout.Plain, Guid.NewGuid().ToString("N"));
             File.WriteAllBytes(path, result.Output);
             FileSystem.ChangeOwner(path, 0, 0);
-            FileSystem.ChangeMode(path, CheckoutWriter.ModeOf(file));
+            FileSystem.ChangeMode(path, file.Permissions);
             FileSystem.SetTimes(path, checkout.Head.Seconds, 0);
             checkout.Decrypted[file.Name] = path;
         }

@@ -19,8 +19,10 @@ internal sealed partial class GitFailures(GitUrl url, string address, string nod
     /// <summary>True if the forge lacks the commit, or sends only those that have a ref.</summary>
     public static bool IsUnknownCommit(SandboxResult result) => result.Says("not our ref", "unadvertised object");
 
-    public static bool IsTooLarge(SandboxResult result) => result.IsOutOfMemory
-        || result.Says("died of signal", "File too large", "out of memory");
+    public static bool IsTooLarge(SandboxResult result) => result.IsOutOfMemory || Exhausted().IsMatch(result.Errors);
+
+    /// <summary>True if the copy may be the cause, although git also reports a broken connection.</summary>
+    public static bool IsOfCopy(SandboxResult result) => result.Says("index-pack", "corrupt", "bad object", ".lock");
 
     /// <summary>Returns the first line of the errors that tells something.</summary>
     public static string Reason(SandboxResult result)
@@ -55,6 +57,11 @@ internal sealed partial class GitFailures(GitUrl url, string address, string nod
 
     private static GitProblemException Denied(string message) =>
         new GitProblemException(GitProblemKind.Denied, message);
+
+    // A forge that runs out of memory sends the same words, and its commit may be fine.
+    [GeneratedRegex(
+        "^(?!remote: ).*(?:index-pack died of signal|File too large|Out of memory)", RegexOptions.Multiline)]
+    private static partial Regex Exhausted();
 
     [GeneratedRegex("^(?:(?:fatal|error|remote|ssh): *|unable to access '[^']*': )*")]
     private static partial Regex Prefixes();

@@ -45,12 +45,12 @@ internal sealed partial class OrcStep(Sandbox sandbox, SourceOptions options, Gi
         await using var sockets = new ServerSockets(Path.GetDirectoryName(checkout.Plain)!);
         foreach (var server in step.Servers)
             sockets.Add(server);
-        SharedPath[] paths =
-            [.. checkout.PathsAt(SourceLayout.RootOf(order.Stack)), new SharedPath(sockets.Place, StepProtocol.Sockets)];
+        var paths = checkout.PathsAt(SourceLayout.RootOf(order.Stack))
+            .Append(new SharedPath(sockets.Place, StepProtocol.Sockets));
         var limit = options.Limits.Deploy + TimeSpan.FromMilliseconds(remote.Settings.TimeoutMs);
         var log = new StepLog(send, options.Limits.LogChars);
         var result = await sandbox.RunAsync(
-            JobOf(step, new Isolation { Paths = paths }) with { Limit = limit }, log.ReadAsync, stop);
+            JobOf(step, new Isolation { Paths = [.. paths] }) with { Limit = limit }, log.ReadAsync, stop);
         await log.FinishAsync();
         if (!log.HasBegun)
             throw Broken(result);
@@ -82,7 +82,8 @@ internal sealed partial class OrcStep(Sandbox sandbox, SourceOptions options, Gi
             Paths = [.. checkout.PathsAt(root)],
             Links = stacks.DistinctBy(s => s.Name).ToDictionary(s => SourceLayout.RootOf(s.Name), _ => root),
         };
-        var result = await sandbox.RunAsync(JobOf(step, isolation) with { Limit = s_digestLimit }, DigestsBytesMost, stop);
+        var job = JobOf(step, isolation) with { Limit = s_digestLimit };
+        var result = await sandbox.RunAsync(job, DigestsBytesMost, stop);
         return Encoding.ASCII.GetString(result.Output).Split('\n') is [StepProtocol.Greeting, .. var digests, _]
             ? digests : throw Broken(result);
     }

@@ -7,14 +7,17 @@ namespace Orchestrator.Agent.Sources;
 /// <summary>A bare repository with the commits that were read last, and without their history.</summary>
 internal sealed class RepositoryCopy(GitClient git, string directory, string address)
 {
-    private const int CommitBytesMost = 1 << 20, ListingBytesMost = 32 << 20, PackFilesMost = 150, Sha256Digits = 64;
+    private const int CommitBytesMost = 1 << 20, ListingBytesMost = 32 << 20, Sha256Digits = 64;
 
     private static readonly int[] s_searchDepths = [0, 50, 2000], s_historyDepths = [20, 1000, 500_000];
 
     public string Address => address;
 
-    private FileInfo[] Packs => new DirectoryInfo($"{directory}/objects/pack") is { Exists: true } packs
-        ? packs.GetFiles() : [];
+    private long Bytes => PacksOf(directory).Sum(pack => pack.Length);
+
+    /// <summary>Returns the files that hold all objects of a copy.</summary>
+    public static FileInfo[] PacksOf(string directory) =>
+        new DirectoryInfo($"{directory}/objects/pack") is { Exists: true } packs ? packs.GetFiles() : [];
 
     public static void Remove(string directory)
     {
@@ -26,9 +29,6 @@ internal sealed class RepositoryCopy(GitClient git, string directory, string add
     /// <param name="reference">A ref or a pattern of refs that contains the commit.</param>
     public async Task<CommitObject> GetAsync(string commit, string reference, CancellationToken stop)
     {
-        // A new beginning takes the place of git's garbage collection.
-        if (Packs is var packs && (packs.Length > PackFilesMost || packs.Sum(p => p.Length) > git.Limits.FetchBytes))
-            Remove(directory);
         if (!Directory.Exists(directory))
             await CreateAsync(commit, stop);
         else if (await FindAsync(commit, stop) is { } known)
@@ -115,7 +115,7 @@ internal sealed class RepositoryCopy(GitClient git, string directory, string add
     private static byte[] Checked(SandboxResult result)
     {
         if (result.IsTooLong || result.IsOutOfMemory)
-            throw GitProblemException.BadCommit("is too large for a checkout; it has too many files, or a huge message");
+            throw GitProblemException.BadCommit("is too large; it has too many files, or a huge message");
         return result.Code == 0 ? result.Output : throw DamagedCopyException.Because(GitFailures.Reason(result));
     }
 
@@ -153,16 +153,18 @@ internal sealed class RepositoryCopy(GitClient git, string directory, string add
 
     private async Task<bool> TryFetchAsync(string wanted, int depth, string[] more, CancellationToken stop)
     {
-        var before = Packs.Sum(pack => pack.Length);
+        var before = Bytes;
         string[] arguments =
             ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules", $"--depth={depth}", .. more, "origin", wanted];
         var result = await git.AskAsync(address, directory, arguments, CommitBytesMost, stop);
-        git.FetchBytesLeft -= Packs.Sum(pack => pack.Length) - before;
+        git.FetchBytesLeft -= Bytes - before;
         if (result.Code == 0 || GitFailures.IsUnknownCommit(result))
             return result.Code == 0;
         if (git.FetchBytesLeft > 0 && !GitFailures.IsTooLarge(result) && !result.Says("No space left"))
-            throw (Exception?)await git.FindRemoteAsync(address, result, stop)
-                ?? new DamagedCopyException(git.Unreachable(address, result));
+        {
+            var remote = GitFailures.IsOfCopy(result) ? null : await git.FindRemoteAsync(address, result, stop);
+            throw (Exception?)remote ?? new DamagedCopyException(git.Unreachable(address, result));
+        }
         Remove(directory);
         if (result.Says("No space left"))
             throw new IOException("its disk is full");

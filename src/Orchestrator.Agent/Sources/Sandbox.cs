@@ -32,7 +32,11 @@ internal sealed class Sandbox(string cgroupParent)
         {
             var chunk = new byte[ChunkBytes];
             while (await stream.ReadAsync(chunk, limit) is > 0 and var count)
-                output.Write(output.Length + count <= outputBytesMost ? chunk : throw new OverflowException(), 0, count);
+            {
+                if (output.Length + count > outputBytesMost)
+                    throw new OverflowException();
+                output.Write(chunk, 0, count);
+            }
         }
 
         try
@@ -81,7 +85,7 @@ internal sealed class Sandbox(string cgroupParent)
     {
         if (!All.Directories.Any(Directory.Exists))
             return;
-        All.KillAll();
+        All.SignalAll(Signals.Kill);
         All.Remove();
         foreach (var parent in _layout.All.Select(h => h.Directory("/" + cgroupParent)).Where(Cgroup.WasMadeOnTheWay))
             Cgroup.TryRemove(parent);

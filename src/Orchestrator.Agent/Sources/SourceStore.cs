@@ -7,6 +7,7 @@ namespace Orchestrator.Agent.Sources;
 /// files that were read for its digests.</summary>
 internal sealed class SourceStore(Sandbox sandbox, SourceOptions options)
 {
+    private const int PackFilesMost = 150;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = [];
@@ -114,6 +115,9 @@ internal sealed class SourceStore(Sandbox sandbox, SourceOptions options)
     {
         Directory.CreateDirectory(Top, OwnerOnly);
         var copies = Path.Combine(Copies, order.Remote.SourceId);
+        // A new beginning takes the place of git's garbage collection.
+        if (Directory.Exists(copies) && HasGrown(copies))
+            RepositoryCopy.Remove(copies);
         while (true)
         {
             var isNew = !Directory.Exists(copies);
@@ -129,6 +133,13 @@ internal sealed class SourceStore(Sandbox sandbox, SourceOptions options)
                     throw damaged.Otherwise;
             }
         }
+    }
+
+    private bool HasGrown(string copies)
+    {
+        var all = Directory.GetDirectories(copies).Select(RepositoryCopy.PacksOf).ToList();
+        return all.Count > 2 * options.Limits.Submodules || all.Exists(packs => packs.Length > PackFilesMost)
+            || all.Sum(packs => packs.Sum(pack => pack.Length)) > options.Limits.FetchBytes;
     }
 
     private async Task<Checkout> CheckOutAsync(

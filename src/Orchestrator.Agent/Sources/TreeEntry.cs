@@ -8,6 +8,7 @@ namespace Orchestrator.Agent.Sources;
 internal sealed record TreeEntry(string Mode, string Id, long Size, byte[] Path)
 {
     private const int NameBytesMost = 255, PathBytesMost = 3000, DepthMost = 100;
+    private const uint FileMode = 0x1A4, ProgramMode = 0x1ED;
 
     public string Name { get; } = Encoding.UTF8.GetString(Path);
 
@@ -16,6 +17,8 @@ internal sealed record TreeEntry(string Mode, string Id, long Size, byte[] Path)
     public bool IsDirectory => Mode == "040000" || IsSubmodule;
 
     public bool IsLink => Mode == "120000";
+
+    public uint Permissions => Mode == "100755" ? ProgramMode : FileMode;
 
     /// <summary>False if the path could leave the checkout, would pass for Git's own data, or is too long.</summary>
     public bool HasSafePath => Path.Length <= PathBytesMost
@@ -30,13 +33,13 @@ internal sealed record TreeEntry(string Mode, string Id, long Size, byte[] Path)
         var entries = new List<TreeEntry>();
         foreach (var range in listing.Split((byte)0))
             if (listing[range].IndexOf((byte)'\t') is > 0 and var tab)
-                entries.Add(Of(Encoding.ASCII.GetString(listing[range][..tab]), [.. prefix, .. listing[range][(tab + 1)..]]));
+                entries.Add(Of(listing[range][..tab], [.. prefix, .. listing[range][(tab + 1)..]]));
         return entries;
     }
 
-    private static TreeEntry Of(string facts, byte[] path)
+    private static TreeEntry Of(ReadOnlySpan<byte> facts, byte[] path)
     {
-        var words = facts.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var words = Encoding.ASCII.GetString(facts).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words[1] != "blob")
             return new TreeEntry(words[0], words[2], 0, path);
         return long.TryParse(words[3], NumberStyles.None, CultureInfo.InvariantCulture, out var size)

@@ -25,7 +25,8 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
         var directory = Path.GetFullPath(stack.Directory, files.Root);
         Explained(stack.Directory, () => files.Check(directory));
         var request = new ComposeRequest(
-            ComposeRequest.DirectoryOf(settings.Files, directory), path => files.Open(Path.GetFullPath(path, directory)),
+            ComposeRequest.DirectoryOf(settings.Files, directory),
+            path => files.Open(Path.GetFullPath(path, directory)),
             new Dictionary<string, string> { ["PWD"] = directory })
         {
             Files = settings.Files, EnvFiles = settings.EnvFiles, Profiles = settings.Profiles, StackName = stack.Name,

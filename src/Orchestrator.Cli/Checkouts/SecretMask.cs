@@ -42,7 +42,7 @@ internal sealed partial class SecretMask
                 .OrderByDescending(value => value.Length),
         ];
         line = Quoted().Replace(line, found => IsSecret(found.Groups[1].Value) ? $"\"{Hidden}\"" : found.Value);
-        return _hidden.Aggregate(line, (text, value) => text.Replace(value, Hidden, StringComparison.OrdinalIgnoreCase));
+        return _hidden.Aggregate(line, (text, part) => text.Replace(part, Hidden, StringComparison.OrdinalIgnoreCase));
     }
 
     // An error may quote only a part of a value, or its beginning.

@@ -31,8 +31,8 @@ internal static class SourceStep
         var mask = new SecretMask();
         mask.AddPlain($"{stack.Name} {stack.Directory}");
         await using var log = new MaskedOutput(streams.RawOut, mask);
-        void Fail(string message) => streams.Error.WriteLine(
-            string.Concat(Text.OneLine(mask.Apply(message.Trim().Split('\n')[0])).EnumerateRunes().Take(ErrorCharsMost)));
+        void Fail(string message) => streams.Error.WriteLine(string.Concat(
+            Text.OneLine(mask.Apply(message.Trim().Split('\n')[0])).EnumerateRunes().Take(ErrorCharsMost)));
         var files = new CheckoutFiles(SourceLayout.RootOf(stack.Name), order, mask);
         var logged = new Streams(Stream.Null, log, log, Terminal: false, () => 0) { Failed = Fail };
         var shell = new Shell(logged, _ => ForwardedServers.Open(order))
