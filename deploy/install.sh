@@ -143,4 +143,7 @@ if is_live; then
     ! systemctl --quiet is-active $unit || echo "$unit still runs the earlier release. Run: systemctl restart $unit"
   done
 fi
+for program in git ssh; do
+  [ -n "$root" ] || command -v $program >/dev/null || echo "To read Git sources, this machine also needs $program."
+done
 [ -n "$root" ] || echo "The programs are in $prefix/bin. To begin a cluster, run: orcd init"

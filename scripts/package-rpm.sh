@@ -50,7 +50,8 @@ make_rpms() {
   make_rpm orchestrator-cli
   {
     spec orchestrator "Requires: orchestrator-cli = ${version//-/\~}-1, libnftables.so.1()(64bit)" \
-      "Requires(pre): coreutils, grep, sed, /usr/bin/getconf" "Recommends: btrfs-progs, systemd"
+      "Requires(pre): coreutils, grep, sed, /usr/bin/getconf" \
+      "Recommends: btrfs-progs, git-core, openssh-clients, systemd"
     scriptlets
   } >"$work/orchestrator.spec"
   make_rpm orchestrator

@@ -118,7 +118,8 @@ make_debs() {
     maintainer_script $script | install -m 755 /dev/stdin "$tree/DEBIAN/$script"
   done
   make_deb orchestrator "orchestrator-cli (= $version), $libraries, libnftables1 (>= 0.9.8)" \
-    "Recommends: btrfs-progs, ca-certificates, systemd" "Suggests: libmsquic, nftables, wireguard-go"
+    "Recommends: btrfs-progs, ca-certificates, git, openssh-client, systemd" \
+    "Suggests: libmsquic, nftables, wireguard-go"
 }
 
 make_archive() {
