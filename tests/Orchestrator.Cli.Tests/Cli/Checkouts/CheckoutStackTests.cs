@@ -1,0 +1,218 @@
+using Google.Protobuf;
+using Orchestrator.Cli;
+using Orchestrator.Cli.Checkouts;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Cli.Checkouts;
+
+/// <summary>Runs without the sandbox, so each refusal here is a second guard.</summary>
+public sealed class CheckoutStackTests : IDisposable
+{
+    private const string Marker = "m4rk3r", Web = "services:\n  web:\n    image: app\n    ";
+
+    private readonly string _top = Directory.CreateTempSubdirectory("orc-checkout-").FullName;
+    private readonly SecretMask _mask = new SecretMask();
+    private readonly ReadStack _stack = new ReadStack { Directory = "shop", Name = "shop" };
+
+    private readonly SourceStepOrder _order = new SourceStepOrder
+    {
+        Settings = new GitSettings(), DigestKey = ByteString.CopyFromUtf8("key"),
+    };
+
+    public static TheoryData<string> Keys =>
+    [
+        Web + "env_file: PATH/vars.env",
+        Web + "env_file: [{path: PATH/vars.env, required: false}]",
+        Web + "label_file: PATH/vars.env",
+        Web + "extends: {file: PATH/compose.yaml, service: far}",
+        Web + "security_opt: ['seccomp=PATH/seccomp.json']",
+        Web + "secrets: [s]\nsecrets: {s: {file: PATH/vars.env}}",
+        Web + "configs: [c]\nconfigs: {c: {file: PATH/vars.env}}",
+        Web + "build: PATH",
+        Web + "build: {context: ., dockerfile: PATH/Dockerfile}",
+        Web + "build: {context: ., additional_contexts: {more: PATH}}",
+        "include: [PATH/compose.yaml]",
+        "include: [{path: inner.yaml, env_file: PATH/vars.env}]",
+    ];
+
+    private string Root => $"{_top}/repository";
+
+    public void Dispose() => Directory.Delete(_top, recursive: true);
+
+    [Theory]
+    [MemberData(nameof(Keys))]
+    public void No_key_reads_a_file_outside_the_checkout(string compose)
+    {
+        PlantMarkers();
+        Link("shop/relative", "../../node");
+        Link("absolute", $"{_top}/node");
+        Write(".dockerignore", "");
+        Write("shop/.dockerignore", "relative");
+        (string, string)[] ways =
+        [
+            ($"{_top}/node", "is outside the repository"), ("../../node", "is outside the repository"),
+            ("./relative", "the link shop/relative leaves"), ("../absolute", "the link absolute leaves"),
+        ];
+        foreach (var (path, reason) in ways)
+        {
+            Write("shop/compose.yaml", compose.Replace("PATH", path, StringComparison.Ordinal));
+            Assert.Contains(reason, Errors());
+            Assert.DoesNotContain(Marker, Errors());
+        }
+    }
+
+    [Theory]
+    [InlineData("volumes: ['../../node:/node']", "is outside the repository")]
+    [InlineData("volumes: ['./files:/files:ro']", "the link shop/files/out leaves")]
+    [InlineData("build: files", "name it in .dockerignore")]
+    [InlineData("build: https://forge.test/app.git", "as a submodule")]
+    [InlineData("build: {context: ., additional_contexts: {more: 'git@forge.test:a/b.git'}}", "as a submodule")]
+    [InlineData("build: {context: ., ssh: [default]}", "build.secrets")]
+    [InlineData("env_file: circle", "form a circle")]
+    [InlineData("env_file: to-module/vars.env", "no module here")]
+    [InlineData("volumes: ['../module:/m:ro']", "no module here")]
+    [InlineData("env_file: cut.env", "lacks the data to decrypt")]
+    public void A_stack_fails_by_what_it_reads(string key, string reason)
+    {
+        Write("shop/files/Dockerfile", "FROM base");
+        Write("shop/cut.env", $"A=ENC[AES256_GCM,data:AAAA,iv:{new string('A', 43)}=,tag:AA==,type:str]");
+        Link("shop/files/out", "../../../node");
+        Link("shop/circle", "circle");
+        Link("shop/to-module", "../module");
+        _order.Unreadable["module"] = "no module here";
+        Write("shop/compose.yaml", Web + "init: true");
+        Assert.Equal("", Errors());
+
+        Write("shop/compose.yaml", Web + key);
+
+        Assert.Contains(reason, Errors());
+    }
+
+    [Fact]
+    public void The_compose_file_is_neither_outside_nor_above_the_stack()
+    {
+        PlantMarkers();
+        Write("compose.yaml", Web + "init: true");
+        Assert.Contains("there is no such file", Errors());
+
+        Write("shop/.env", $"COMPOSE_FILE={_top}/node/compose.yaml");
+
+        Assert.Contains("is outside the repository", Errors());
+    }
+
+    [Fact]
+    public void The_order_names_the_stack_and_the_process_gives_no_variable()
+    {
+        Write("shop/compose.yaml", "name: bank\n" + Web + "environment: [PATH, 'A=${PATH:-none}']");
+
+        var result = Load();
+
+        Assert.Equal("shop", result.Spec!.Name);
+        Assert.Contains(result.Warnings, each => each.Message.Contains("calls this stack", StringComparison.Ordinal));
+        Assert.DoesNotContain("/bin", $"{result.Spec}");
+    }
+
+    [Theory]
+    [InlineData("mem_limit: $SECRET", "hunter-two")]
+    [InlineData("ports: ['$SECRET']", "hunter:two")]
+    [InlineData("label_file: $SECRET", "hunter-two")]
+    [InlineData("mem_limit: $SECRET", "hu")]
+    public void An_error_quotes_no_decrypted_value(string key, string value)
+    {
+        Write("shop/.env", $"SECRET={value}\n");
+        Write("shop/compose.yaml", Web + key);
+        _order.Decrypted.Add("shop/.env");
+
+        var error = _mask.Apply(Errors());
+
+        Assert.Contains("***", error);
+        Assert.DoesNotMatch("hunter|two|\"hu\"", error);
+    }
+
+    [Theory]
+    [InlineData("README.md", "text", false)]
+    [InlineData("bank/compose.yaml", "broken: [", false)]
+    [InlineData("shop/notes.md", "text", false)]
+    [InlineData("shop/app/ignored.log", "text", false)]
+    [InlineData("shop/.env", "# a comment\nTAG=1\nUNUSED=2", false)]
+    [InlineData("shop/.env", "TAG=2", true)]
+    [InlineData("shop/app/main.py", "changed", true)]
+    [InlineData("shop/app/new.py", "", true)]
+    [InlineData("shop/Dockerfile", "FROM other", true)]
+    [InlineData("shop/conf/site.conf", "changed", true)]
+    [InlineData("shared/password", "changed", true)]
+    [InlineData("shared/lib/code.py", "changed", true)]
+    [InlineData("shop/compose.override.yaml", "services: {web: {build: {args: [A=1]}}}", true)]
+    public void The_digest_covers_exactly_what_the_stack_reads(string file, string text, bool changes)
+    {
+        string[] names = ["shop/app/main.py", "shop/conf/site.conf", "shared/password", "shared/lib/code.py"];
+        foreach (var name in names)
+            Write(name, "first");
+        Write("shop/Dockerfile", "FROM base");
+        Write("shop/app/.dockerignore", "*.log");
+        Write("shop/.env", "TAG=1");
+        Write("shop/compose.yaml", Web + "build: {context: app, dockerfile: ../Dockerfile, "
+            + "additional_contexts: {lib: ../shared/lib}}\n    environment: [T=$TAG]\n    volumes: ['./conf:/c:ro']\n"
+            + "    secrets: [s]\nsecrets: {s: {file: ../shared/password}}");
+        Assert.Equal("", Errors());
+        var before = Digest();
+
+        Write(file, text);
+
+        Assert.Equal(changes, before != Digest());
+    }
+
+    [Fact]
+    public void The_digest_of_invalid_files_follows_the_error_and_the_key()
+    {
+        Write("shop/compose.yaml", Web + "env_file: missing.env\n    restart: never");
+        var first = Digest();
+        Write("README.md", "text");
+        Assert.Equal(first, Digest());
+        Write("shop/missing.env", "");
+        var second = Digest();
+        _order.DigestKey = ByteString.CopyFromUtf8("other");
+
+        Assert.Distinct([first, second, Digest()]);
+    }
+
+    private void PlantMarkers()
+    {
+        Write("../node/vars.env", $"A={Marker}");
+        Write("../node/seccomp.json", $$"""{"defaultAction": "{{Marker}}"}""");
+        Write("../node/Dockerfile", $"FROM {Marker}");
+        Write("../node/compose.yaml", $"services: {{far: {{image: {Marker}}}}}");
+        Write("shop/inner.yaml", "services: {inner: {image: app}}");
+        Write("shop/Dockerfile", "FROM base");
+    }
+
+    private string Digest() => Convert.ToHexString(StackDigest.Of(_order, _stack, Root));
+
+    private ComposeResult Load() =>
+        new CheckoutStack(new CheckoutFiles(Root, _order, _mask), _order.Settings, _stack).Load(() => "");
+
+    private string Errors()
+    {
+        try
+        {
+            return string.Join('\n', Load().Errors);
+        }
+        catch (RefusedException refused)
+        {
+            return refused.Message;
+        }
+    }
+
+    private void Write(string name, string text) => File.WriteAllText(Prepare(name), text);
+
+    private void Link(string name, string target) => File.CreateSymbolicLink(Prepare(name), target);
+
+    private string Prepare(string name)
+    {
+        var path = Path.GetFullPath(name, Root);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        return path;
+    }
+}
