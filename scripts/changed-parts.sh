@@ -27,6 +27,7 @@ parts_of() { # FILE
     src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
     src/Agent/Endpoints/* | src/Engine/Networks/* | src/Linux/Nftables.cs) echo shipped search cluster peers nftables ;;
     src/Linux/Abi/* | src/Linux/Arm64/* | src/Oci/Runtime/Seccomp/* | */arm64-*) echo shipped peers arm ;;
+    src/Agent/Sources/*) echo shipped cluster peers ;;
     src/Agent/*) echo shipped search cluster ;;
     src/DockerApi/* | integration/docker/*) echo shipped peers ;;
     src/Oci/* | src/Dockerfiles/* | src/Engine/* | src/Registry/*) echo shipped peers cluster ;;
