@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Google.Protobuf.Collections;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Terminal;
@@ -104,7 +105,7 @@ internal sealed class SourceOptions
     private static bool? Given(ParseResult parse, Option<bool> option) =>
         parse.GetResult(option) is { Implicit: false } ? parse.GetValue(option) : null;
 
-    private static void Replace(ICollection<string> list, string[]? given)
+    private static void Replace(RepeatedField<string> list, string[]? given)
     {
         if (given is null or [])
             return;

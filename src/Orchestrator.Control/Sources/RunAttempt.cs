@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
@@ -9,8 +10,10 @@ namespace Orchestrator.Control.Sources;
 /// <summary>Makes one attempt of a run on a node, or completes the attempt of an earlier leader.</summary>
 internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run, RunLog log)
 {
-    private const int Done = 0, Failed = 1, Usage = 2, ErrorMost = 1000;
+    private const int Done = 0, Failed = 1, Usage = 2, ErrorMost = 1000, DisturbedAttemptsMost = 5;
     private static readonly TimeSpan s_longest = TimeSpan.FromHours(1), s_tokenLife = TimeSpan.FromHours(2);
+
+    private readonly List<AgentSession?> _sessions = parts.ListSessions();
 
     private GitRun? Now => parts.Find(source)?.FindRun(run.Number);
 
@@ -116,10 +119,16 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
             Done when order.OnlyPlans => End(
                 GitRunState.AwaitsApproval, $"the plan awaits approval: orc git approve {source.Name} {run.Number}"),
             Usage => End(GitRunState.Failed, $"its files are invalid: {new PrivateText(error)}"),
+            Failed when WasDisturbed() => End(
+                GitRunState.Queued, $"a node was lost or away during the attempt: {new PrivateText(error)}"),
             Failed => End(GitRunState.Failed, $"nothing was applied: {new PrivateText(error)}"),
             _ => End(GitRunState.Queued, $"orc has ended with exit code {result.ExitCode}: {new PrivateText(error)}"),
         };
     }
+
+    // An apply needs the node that builds, and asks all nodes about paths. Their failure is no fault of the commit.
+    private bool WasDisturbed() => run.Attempts < DisturbedAttemptsMost
+        && (_sessions.Contains(null) || _sessions.Except(parts.ListSessions()).Any());
 
     private static Task<EndGitRun> JudgeAppliedAsync(
         RunVerdict verdict, DeployResult result, string error, CancellationToken stop) => result switch

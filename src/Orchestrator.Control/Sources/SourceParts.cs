@@ -1,3 +1,4 @@
+using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
@@ -23,6 +24,13 @@ internal sealed record SourceParts(LeaderWork Work, SourceWork Memory, GitOrders
     /// <summary>Returns the present record, or null if the source was removed. A later one may have its name.</summary>
     public GitSource? Find(GitSource source) =>
         State.Sources.GetValueOrDefault(source.Name) is { } now && now.Id == source.Id ? now : null;
+
+    /// <summary>Returns the session of each ready node, or null for a node that has none at this moment.</summary>
+    public List<AgentSession?> ListSessions() =>
+    [
+        .. State.Nodes.Values.Where(node => node.Status == NodeStatus.NodeReady)
+            .Select(node => Work.Sessions.Find(node.Id)),
+    ];
 
     /// <summary>Returns null while the leader lacks the data key.</summary>
     public GitSecrets? Open(GitSource source) => Work.Key() is { } key ? SourceSecrets.Open(source, key) : null;

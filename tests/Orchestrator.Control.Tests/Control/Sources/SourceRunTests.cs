@@ -1,5 +1,7 @@
 using Orchestrator.Control.Sources;
 using Orchestrator.Model;
+using Orchestrator.Tests.Control.Dispatching;
+using Orchestrator.Transport;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Sources;
@@ -123,6 +125,26 @@ public sealed class SourceRunTests
         Assert.Equal(GitRunState.Succeeded, run.State);
         Assert.Equal(afterApply ? 1 : 2, team.Node.Orders.OfType<DeployOrder>().Count());
         Assert.Single(await team.Cluster.AuditAsync(), r => r is { User: "git:shop", Outcome: AuditOutcome.Done });
+    }
+
+    [Fact]
+    public async Task A_build_that_fails_with_another_node_is_tried_again()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        var builder = await FakeAgent.RegisterAsync(team.Cluster.Group.Channel(Role.Agent, "n2"), "n2");
+        await builder.UntilAsync(message => message.Registered is not null);
+        team.Node.Deploy = async (_, _) =>
+        {
+            team.Node.Deploy = null;
+            builder.Dispose();
+            using var restarted = await FakeAgent.RegisterAsync(team.Cluster.Group.Channel(Role.Agent, "n2"), "n2");
+            await restarted.UntilAsync(message => message.Registered is not null);
+            return 1;
+        };
+
+        var run = await team.AddAsync();
+
+        Assert.Equal((GitRunState.Succeeded, 2), (run.State, run.Attempts));
     }
 
     [Fact]
