@@ -104,7 +104,7 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
         var isGitLab = _site!.Kind == Forge.Gitlab;
         var body = new JsonObject
         {
-            ["state"] = _site.WordOf(status.State), [isGitLab ? "name" : "context"] = status.Context,
+            ["state"] = _site.WordOf(status.Run.State), [isGitLab ? "name" : "context"] = status.Context,
             ["description"] = status.Description,
         };
         if (link.Length > 0)

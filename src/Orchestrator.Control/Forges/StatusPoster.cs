@@ -72,7 +72,7 @@ internal sealed class StatusPoster(LeaderWork work, string name, string id) : ID
         if (failure is null)
         {
             _retries = _retries.AfterSuccess(status);
-            await RecordAsync(status.Run, cancellation);
+            await RecordAsync(status.Covered, cancellation);
             return;
         }
         // If the repository is out of reach, too, the poll finds the problem that users need.
@@ -81,12 +81,15 @@ internal sealed class StatusPoster(LeaderWork work, string name, string id) : ID
         _retries = _retries.AfterFailure(source, status, failure, NowMs);
     }
 
-    private async Task RecordAsync(GitRun run, CancellationToken cancellation)
+    private async Task RecordAsync(IReadOnlyList<GitRun> runs, CancellationToken cancellation)
     {
         if (Source is null)
             return;
-        var change = new ChangeSource { Source = name, Tell = new GitRun { Number = run.Number, Told = run.State } };
-        var result = await work.Proposals.ProposeAsync([new Operation { ChangeSource = change }], cancellation);
+        var operations =
+            from run in runs
+            let told = new GitRun { Number = run.Number, Told = run.State }
+            select new Operation { ChangeSource = new ChangeSource { Source = name, Tell = told } };
+        var result = await work.Proposals.ProposeAsync([.. operations], cancellation);
         if (result.Refusal is not null)
             await PauseAsync(RetryMs, cancellation);
     }

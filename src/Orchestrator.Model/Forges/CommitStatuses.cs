@@ -8,8 +8,8 @@ public static class CommitStatuses
     // GitHub refuses longer descriptions.
     public const int DescriptionMost = 140;
 
-    /// <summary>Returns the statuses that the forge lacks, newest first. Only the newest run of a commit and a context
-    /// counts, so an older one can never overwrite it.</summary>
+    /// <summary>Returns the statuses that the forge lacks, newest first. All runs of a commit and a context
+    /// share one status, so an older run can never overwrite that of a newer one.</summary>
     public static IReadOnlyList<CommitStatus> Due(GitSource source)
     {
         if (source.Keys is not { HasToken: true } || source.Settings.Forge == Forge.None)
@@ -18,11 +18,12 @@ public static class CommitStatuses
         [
             .. from run in source.Runs
                where run.Commit is { Id.Length: > 0 }
-               group run by (run.Commit.Id, Context: ContextOf(source, run)) into runs
-               let newest = WithoutLiftedRefusal(source, runs.Last())
-               where !newest.HasTold || newest.Told != newest.State
-               orderby newest.Number descending
-               select StatusOf(newest, [.. runs], runs.Key.Context),
+               group WithoutLiftedRefusal(source, run) by (run.Commit.Id, Context: ContextOf(source, run)) into runs
+               let untold = runs.Where(run => !run.HasTold || run.Told != run.State).ToList()
+               where untold.Count > 0
+               let shown = ChooseShown([.. runs])
+               orderby untold[^1].Number descending
+               select new CommitStatus(shown, runs.Key.Context, Describe(shown), untold),
         ];
     }
 
@@ -45,19 +46,14 @@ public static class CommitStatuses
 
     // A commit that was refused at first, such as a forced push, must not stay red once its stacks have runs.
     private static GitRun WithoutLiftedRefusal(GitSource source, GitRun run) =>
-        run is { Stack: "", State: GitRunState.Failed }
-        && source.Runs.Any(later => later.Number > run.Number && later.Commit?.Id == run.Commit.Id)
+        run is { Stack: "", State: GitRunState.Failed } && (run.Told == GitRunState.Skipped
+            || source.Runs.Any(later => later.Number > run.Number && later.Commit?.Id == run.Commit.Id))
             ? new GitRun(run) { State = GitRunState.Skipped, Message = "the commit was accepted later" } : run;
 
-    // A run that has deployed nothing must not turn the commit green after a failure.
-    private static CommitStatus StatusOf(GitRun newest, List<GitRun> runs, string context)
-    {
-        var lastDeploy = runs.FindLast(run => run is { Stack.Length: > 0, State: not GitRunState.Skipped });
-        var didNothing = newest is { State: GitRunState.Skipped } or { Stack: "", State: GitRunState.Succeeded };
-        return didNothing && lastDeploy is { State: GitRunState.Failed }
-            ? new CommitStatus(newest, context, GitRunState.Failed, Describe(lastDeploy))
-            : new CommitStatus(newest, context, newest.State, Describe(newest));
-    }
+    // A run that has deployed nothing must not turn the commit green while its real result is open or bad.
+    private static GitRun ChooseShown(List<GitRun> runs) =>
+        runs[^1] is { State: GitRunState.Skipped } or { Stack: "", State: GitRunState.Succeeded }
+            ? runs.FindLast(run => run is { Stack.Length: > 0, State: not GitRunState.Skipped }) ?? runs[^1] : runs[^1];
 
     // GitHub also refuses characters that take four bytes.
     private static string Describe(GitRun run)

@@ -14,7 +14,7 @@ public sealed class ForgeClientTests
     private const string Token = "t0k";
 
     private static readonly CommitStatus s_failed = new(
-        new GitRun { Commit = new GitCommit { Id = "c0" } }, "orc/web", GitRunState.Failed, "Failed");
+        new GitRun { Commit = new GitCommit { Id = "c0" }, State = GitRunState.Failed }, "orc/web", "Failed", []);
 
     private readonly ConcurrentQueue<string> _requests = [];
 

@@ -11,16 +11,26 @@ public sealed class CommitStatusTests
     [InlineData("a:web:Succeeded:Succeeded a:db:Failed:Queued", "a:orc/db:Failed")]
     [InlineData("a:web:Queued:Queued", "")]
     [InlineData("a:web:Failed a:web:Deploying", "a:orc/web:Deploying")]
-    [InlineData("a:web:Failed:Queued a:web:Succeeded:Succeeded", "")]
+    [InlineData("a:web:Failed:Queued a:web:Succeeded:Succeeded", "a:orc/web:Succeeded")]
+    [InlineData("a:web:Deploying:Deploying a:web:Skipped:Queued", "a:orc/web:Deploying")]
+    [InlineData("a:web:Failed:Deploying a:web:Skipped:Skipped", "a:orc/web:Failed")]
     [InlineData("a:web:Skipped:Queued b:web:Queued:Queued", "a:orc/web:Skipped")]
     [InlineData("a:web:Failed:Failed a:web:Skipped:Queued", "a:orc/web:Failed")]
     [InlineData("a:shop:Failed:Failed a::Succeeded", "a:orc/shop:Failed")]
     [InlineData("a::Failed:Failed a::Succeeded", "a:orc/shop:Succeeded")]
     [InlineData("a::Failed:Failed a:web:Queued:Queued", "a:orc/shop:Skipped")]
     [InlineData("a::Failed:Skipped a:web:Queued:Queued", "")]
+    [InlineData("a::Failed:Skipped", "")]
     public void The_forge_gets_the_newest_run_of_each_commit_and_stack(string runs, string expected) => Assert.Equal(
-        expected,
-        string.Join(' ', CommitStatuses.Due(SourceWith(runs)).Select(s => $"{s.Run.Commit.Id}:{s.Context}:{s.State}")));
+        expected.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        CommitStatuses.Due(SourceWith(runs)).Select(s => $"{s.Run.Commit.Id}:{s.Context}:{s.Run.State}"));
+
+    // The state keeps untold runs longer, so such a run would be the newest one some day.
+    [Fact]
+    public void A_status_also_covers_the_older_runs_that_were_never_told() => Assert.Equal(
+        [1, 3],
+        Assert.Single(CommitStatuses.Due(SourceWith("a:web:Skipped a:web:Failed:Failed a:web:Succeeded:Queued")))
+            .Covered.Select(run => run.Number));
 
     [Fact]
     public void A_source_without_a_token_or_a_forge_posts_nothing()
