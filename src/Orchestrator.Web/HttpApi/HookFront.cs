@@ -32,7 +32,7 @@ internal sealed class HookFront(CallInvoker server, string frontKey, TimeProvide
         {
             await PassOnAsync(context, hook, limit.Token);
         }
-        catch (Exception e) when (e is OperationCanceledException or RpcException && limit.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
             throw ApiException.Invalid($"the webhook was not received within {s_patience.TotalSeconds} s", 408);
         }
@@ -119,7 +119,8 @@ internal sealed class HookFront(CallInvoker server, string frontKey, TimeProvide
         await _calls.WaitAsync(cancellation);
         try
         {
-            await _sources.NotifySourceAsync(hook, headers, cancellationToken: cancellation);
+            // The call outlives its sender, because the server would log each message that breaks off.
+            await _sources.NotifySourceAsync(hook, headers, DateTime.UtcNow + s_patience, CancellationToken.None);
         }
         finally
         {
