@@ -49,6 +49,22 @@ export async function checkAccessibility(page: Page): Promise<void> {
   );
 }
 
+/** Checks a screen on a phone and on a desktop, and saves both in out/screenshots. */
+export async function inspect(page: Page, name: string, text: string | RegExp): Promise<void> {
+  await awaitText(page.getByRole("main"), text);
+  await page.waitForFunction(() => !document.querySelector(".loading"));
+  for (const [width, colorScheme] of [
+    [390, "dark"],
+    [1440, "light"],
+  ] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 900 });
+    await checkAccessibility(page);
+    await page.screenshot({ path: `out/screenshots/${name}-${width}.png`, fullPage: true });
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} is too wide`);
+  }
+}
+
 /** Collects errors of scripts, and requests that leave the dashboard's own address. */
 export function collectFaults(page: Page, url: string): string[] {
   const faults: string[] = [];

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { applyExamples, serviceOf, shopWith } from "./example-stacks";
 import { directory, orc, withBrowser } from "./lab";
-import { apply, awaitText, checkAccessibility, collectFaults, confirm, follow, press, useShell } from "./pages";
+import { apply, awaitText, collectFaults, confirm, follow, inspect, press, useShell } from "./pages";
 
 const [server = "", , port] = process.argv.slice(2);
 const url = `http://127.0.0.1:${port}/orc/`;
@@ -21,21 +21,6 @@ function startProxy() {
     http { access_log off; server { listen 127.0.0.1:${port}; ${location} } }`,
   );
   return spawn("nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], { stdio: "inherit" });
-}
-
-async function inspect(page: Page, name: string, text: string | RegExp): Promise<void> {
-  await awaitText(page.getByRole("main"), text);
-  await page.waitForFunction(() => !document.querySelector(".loading"));
-  for (const [width, colorScheme] of [
-    [390, "dark"],
-    [1440, "light"],
-  ] as const) {
-    await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width, height: 900 });
-    await checkAccessibility(page);
-    await page.screenshot({ path: `out/screenshots/${name}-${width}.png`, fullPage: true });
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} is too wide`);
-  }
 }
 
 async function visitAll(page: Page): Promise<void> {
