@@ -24,6 +24,8 @@ public sealed partial class GuideTests(Lab lab) : LabTest
     public async Task The_commands_of_a_guide_succeed(string page)
     {
         var guide = Path.GetFileNameWithoutExtension(page);
+        if (guide == "delivery")
+            _ = CondaPrograms.Gitea;
         var machine = MachineFor(guide);
         var home = Path.Combine(lab.Directory, machine, Name);
         var files = Directory.CreateDirectory(Path.Combine(lab.Directory, "guides", Name, Stack)).Parent!.FullName;
@@ -39,8 +41,8 @@ public sealed partial class GuideTests(Lab lab) : LabTest
     private static string MachineFor(string guide) => guide switch
     {
         "build" or "images" or "one-machine" or "registry" => Host,
-        // These guides restart an agent or start a mail server, so their shells must see the lab.
-        "networks" or "alerts" => "client",
+        // These guides restart an agent, or start a mail server or a forge, so their shells must see the lab.
+        "networks" or "alerts" or "delivery" => "client",
         _ => "laptop",
     };
 
