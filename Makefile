@@ -109,6 +109,12 @@ bench-history: ## The dashboard's first page, the size of the history, a search 
 	@scripts/setup.sh test
 	@scripts/bench-history.sh
 
+.PHONY: bench-git
+bench: bench-git
+bench-git: ## A pushed line until it is live, through a real Gitea; and the cost of 100 idle sources
+	@scripts/setup.sh test
+	@scripts/bench-git.sh
+
 .PHONY: bench-volume
 bench: bench-volume
 bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
