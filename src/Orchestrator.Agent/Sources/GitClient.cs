@@ -146,7 +146,8 @@ internal sealed partial class GitClient
         SharedPath[] copy = directory is null ? [] : [new SharedPath(directory, GitSetup.Repository, isWriting)];
         var limited = isolation with
         {
-            Paths = [.. isolation.Paths, .. copy], FileBytesMost = Math.Max(FetchBytesLeft, ScanBytesMost),
+            Paths = [.. isolation.Paths, .. copy],
+            FileBytesMost = Math.Max(FetchBytesLeft, ScanBytesMost),
             CpuSecondsMost = CpuSecondsMost,
         };
         return new SandboxJob(_programs.Git, arguments, limited)

@@ -104,7 +104,7 @@ internal sealed class RepositoryCopy(GitClient git, string directory, string add
             .ToDictionary(key => key.Last(), key => values[key.Key[..^"path".Length] + "url"].LastOrDefault(""));
     }
 
-    private static async Task ExpectAsync(Stream stream, string text, CancellationToken stop)
+    private static async Task ExpectAsync(BufferedStream stream, string text, CancellationToken stop)
     {
         var found = new byte[text.Length];
         await stream.ReadExactlyAsync(found, stop);

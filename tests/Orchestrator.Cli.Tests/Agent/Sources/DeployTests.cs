@@ -69,7 +69,7 @@ public sealed class DeployTests : SourceTest
         Assert.All(reasons, reason => Assert.Contains(reason, $"{_log}"));
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task A_commit_changes_only_the_digests_of_its_stacks_on_each_node()
     {
         UseKey();
@@ -87,7 +87,7 @@ public sealed class DeployTests : SourceTest
         Assert.Equal(["bank", "named"], second.Stacks.Except(first.Stacks).Select(stack => stack.Name));
     }
 
-    [Fact, Slow(Part.Cluster)]
+    [Fact, Slow(Part.Peers)]
     public async Task A_plan_changes_nothing_and_a_cluster_without_servers_is_no_fault_of_the_stack()
     {
         await using var registry = await FakeRegistry.StartAsync();

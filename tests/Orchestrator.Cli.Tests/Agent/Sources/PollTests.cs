@@ -81,7 +81,7 @@ public sealed class PollTests : SourceTest
         Has((await ListAsync()).Problem, GitProblemKind.Denied, "--token-file");
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task The_only_redirect_that_works_is_that_to_the_usual_ending()
     {
         var commit = await CommitAsync();
@@ -108,7 +108,7 @@ public sealed class PollTests : SourceTest
         Forge.Answer = http =>
         {
             (http.Response.StatusCode, http.Response.ContentType) = (500, "text/plain");
-            return http.Response.WriteAsync($"t0ken {http.Request.Headers.Authorization}\nmore");
+            return http.Response.WriteAsync($"t0ken {http.Request.Headers.Authorization}\nmore", http.RequestAborted);
         };
         Has((await ListAsync()).Problem, GitProblemKind.Unreachable, "shop.git: *** Basic ***");
         Remote.Settings.Url = $"http://127.0.0.1:{TestPorts.Next()}/shop.git";
@@ -124,7 +124,7 @@ public sealed class PollTests : SourceTest
         Has((await ListAsync()).Problem, GitProblemKind.Unreachable, "node worker7 could not read");
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task Git_uses_the_proxy_of_the_agent()
     {
         var commit = await CommitAsync();

@@ -29,7 +29,7 @@ public sealed class ReadTests : SourceTest
             await RunAsync($"find {CheckedOut("")} -printf '%m %U:%G %Ts %P\\n' | LC_ALL=C sort -k4"));
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task A_copy_begins_anew_when_it_has_grown()
     {
         Options = Options with { Limits = new SourceLimits { FetchBytes = 100_000 } };
@@ -40,7 +40,7 @@ public sealed class ReadTests : SourceTest
         Assert.Single(packs, file => file.Extension == ".pack");
     }
 
-    [Theory]
+    [Theory, Slow(Part.Peers)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_forced_push_is_found_without_a_copy_and_without_the_old_commit(bool hasOldProtocol)
@@ -62,7 +62,7 @@ public sealed class ReadTests : SourceTest
         Has((await ReadAsync(second)).Problem, GitProblemKind.NoRef, "no longer has the commit");
     }
 
-    [Theory]
+    [Theory, Slow(Part.Peers)]
     [InlineData("head -c 300000 /dev/urandom >huge", "to download")]
     [InlineData("head -c 3000000 /dev/zero >huge", "its files have more than")]
     [InlineData("mkdir huge; touch huge/{1..30}", "more than 20 files")]
@@ -93,7 +93,7 @@ public sealed class ReadTests : SourceTest
         Assert.Empty(Directory.GetFiles(Options.DataDirectory, "planted", SearchOption.AllDirectories));
     }
 
-    [Theory]
+    [Theory, Slow(Part.Peers)]
     [InlineData(Overwrite)]
     [InlineData("truncate -s 100 objects/pack/*.idx")]
     [InlineData("rm -r objects/pack/*; touch shallow.lock")]
@@ -110,7 +110,7 @@ public sealed class ReadTests : SourceTest
         Assert.Equal(File.ReadAllText($"{Top}/shop.git/file"), File.ReadAllText(CheckedOut("file")));
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task A_damaged_base_of_the_next_commit_is_fetched_again()
     {
         await ReadAsync(await CommitAsync("seq 5000 >file"));
@@ -119,7 +119,7 @@ public sealed class ReadTests : SourceTest
         Assert.Null((await ReadAsync(await CommitAsync("echo more >>file"))).Problem);
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task A_commit_is_fetched_once_and_unused_files_are_removed()
     {
         var time = new ManualTime();
@@ -140,7 +140,7 @@ public sealed class ReadTests : SourceTest
         Assert.False(FileSystem.Exists($"{Options.DataDirectory}/git/copies/source"));
     }
 
-    [Fact]
+    [Fact, Slow(Part.Peers)]
     public async Task Submodules_of_the_same_host_are_checked_out()
     {
         var deep = await CommitAsync("put file deep", "deep.git");
@@ -160,6 +160,30 @@ public sealed class ReadTests : SourceTest
         Options = Options with { OrcDirectory = Top };
 
         Has((await ReadAsync(await CommitAsync("put a/compose.yaml x"))).Problem, GitProblemKind.NoProgram, "orc;");
+    }
+
+    // A small program stands for orc, because no known file of a stack kills the real one.
+    [Fact, Slow(Part.Peers)]
+    public async Task A_stack_that_kills_the_step_costs_no_other_stack_its_digest()
+    {
+        await File.WriteAllTextAsync($"{Top}/orc.c", """
+            #include <stdio.h>
+            #include <unistd.h>
+            int main(void) {
+                puts("source-step 1");
+                if (access("/srv/orc-git/a", F_OK) == 0) puts("aa");
+                if (access("/srv/orc-git/b", F_OK) == 0) return 1;
+                puts("cc");
+            }
+            """, Stop);
+        (await TestCommands.RunAsync("gcc", ["-o", $"{Top}/orc", $"{Top}/orc.c"])).Succeeded();
+        Options = Options with { OrcDirectory = Top };
+
+        var first = await ReadAsync(await CommitAsync("for name in a b c; do put $name/compose.yaml x; done"));
+        var second = await ReadAsync(await CommitAsync());
+
+        Assert.Equal(["a", "c"], first.Stacks.Intersect(second.Stacks).Select(stack => stack.Name));
+        Assert.Equal([1, 32, 1], second.Stacks.Select(stack => stack.Digest.Length));
     }
 
     internal static string Submodule(string path, string url, string commit) =>
