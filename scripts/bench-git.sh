@@ -36,7 +36,7 @@ is_green() { [[ $(gitea statuses shop "$1") = *" success "* ]]; } # COMMIT
 
 # A process counts the time of its children once they have ended.
 ticks() {
-  awk '{ sum += $14 + $15 + $16 + $17 } END { print sum }' "/proc/$(lab pid server1)/stat" "/proc/$(lab pid agent1)/stat"
+  awk '{ sum += $14 + $15 + $16 + $17 } END { print sum }' /proc/{"$(lab pid server1)","$(lab pid agent1)"}/stat
 }
 idle_percent() { # SECONDS
   local before
@@ -55,7 +55,8 @@ gitea up
 gitea repo shop
 clone=$dir/laptop/shop
 mkdir "$clone"/{app,idle}
-printf 'FROM 10.99.0.254:5000/busybox:1\nCOPY page /www/index.html\nCMD httpd -f -p 80 -h /www\n' >"$clone/app/Dockerfile"
+printf 'FROM 10.99.0.254:5000/busybox:1\nCOPY page /www/index.html\nCMD httpd -f -p 80 -h /www\n' \
+  >"$clone/app/Dockerfile"
 echo 'services: {web: {build: ., ports: ["8096:80"], stop_signal: SIGKILL}}' >"$clone/app/compose.yaml"
 echo 'services: {web: {image: "10.99.0.254:5000/busybox:1", deploy: {replicas: 0}}}' >"$clone/idle/compose.yaml"
 echo first >"$clone/app/page"
@@ -73,7 +74,7 @@ for round in $(seq "$rounds"); do
   await "the status of version $round" 0.5 is_green "$commit"
 done
 sort -n "$dir/live" | awk '{ v[NR] = $1 } END {
-  print "a pushed line is live after " v[int((NR + 1) / 2)] " ms (median of " NR "; at most " v[NR] " ms; goal: 5000 ms)"
+  print "a pushed line is live after " v[int((NR + 1) / 2)] " ms (median of " NR "; at most " v[NR] " ms; goal: 5 s)"
 }'
 
 # The stacks stay when their sources are removed, so both measurements have the same state.
