@@ -27,13 +27,16 @@ async function steer(page: Page): Promise<void> {
   await orc("git", "set", source, "--approve");
   // New settings would replace a run that is queued before they are read. The other stack makes the command fail.
   await orc("git", "sync", source).catch(() => {});
-  await press(page.getByRole("row").filter({ hasText: "Drifted" }), "Deploy again");
-  await confirm(page, `orc git deploy ${stack}`);
+  await press(page.getByRole("row").filter({ hasText: "Drifted" }), "Repair");
+  await confirm(page, `orc git repair ${stack}`);
   await awaitText(page.getByRole("log"), "replicas");
   await inspect(page, "approval", "Awaits approval");
   await press(page, "Approve");
   await confirm(page, `orc git approve ${source}`);
   await awaitText(page.getByRole("log"), "all services are up");
+  await press(page, "Deploy again");
+  await confirm(page, `orc git deploy ${stack}`);
+  await awaitText(page.getByRole("log"), "nothing changes");
   await follow(page, "Timeline");
   await inspect(page, "timeline-of-source", subject);
   await follow(page, "Access");

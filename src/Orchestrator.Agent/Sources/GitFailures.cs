@@ -49,7 +49,7 @@ internal sealed partial class GitFailures(GitUrl url, string address, string nod
             return Unreachable(result);
         return !url.IsSsh || !result.Says("Could not read from remote repository") ? null
             : Denied($"{url.Host} refuses the deploy key for {url.Path}, or has no such repository "
-                + $"({Reason(result)}); check the address, and add the key to the repository");
+                + $"({Reason(result)})");
     }
 
     public GitProblemException Unreachable(SandboxResult result, string remedy = "") => new GitProblemException(

@@ -58,7 +58,7 @@ internal sealed class SourceClient(Session session, CancellationToken stop)
     public static string Summarize(GitRun run) => Text.OneLine(
         $"run {run.Number}{(run.Stack.Length > 0 ? $" for stack {run.Stack}" : "")}: {SourceText.StateOf(run)}"
         + (run.Message.Length > 0 && run.State != GitRunState.AwaitsApproval ? $": {run.Message}" : "")
-        + (run.HasEnded() || run.State != GitRunState.Queued ? "" : "; the cluster tries again"));
+        + (run.HasEnded() || run.State != GitRunState.Queued ? "" : "; `orc git show` tells what it waits for"));
 
     private async Task<GitRun?> TryPrintLogAsync(ReadRunLogRequest request, TextWriter to)
     {

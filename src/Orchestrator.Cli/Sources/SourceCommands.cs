@@ -15,7 +15,8 @@ internal static class SourceCommands
         Add(shell), List(shell), Show(shell), Set(shell), Remove(shell), Pause(shell, isPaused: true),
         Pause(shell, isPaused: false), SourceRunCommands.Sync(shell), SourceRunCommands.List(shell),
         SourceRunCommands.Logs(shell), SourceRunCommands.Approve(shell), SourceRunCommands.Diff(shell),
-        SourceRunCommands.Deploy(shell), SourceKeyCommands.Age(shell), SourceKeyCommands.DeployKey(shell),
+        SourceRunCommands.Deploy(shell, repairs: true), SourceRunCommands.Deploy(shell, repairs: false),
+        SourceKeyCommands.Age(shell), SourceKeyCommands.DeployKey(shell),
         SourceKeyCommands.Webhook(shell),
     };
 
@@ -103,8 +104,11 @@ internal static class SourceCommands
         var command = new Command("rm", "Remove a source with its keys; its stacks stay") { name, force };
         return shell.On(command, async (session, parse, stop) =>
         {
-            var request = new RemoveSourceRequest { Name = parse.GetRequiredValue(name),
-                Force = parse.GetValue(force) };
+            var request = new RemoveSourceRequest
+            {
+                Name = parse.GetRequiredValue(name),
+                Force = parse.GetValue(force)
+            };
             return session.Say(
                 await new SourceClient(session, stop).Api.RemoveSourceAsync(request, cancellationToken: stop),
                 $"source {request.Name} is removed; its stacks and their data stay");

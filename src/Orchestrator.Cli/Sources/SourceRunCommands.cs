@@ -21,8 +21,11 @@ internal static class SourceRunCommands
         return shell.On(command, async (session, parse, stop) =>
         {
             var client = new SourceClient(session, stop);
-            var request = new SyncSourceRequest { Name = parse.GetRequiredValue(name),
-                Accept = parse.GetValue(accept) ?? "" };
+            var request = new SyncSourceRequest
+            {
+                Name = parse.GetRequiredValue(name),
+                Accept = parse.GetValue(accept) ?? ""
+            };
             var source = (await client.Api.SyncSourceAsync(request, cancellationToken: stop)).Source;
             var open = source.Runs.Where(run => !run.HasEnded() && !parse.GetValue(detach) && source.Problem is null);
             await client.FollowAsync(source.Name, open.Select(run => run.Number));
@@ -43,8 +46,11 @@ internal static class SourceRunCommands
     public static Command Logs(Shell shell)
     {
         var (name, follow) = (SourceClient.Name(), Flag.Switch("--follow", "go on until the run has ended", "-f"));
-        var number = new Argument<int?>("RUN") { Description = "its number [the last]",
-            Arity = ArgumentArity.ZeroOrOne };
+        var number = new Argument<int?>("RUN")
+        {
+            Description = "its number [the last]",
+            Arity = ArgumentArity.ZeroOrOne
+        };
         var command = new Command("logs", "Show the log of a run, which also has its plan") { name, number, follow };
         return shell.On(command, async (session, parse, stop) =>
         {
@@ -78,13 +84,21 @@ internal static class SourceRunCommands
         });
     }
 
-    public static Command Deploy(Shell shell)
+    public static Command Deploy(Shell shell, bool repairs)
     {
         var (stack, detach) = (Stack(), Detach());
-        var command = new Command("deploy", "Deploy a stack from the newest commit again") { stack, detach };
+        var force = Flag.Switch("--force", "also if a service would lose sight of its data, or all would be removed");
+        var command = repairs ? new Command("repair", "Return a stack to its last good commit, as `orc git diff` shows")
+            : new Command("deploy", "Deploy a stack from the newest commit again");
+        command.Add(stack);
+        command.Add(force);
+        command.Add(detach);
         return shell.On(command, async (session, parse, stop) =>
         {
-            var request = new DeployFromSourceRequest { Stack = parse.GetRequiredValue(stack) };
+            var request = new DeployFromSourceRequest
+            {
+                Stack = parse.GetRequiredValue(stack), Repairs = repairs, Force = parse.GetValue(force),
+            };
             var run = await new SourceClient(session, stop).Api.DeployFromSourceAsync(request, cancellationToken: stop);
             return await FollowAsync(session, run, parse.GetValue(detach), stop);
         });
@@ -127,7 +141,8 @@ internal static class SourceRunCommands
         var source = status.Source;
         foreach (var finding in status.Findings)
             session.Error.Write(SourceText.Describe(finding));
-        var last = source.Stacks.Where(stack => !stack.Vanished).Select(stack => source.LastRunOf(stack.Name)).ToList();
+        var last = source.Stacks.Where(stack => !stack.Vanished).Select(stack =>
+            source.LastCommitRunOf(stack.Name)).ToList();
         var code = ExitCode.Done;
         if (!detaches && last.Exists(run => run?.HasEnded() != true))
             code = ExitCode.StillWorking;

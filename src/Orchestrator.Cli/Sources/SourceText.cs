@@ -108,15 +108,14 @@ internal static class SourceText
         return status.Source.Head is null ? "reading" : "up to date";
     }
 
-    private static string StateOf(SourceStatus status, GitStack stack) =>
-        (stack, status.Source.LastRunOf(stack.Name)) switch
+    private static string StateOf(SourceStatus status, GitStack stack)
     {
-        ({ Vanished: true }, _) => "no directory",
-        ({ Obstacle.Length: > 0 }, _) => "not deployed",
-        (_, null) => "not read yet",
-        (_, { State: not GitRunState.Succeeded } last) => StateOf(last),
-        _ when status.Drifts.All(drift => drift.Stack != stack.Name) => "up to date",
-        ({ HeldBy: "" }, _) => "drifted",
-        _ => $"held by {stack.HeldBy}",
-    };
+        if (!stack.IsDeployable())
+            return stack.Vanished ? "no directory" : "not deployed";
+        if (status.Source.LastCommitRunOf(stack.Name) is var last && last?.State != GitRunState.Succeeded)
+            return last is null ? "not read yet" : StateOf(last);
+        if (status.Drifts.All(drift => drift.Stack != stack.Name))
+            return "up to date";
+        return stack.HeldBy.Length == 0 ? "drifted" : $"held by {stack.HeldBy}";
+    }
 }

@@ -10,5 +10,8 @@ namespace Orchestrator.Control.Images;
 internal sealed record ImageHints(
     IReadOnlyCollection<string> Built, IReadOnlyCollection<string> FromRegistry, IReadOnlyCollection<string> Unbuilt)
 {
+    /// <summary>The digests that take the place of a registry's answer, by the names of their images.</summary>
+    public IReadOnlyDictionary<string, string> Held { get; init; } = new Dictionary<string, string>();
+
     public static ImageHints None { get; } = new([], [], []);
 }

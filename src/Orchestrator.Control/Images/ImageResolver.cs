@@ -105,7 +105,8 @@ internal sealed class ImageResolver(RegistryClient registry)
         if (hints.Built.Contains(service.Container.ImageDigest))
             return nodes.FindBuilt(service, known);
         // With x-orc-update, only the cluster chooses a new digest, so that an apply cannot bypass the minimum age.
-        if (Oci.Digest.TryParse(holder?.Spec.Container.ImageDigest ?? "", out var running))
+        var held = holder?.Spec.Container.ImageDigest ?? hints.Held.GetValueOrDefault(service.Container.Image, "");
+        if (Oci.Digest.TryParse(held, out var running))
             reference = reference.WithDigest(running);
         if (nodes.FindInRegistry(reference, service) is { } registered)
             return registered;

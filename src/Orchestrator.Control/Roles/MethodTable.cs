@@ -229,7 +229,7 @@ internal static class MethodTable
             r => r.Accept.Length > 0 ? $"accept commit {r.Accept} for source {r.Name}" : null),
         List<SourceRunName>("GitSources/ApproveRun", Deploy, r => $"approve run {r.Run} of source {r.Source}"),
         OnStack<DeployFromSourceRequest>("GitSources/DeployFromSource", Deploy, (r, _) => r.Stack,
-            r => $"deploy stack {r.Stack} from its source"),
+            r => $"{(r.Repairs ? "repair" : "deploy")} stack {r.Stack} from its source{(r.Force ? " by force" : "")}"),
     ];
 
     private static MethodRow[] Machines() =>

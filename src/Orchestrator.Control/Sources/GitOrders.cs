@@ -116,8 +116,11 @@ internal sealed class GitOrders(NodeRelay relay, TimeProvider time)
         node, e.StatusCode == StatusCode.FailedPrecondition ? "it has failed or lost its connection" : e.Status.Detail);
 
     private static GitProblem ProblemOf(Node node, string reason) =>
-        new GitProblem { Kind = GitProblemKind.Node,
-            Message = $"node {node.Hostname} has not done the work: {reason}" };
+        new GitProblem
+        {
+            Kind = GitProblemKind.Node,
+            Message = $"node {node.Hostname} has not done the work: {reason}"
+        };
 
     private sealed record Order(string Method, IMessage Body, TimeSpan Limit);
 }

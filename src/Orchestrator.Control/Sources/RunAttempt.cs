@@ -73,7 +73,7 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
     private DeployOrder OrderOf(GitRun begun, GitSecrets secrets, AccessToken token) => new DeployOrder
     {
         Remote = GitOrders.RemoteOf(source, secrets, opensFiles: true),
-            Ref = RefChoice.RefOf(source.Settings, run.Commit),
+        Ref = RefChoice.RefOf(source.Settings, run.Commit),
         Commit = run.Commit.Id, Directory = source.FindStack(run.Stack)!.Directory, Stack = run.Stack,
         OnlyPlans = begun.State == GitRunState.Planning, Token = token.Text,
     };
@@ -112,7 +112,7 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
             return await JudgeAppliedAsync(new RunVerdict(parts, source, applied, log), result, error, stop);
         if (result.Problem is { } problem)
             return End(
-                problem.Kind == GitProblemKind.BadCommit ? GitRunState.Failed : GitRunState.Queued,
+                IsLasting(problem) ? GitRunState.Failed : GitRunState.Queued,
                 GitOrders.Clean(problem).Message);
         return result.ExitCode switch
         {
@@ -125,6 +125,10 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
             _ => End(GitRunState.Queued, $"orc has ended with exit code {result.ExitCode}: {new PrivateText(error)}"),
         };
     }
+
+    // A new commit replaces a run whose commit is gone, but nothing replaces a repair.
+    private bool IsLasting(GitProblem problem) =>
+        problem.Kind == GitProblemKind.BadCommit || (run.IsRepair && problem.Kind == GitProblemKind.NoRef);
 
     // An apply needs the node that builds, and asks all nodes about paths. Their failure is no fault of the commit.
     private bool WasDisturbed() => run.Attempts < DisturbedAttemptsMost

@@ -46,8 +46,11 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
 
     private async Task<StackVerdict> JudgeAsync(long timeoutMs, CancellationToken stop)
     {
-        var request = new AwaitStackRequest { Stack = run.Stack, Revision = run.AppliedRevision,
-            TimeoutMs = timeoutMs };
+        var request = new AwaitStackRequest
+        {
+            Stack = run.Stack, Revision = run.AppliedRevision,
+            TimeoutMs = timeoutMs
+        };
         try
         {
             var verdict = await parts.Watches.JudgeAsync(request, stop).LastAsync(stop);
@@ -55,8 +58,11 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
         {
-            return new StackVerdict { State = VerdictState.Failed,
-                Message = $"stack {run.Stack} was removed meanwhile" };
+            return new StackVerdict
+            {
+                State = VerdictState.Failed,
+                Message = $"stack {run.Stack} was removed meanwhile"
+            };
         }
     }
 

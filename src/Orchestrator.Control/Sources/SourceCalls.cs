@@ -66,7 +66,10 @@ internal sealed class SourceCalls(ServerParts parts, SourceLookup lookup)
         await parts.Store.ReadBarrierAsync(stop);
         var source = lookup.State.Sources.Values.FirstOrDefault(each => each.FindStack(request.Stack)?.Owned == true)
             ?? throw Refusals.NotFound($"stack {request.Stack} follows no source; `orc git ls` lists them");
-        var run = new GitRun { Stack = request.Stack, AskedBy = caller.Name };
+        var run = new GitRun
+        {
+            Stack = request.Stack, AskedBy = caller.Name, IsRepair = request.Repairs, IsForced = request.Force,
+        };
         await lookup.CommitAsync(source.Name, new ChangeSource { Queue = run }, caller, stop);
         var number = lookup.State.Sources.GetValueOrDefault(source.Name)?.LastRunOf(request.Stack)?.Number ?? 0;
         return new SourceRunName { Source = source.Name, Run = number };

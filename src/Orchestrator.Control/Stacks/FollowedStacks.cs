@@ -1,32 +1,74 @@
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Images;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
 
-/// <summary>Checks the applies of stacks that follow a Git source.</summary>
-internal static class FollowedStacks
+/// <summary>Adjusts and checks the plans and applies of stacks that follow a Git source.</summary>
+internal sealed class FollowedStacks(Proposals proposals)
 {
+    private const string ImageField = "image: ";
+
+    /// <summary>Keeps a run at the images of its plan or of its repair, although their tags may have moved.</summary>
+    public static ImageHints Hold(ImageHints hints, ClusterState state, Caller caller) =>
+        FindRun(state, caller) is { } run ? hints with { Held = run.Images } : hints;
+
+    /// <summary>Returns the changes of a stack. A plan that awaits approval also records its images.</summary>
+    /// <param name="unbuilt">The services whose images the apply will build.</param>
+    public async Task<IReadOnlyList<PlannedAction>> PlanAsync(
+        ResolvedStack stack, IReadOnlyList<string> unbuilt, Caller caller, CancellationToken cancellation)
+    {
+        var actions = stack.Plan();
+        if (FindRun(stack.State, caller) is not { State: GitRunState.Planning } run)
+            return actions;
+        var digests = GitRuns.DigestsIn(stack.Spec.Services.Where(service => !unbuilt.Contains(service.Name)));
+        var plan = new GitRun { Number = run.Number, Images = { digests } };
+        var change = new ChangeSource { Source = caller.Login!.Run.Source, Plan = plan };
+        await proposals.CommitAsync(caller.Actor, cancellation, new Operation { ChangeSource = change });
+        return [.. actions.Select(each => each.Kind == "service" && unbuilt.Contains(each.Name) ? Built(each) : each)];
+    }
+
     /// <summary>Returns the stack, with a warning for a person whose apply will not last.</summary>
-    /// <exception cref="Grpc.Core.RpcException">A commit would part a service from its data.</exception>
+    /// <exception cref="Grpc.Core.RpcException">A run would do harm that needs the word of a person.</exception>
     public static ResolvedStack Check(ResolvedStack stack, Caller caller)
     {
         var name = stack.Spec.Name;
         if (stack.State.Sources.Values.FirstOrDefault(each => each.FindStack(name)?.IsDeployable() == true)
             is not { } source)
             return stack;
-        if (caller.Login?.Run is { } origin)
-            return CheckData(stack, source.FindRun(origin.Run));
+        if (FindRun(stack.State, caller) is { } run)
+            return CheckHarm(stack, run);
         var warning = $"stack {name} follows the source {source.Name}, so its next commit "
             + $"{(source.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
         return stack with { Warnings = [.. stack.Warnings, warning] };
     }
 
+    private static GitRun? FindRun(ClusterState state, Caller caller) =>
+        caller.Login?.Run is { } origin ? state.Sources.GetValueOrDefault(origin.Source)?.FindRun(origin.Run) : null;
+
+    // The plan knows only the image of the last build, which may be that of any earlier commit.
+    private static PlannedAction Built(PlannedAction action) => new PlannedAction
+    {
+        Verb = action.Verb == PlannedVerb.Create ? action.Verb : PlannedVerb.Replace, Kind = action.Kind,
+        Name = action.Name,
+        Fields =
+        {
+            action.Fields.Where(field => !field.StartsWith(ImageField, StringComparison.Ordinal)),
+            ImageField + "built after the approval; an equal image replaces no replica",
+        },
+    };
+
     // A person gets a warning, but nobody reads that of a commit before a database has begun anew.
-    private static ResolvedStack CheckData(ResolvedStack stack, GitRun? run) =>
-        run is { AskedBy: "", ApprovedBy: "" } && PartedData.Warnings(stack.State,
-            stack.Spec).FirstOrDefault() is { } loss
-            ? throw Refusals.Precondition($"{loss}; if the commit means that, run orc git deploy {stack.Spec.Name}")
-            : stack;
+    private static ResolvedStack CheckHarm(ResolvedStack stack, GitRun run)
+    {
+        var isEmptied = stack.Spec.Services.Count == 0
+            && stack.State.Stacks.GetValueOrDefault(run.Stack)?.Spec.Services.Count > 0;
+        var harm = isEmptied ? "the commit would remove all services"
+            : PartedData.Warnings(stack.State, stack.Spec).FirstOrDefault();
+        return harm is null || run.IsForced || run.ApprovedBy.Length > 0 ? stack : throw Refusals.Precondition(
+            $"{harm}; if that is intended, run orc git {(run.IsRepair ? "repair" : "deploy")} {run.Stack} --force");
+    }
 }

@@ -16,9 +16,9 @@ internal sealed class StackCalls(
     public async Task<PlanStackResponse> PlanAsync(
         PlanStackRequest request, Caller caller, CancellationToken cancellation)
     {
-        var hints = new ImageHints([], request.FromRegistry, request.Unbuilt);
+        var hints = FollowedStacks.Hold(new ImageHints([], request.FromRegistry, request.Unbuilt), store.State, caller);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
-        var actions = stack.Plan();
+        var actions = await new FollowedStacks(proposals).PlanAsync(stack, request.Unbuilt, caller, cancellation);
         var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
         foreach (var action in actions.Where(a => a.Kind == "service"))
             action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
@@ -32,7 +32,8 @@ internal sealed class StackCalls(
         ApplyStackRequest request, Caller caller, CancellationToken cancellation)
     {
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
-        var hints = new ImageHints(request.BuiltImages, request.FromRegistry, []);
+        var hints = FollowedStacks.Hold(
+            new ImageHints(request.BuiltImages, request.FromRegistry, []), store.State, caller);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
         if (stack.Files.Needed.Count == 0)
             return await CommitAsync(FollowedStacks.Check(stack, caller), request.RequestId, caller, cancellation);

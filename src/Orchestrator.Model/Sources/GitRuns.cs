@@ -19,6 +19,19 @@ public static class GitRuns
     public static GitRun? LastRunOf(this GitSource source, string stack) =>
         source.Runs.LastOrDefault(run => run.Stack == stack);
 
+    /// <summary>Returns the run that tells whether the newest files of the stack are deployed.</summary>
+    public static GitRun? LastCommitRunOf(this GitSource source, string stack) =>
+        source.Runs.LastOrDefault(run => run.Stack == stack && !run.IsRepair);
+
+    /// <summary>True if the stack still has the spec of this failed run.</summary>
+    public static bool HasLeftFailure(this GitRun run) =>
+        run is { State: GitRunState.Failed, AppliedRevision: > 0, RolledBack: false };
+
+    /// <summary>Returns the digests that a spec has, by the names of their images.</summary>
+    public static Dictionary<string, string> DigestsIn(IEnumerable<ServiceSpec> services) => services
+        .Select(service => service.Container).Where(container => container.ImageDigest.Length > 0)
+        .DistinctBy(container => container.Image).ToDictionary(each => each.Image, each => each.ImageDigest);
+
     public static GitStack? FindStack(this GitSource source, string name) =>
         source.Stacks.FirstOrDefault(stack => stack.Name == name);
 

@@ -56,7 +56,7 @@ internal sealed class HeadChange(SourceEdit edit, ReadHead read)
             ? $"the directories {found.Directory} and {second.Directory} give the same name; rename one"
             : StackClaims.Claim(edit.Draft, _source, stack) ?? "";
         var changes = stack.Digest != found.Digest || stack.Obstacle != obstacle
-            || (_renewsWaiting && _source.LastRunOf(stack.Name)?.Waits() == true);
+            || (_renewsWaiting && _source.LastCommitRunOf(stack.Name)?.Waits() == true);
         (stack.Directory, stack.Digest) = (found.Directory, found.Digest);
         (stack.Obstacle, stack.Vanished) = (obstacle, false);
         if (changes && edit.AddRun(stack.Name, read.Commit) is var run && obstacle.Length > 0)

@@ -11,6 +11,7 @@ internal sealed class RunChanges(SourceEdit edit)
         ChangeSource.KindOneofCase.Begin => Edit(change.Begin.Run, run => Begin(run, change.Begin)),
         ChangeSource.KindOneofCase.End => Edit(change.End.Run, run => End(run, change.End)),
         ChangeSource.KindOneofCase.Approve => Edit(change.Approve.Number, run => Approve(run, change.Approve)),
+        ChangeSource.KindOneofCase.Plan => Edit(change.Plan.Number, run => NotePlan(run, change.Plan)),
         ChangeSource.KindOneofCase.Tell => Tell(change.Tell),
         _ => Refuse.Invalid("the change of the source is empty"),
     };
@@ -26,10 +27,33 @@ internal sealed class RunChanges(SourceEdit edit)
             return Conflict($"stack {stack.Name}: {stack.Obstacle}");
         if (_source.Paused)
             return Conflict($"it is paused; `orc git resume {_source.Name}` ends that");
-        if (asked.IsRepair && stack.HeldBy.Length > 0)
-            return Conflict($"{stack.HeldBy} has rolled back stack {stack.Name}");
-        var run = edit.AddRun(stack.Name, head);
-        (run.AskedBy, run.IsRepair) = (asked.AskedBy, asked.IsRepair);
+        if (asked.IsRepair && FindRepairObstacle(stack, asked) is { } obstacle)
+            return Conflict(obstacle);
+        // A forced push may have removed the last good commit, so the head takes its place if it has the same files.
+        var isHeadGood = _source.LastCommitRunOf(stack.Name)?.State == GitRunState.Succeeded;
+        var run = edit.AddRun(stack.Name, asked.IsRepair && !isHeadGood ? stack.Deployed : head);
+        (run.AskedBy, run.IsRepair, run.IsForced) = (asked.AskedBy, asked.IsRepair, asked.IsForced);
+        if (asked.IsRepair)
+            run.Images.Add(GitRuns.DigestsIn(stack.Spec?.Services ?? []));
+        return null;
+    }
+
+    private string? FindRepairObstacle(GitStack stack, GitRun asked)
+    {
+        if (stack.Deployed is null)
+            return $"stack {stack.Name} has no good commit yet";
+        if (_source.LastCommitRunOf(stack.Name) is { } open && !open.HasEnded())
+            return $"run {open.Number} deploys a commit to stack {stack.Name}, which also ends its drift";
+        return asked.AskedBy.Length == 0 && stack.HeldBy.Length > 0
+            ? $"{stack.HeldBy} has rolled back stack {stack.Name}" : null;
+    }
+
+    private static Refusal? NotePlan(GitRun run, GitRun plan)
+    {
+        if (run.State != GitRunState.Planning)
+            return Refuse.Conflict($"run {run.Number} makes no plan now");
+        run.Images.Clear();
+        run.Images.Add(plan.Images);
         return null;
     }
 

@@ -40,6 +40,8 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
         if (run.Waits() && Source.FindStack(run.Stack)?.IsDeployable() != true)
             (run.State, run.Message) = (GitRunState.Skipped, "the source does not deploy this stack any more");
         run.FinishedMs = run.HasEnded() ? draft.NowMs : 0;
+        if (run.HasEnded())
+            run.Images.Clear();
     }
 
     /// <summary>Stops the attempts that have applied nothing yet. Their runs begin again later.</summary>
@@ -57,7 +59,7 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
     public Refusal? Save()
     {
         var old = Source.Runs.GroupBy(run => run.Stack).SelectMany(FindOld);
-        foreach (var run in old.Where(run => run.HasEnded()).ToList())
+        foreach (var run in old.Where(run => run.HasEnded() && !IsNeeded(run)).ToList())
             Source.Runs.Remove(run);
         var room = LogBytes + (Source.Stacks.Count * LogBytesOfStack);
         foreach (var run in Source.Runs.Reverse())
@@ -66,6 +68,9 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
         draft.Sources = draft.Sources.SetItem(Source.Name, Source);
         return null;
     }
+
+    private bool IsNeeded(GitRun run) =>
+        Source.FindStack(run.Stack) is not null && Source.LastCommitRunOf(run.Stack)?.Number == run.Number;
 
     // A run stays longer while the forge lacks its result, so that no commit stays pending there.
     private IEnumerable<GitRun> FindOld(IGrouping<string, GitRun> runs) =>

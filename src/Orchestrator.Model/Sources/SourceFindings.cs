@@ -23,8 +23,8 @@ public static class SourceFindings
     {
         source is { Paused: false, Problem: { } problem } && !IsYoung(source, problem, nowMs)
             ? Of(source, "poll", problem.Message, RemedyFor(source, problem)) : FindNoStack(state, source),
-    }.Concat(source.Stacks.Select(stack => Find(state, source, stack, drifts.Any(d => d.Stack == stack.Name), nowMs)))
-        .OfType<Finding>();
+    }.Concat(source.Stacks.Select(stack => Find(state, source, stack, nowMs)))
+        .Concat(drifts.Select(drift => FindDrift(source, source.FindStack(drift.Stack)!))).OfType<Finding>();
 
     /// <summary>Returns the finding that stands for all troubles of a stack's last run.</summary>
     internal static Finding OfRun(GitSource source, GitRun run, string problem) => OfStack(
@@ -42,36 +42,46 @@ public static class SourceFindings
             : Of(source, "empty", $"there is no compose file in '{source.Settings.Directory}' of the repository",
                 $"push one, or run orc git set {source.Name} --directory PATH");
 
-    private static Finding? Find(ClusterState state, GitSource source, GitStack stack, bool drifts, long? nowMs)
+    private static Finding? Find(ClusterState state, GitSource source, GitStack stack, long? nowMs)
     {
         var (name, last) = (stack.Name, source.LastRunOf(stack.Name));
         if (stack.Vanished)
             return !state.Stacks.ContainsKey(name) ? null : OfStack(
-                name, "gone", $"stack {name} still runs, but its directory {stack.Directory} has left the repository",
+                name, "gone", $"stack {name} still runs, but the source no longer has its directory {stack.Directory}",
                 $"run `orc stack rm {name}`, which keeps its volumes; an `orc apply` by hand keeps the stack instead");
         if (stack.Obstacle.Length > 0)
             return Of(source, $"directory {name}", $"directory {stack.Directory} is not deployed: {stack.Obstacle}",
                 $"remove the cause, and run orc git sync {source.Name}");
-        if (last is { State: GitRunState.Failed })
-            return OfRun(source, last, $"has failed for stack {name}: {last.Message}");
+        if ((last is { IsRepair: true } ? source.LastCommitRunOf(name) : last) is { State: GitRunState.Failed } failed)
+            return OfRun(source, failed, $"has failed for stack {name}: {failed.Message}");
         if (last is { State: GitRunState.Queued, Message.Length: > 0 } && source is { Problem: null, Paused: false })
             return nowMs - last.CreatedMs < PatienceMs ? null : new Finding(
                 OfRun(source, last, $"waits for stack {name}: {last.Message}"))
             {
                 Remedy = "remove the cause; the cluster tries again by itself",
             };
-        return drifts ? OfDrift(stack) : null;
+        return null;
     }
 
-    private static Finding OfDrift(GitStack stack) => OfStack(
-        stack.Name, "drift",
-        $"stack {stack.Name} differs from commit {GitRuns.NameOf(stack.Deployed)}"
-            + (stack.HeldBy.Length > 0 ? $", because {stack.HeldBy} has rolled it back or removed it" : ""),
-        $"`orc git diff {stack.Name}` shows how; commit the change, or undo it with orc git deploy {stack.Name}");
+    private static Finding? FindDrift(GitSource source, GitStack stack)
+    {
+        var (name, last) = (stack.Name, source.LastRunOf(stack.Name));
+        if (last is { IsRepair: false } && last.HasLeftFailure())
+            return null;
+        var cause = stack.HeldBy.Length > 0 ? $", because {stack.HeldBy} has rolled it back or removed it" : "";
+        if (last is { IsRepair: true, State: GitRunState.Failed })
+            cause = $", and run {last.Number} could not repair it: {last.Message}";
+        return OfStack(
+            name, "drift", $"stack {name} differs from commit {GitRuns.NameOf(stack.Deployed)}{cause}",
+            $"`orc git diff {name}` shows how; commit the change, or undo it with orc git repair {name}");
+    }
 
     private static Finding OfStack(string stack, string part, string problem, string remedy) =>
-        new Finding { Subject = Subject, Stack = stack, About = stack, Part = part, Problem = problem,
-            Remedy = remedy };
+        new Finding
+        {
+            Subject = Subject, Stack = stack, About = stack, Part = part, Problem = problem,
+            Remedy = remedy
+        };
 
     private static string RemedyFor(GitSource source, GitProblem problem) => problem.Kind switch
     {

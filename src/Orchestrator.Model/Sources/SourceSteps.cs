@@ -34,8 +34,9 @@ public static class SourceSteps
             from drift in drifts
             where source.Settings.RepairsDrift && source.FindStack(drift.Stack) is { HeldBy: "" }
             let last = source.LastRunOf(drift.Stack)
-            where last?.State == GitRunState.Succeeded
-            where !last.IsRepair || Math.Abs(nowMs - last.FinishedMs) >= RepairGapMs
+            where last is not null && last.HasEnded() && !last.HasLeftFailure()
+            where !last.IsRepair
+                || (last.State != GitRunState.Failed && Math.Abs(nowMs - last.FinishedMs) >= RepairGapMs)
             select new GitRun { Stack = drift.Stack, IsRepair = true };
         return outdated.Concat(repairs);
     }

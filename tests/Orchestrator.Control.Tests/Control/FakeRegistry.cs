@@ -35,6 +35,9 @@ internal sealed class FakeRegistry : IAsyncDisposable
     /// <summary>The requests for manifests and blobs so far, such as "GET /v2/app/manifests/1".</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
+    /// <summary>If true, the tag of <see cref="Image"/> names the index, and so has another digest.</summary>
+    public bool HasMovedTag { get; set; }
+
     public string Image => $"{Address}/app:1";
 
     public string Digest { get; private set; } = "";
@@ -89,6 +92,7 @@ internal sealed class FakeRegistry : IAsyncDisposable
         }
         var (found, type) = IsEmpty ? (null, "")
             : path == "/v2/app/manifests/index" || path.EndsWith(IndexDigest, StringComparison.Ordinal)
+                || (HasMovedTag && path == "/v2/app/manifests/1")
                 ? (Index.Content, Index.MediaType)
             : path.StartsWith("/v2/app/manifests/", StringComparison.Ordinal) ? (Manifest, ManifestType)
             : path == $"/v2/app/blobs/{DigestOf(Config)}" ? (Config, "application/octet-stream")

@@ -6,7 +6,7 @@ import { Empty, Loaded, Notice } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Ago, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
-import { Approve, DeployAgain, SourceActions } from "./actions";
+import { Approve, DeployAgain, Repair, SourceActions } from "./actions";
 import { Commit, RunLink, StateBadge } from "./marks";
 import { describeRef, type Run, type Source, stateOfRun, stateOfSource, stateOfStack } from "./states";
 
@@ -104,7 +104,9 @@ function stackColumns(source: Source, drifts: Status["drifts"]): Column<Stack>[]
     { title: "State", cell: (stack) => <StateBadge state={stateOfStack(source, stack, hasDrifted(stack))} /> },
     { title: "Directory", cell: (stack) => <bdi>{showControls(stack.directory)}</bdi> },
     { title: "Deployed commit", cell: (stack) => <Commit commit={stack.deployed} /> },
-    actionColumn((stack) => <DeployAgain source={source} stack={stack.name} />),
+    actionColumn((stack) =>
+      hasDrifted(stack) ? <Repair source={source} stack={stack} /> : <DeployAgain source={source} stack={stack.name} />,
+    ),
   ];
 }
 

@@ -67,3 +67,24 @@ export function DeployAgain({ source, stack }: { source: Source; stack: string }
     </Action>
   );
 }
+
+export function Repair({ source, stack }: { source: Source; stack: Source["stacks"][number] }) {
+  if (!may("deploy", stack.name) || source.paused) return null;
+  const repair = async () => {
+    const { run } = await callApi("GitSources/DeployFromSource", { stack: stack.name, repairs: true });
+    location.hash = linkTo(`runs/${source.name}/${run}`);
+  };
+  return (
+    <Action
+      label="Repair"
+      title={`Return ${stack.name} to its last good commit?`}
+      command={() => ["git", "repair", stack.name]}
+      run={repair}
+    >
+      <p>
+        <Commit commit={stack.deployed} />
+      </p>
+      <p>Changes that were made by hand are undone.</p>
+    </Action>
+  );
+}

@@ -43,7 +43,8 @@ export function stateOfStack(source: Source, stack: Message<"GitStack">, hasDrif
   if (stack.vanished) return ["warn", "Directory is gone"];
   if (run && !isOver(run)) return stateOfRun(run);
   if (stack.heldBy) return ["idle", `Held by ${stack.heldBy}`];
-  if (run?.state === "GIT_RUN_STATE_FAILED") return stateOfRun(run);
+  const ofCommit = source.runs.findLast((run) => run.stack === stack.name && !run.isRepair);
+  if (ofCommit?.state === "GIT_RUN_STATE_FAILED") return stateOfRun(ofCommit);
   if (hasDrifted) return ["warn", "Drifted"];
   return stack.deployed ? ["good", "In sync"] : ["idle", "Not deployed"];
 }

@@ -89,7 +89,11 @@ public sealed class PollTests : SourceTest
         Assert.Single(await RefsAsync());
         Assert.Null((await ReadAsync(commit)).Problem);
         var reached = false;
-        await using var other = await LoopbackServer.StartAsync(_ => Task.FromResult(reached = true));
+        await using var other = await LoopbackServer.StartAsync(_ =>
+        {
+            reached = true;
+            return Task.CompletedTask;
+        });
         Forge.Answer = http =>
         {
             http.Response.Redirect($"{other.Url}/shop.git/info/refs{http.Request.QueryString}");

@@ -94,10 +94,12 @@ public sealed class SourceRunTests
         await Wait.UntilAsync(() => team.Cluster.State.Volumes.Values.Any(v => v.Copies.Any(copy => copy.Filled)));
 
         team.Node.Push("volumes: ['/srv/orc-git/shop/other:/data']");
-        var refused = await team.SyncAsync();
+        await team.SyncAsync();
         await team.Cluster.Owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop'");
+        var refused = await team.AwaitRunAsync();
+        await team.Cluster.Owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop','force':true");
 
-        Assert.Matches("will no longer see its data.*orc git deploy shop", refused.Message);
+        Assert.Matches("will no longer see its data.*orc git deploy shop --force", refused.Message);
         await Wait.UntilAsync(() => team.Applies.Count == 2);
     }
 
@@ -176,6 +178,48 @@ public sealed class SourceRunTests
 
         var run = await team.AwaitRunAsync();
         Assert.Equal((GitRunState.Succeeded, "token:ci", 1), (run.State, run.ApprovedBy, team.Applies.Count));
+    }
+
+    [Fact]
+    public async Task Neither_an_approval_nor_a_repair_follows_a_tag_that_has_moved()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        var (registry, owner) = (team.Cluster.Registry, team.Cluster.Owner);
+        await team.AddAsync(request => request.Settings.NeedsApproval = true);
+        (registry.Architectures, registry.HasMovedTag) = (["amd64"], true);
+
+        await owner.AskAsync("GitSources/ApproveRun", "'source':'shop','run':1");
+        await team.AwaitRunAsync();
+        await owner.AskAsync("Api/ScaleService", "'service':'shop/web','replicas':2");
+        await owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop','repairs':true");
+        await team.AwaitRunAsync();
+        await owner.AskAsync("GitSources/ApproveRun", "'source':'shop','run':2");
+
+        Assert.Equal(GitRunState.Succeeded, (await team.AwaitRunAsync()).State);
+        var spec = team.Cluster.State.Services["shop/web"].Spec;
+        Assert.Equal((1, registry.Digest), (spec.Replicas, spec.Container.ImageDigest));
+        Assert.Contains(registry.IndexDigest, $"{await owner.AskAsync("Api/PlanCompose", team.Cluster.Shop())}");
+    }
+
+    [Fact]
+    public async Task A_plan_for_approval_says_that_an_image_is_built()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        await team.AddAsync();
+        var plan = new TaskCompletionSource<string>();
+        team.Node.Deploy = async (order, _) =>
+        {
+            var request = new PlanStackRequest { Spec = team.Cluster.State.Stacks["shop"].Spec, Unbuilt = { "web" } };
+            plan.SetResult((await team.Cluster.With(order.Token).TryAsync("Api/PlanStack", request)).Text);
+            return 0;
+        };
+        var update = SourceTeam.Request(request => request.Settings.NeedsApproval = true);
+        update.SettingsRevision = team.Source.SettingsRevision;
+
+        await team.Cluster.Owner.AskAsync("GitSources/UpdateSource", update);
+        await team.Cluster.Owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop'");
+
+        Assert.Matches("REPLACE.*image: built after the approval", await plan.Task.WaitAsync(ServerGroup.Deadline));
     }
 
     [Fact]

@@ -32,7 +32,7 @@ internal sealed class SourceTeam(TeamCluster cluster) : IAsyncDisposable
         var request = new SourceRequest
         {
             Name = "shop",
-                Settings = new GitSettings { Url = "git@forge.invalid:acme/shop", Directory = ".", Stack = "shop" },
+            Settings = new GitSettings { Url = "git@forge.invalid:acme/shop", Directory = ".", Stack = "shop" },
         };
         request.Settings.Forge = Forge.None;
         change?.Invoke(request);

@@ -17,6 +17,8 @@ internal sealed class TeamCluster(ServerGroup group, FakeRegistry registry) : IA
 
     public ServerGroup Group => group;
 
+    public FakeRegistry Registry => registry;
+
     public string Image => registry.Image;
 
     public ClusterState State => group.Servers.Select(s => s.Store.State).MaxBy(state => state.Revision)!;

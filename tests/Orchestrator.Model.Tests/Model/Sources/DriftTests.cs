@@ -20,7 +20,7 @@ public sealed class DriftTests
         cluster.Cluster.Settle();
 
         Assert.Equal(["replicas: 3 -> 1"], Assert.Single(Assert.Single(cluster.Drifts).Actions).Fields);
-        Assert.Contains("orc git deploy shop", Assert.Single(cluster.Findings).Remedy);
+        Assert.Contains("orc git repair shop", Assert.Single(cluster.Findings).Remedy);
         Assert.Equal(repairs, Repairs(cluster).Any());
     }
 
@@ -92,6 +92,39 @@ public sealed class DriftTests
         cluster.Push("shop=1");
         cluster.Deploy(Shop());
         Assert.Empty(cluster.Findings);
+    }
+
+    [Fact]
+    public void Drift_beside_a_failed_commit_is_repaired_with_the_last_good_one()
+    {
+        var cluster = Deployed(repairs: true);
+        var good = cluster.Source.Head;
+        cluster.Push("shop=2");
+        cluster.Begin();
+        cluster.End(GitRunState.Failed);
+
+        for (var i = 0; i < 12; i++)
+        {
+            cluster.Cluster.Sleep(60_000);
+            cluster.Act(null, Specs.Scale("shop/web", 0));
+            Assert.Equal(["drift", "run"], cluster.Findings.Select(finding => finding.Part).Order());
+            cluster.Do(new ChangeSource { Queue = Repairs(cluster).Single() });
+            cluster.Deploy(Shop());
+        }
+
+        Assert.Equal(good, cluster.Last().Commit);
+        Assert.Contains("has failed for stack shop", Assert.Single(cluster.Findings).Problem);
+    }
+
+    [Fact]
+    public void A_repair_does_not_replace_the_run_of_a_commit()
+    {
+        var cluster = Deployed(repairs: false);
+        cluster.Push("shop=2");
+
+        var refusal = cluster.Change(new ChangeSource { Queue = new GitRun { Stack = "shop", IsRepair = true } });
+
+        Assert.Contains("run 2 deploys a commit", refusal!.Message);
     }
 
     [Fact]

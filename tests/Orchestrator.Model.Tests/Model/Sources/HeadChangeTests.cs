@@ -42,8 +42,11 @@ public sealed class HeadChangeTests
         var bad = new ReadHead(good)
         {
             Commit = new GitCommit { Id = new string('b', 40) },
-            Problem = new GitProblem { Kind = GitProblemKind.Rewritten, Message = "forced",
-                Detail = new string('b', 40) },
+            Problem = new GitProblem
+            {
+                Kind = GitProblemKind.Rewritten, Message = "forced",
+                Detail = new string('b', 40)
+            },
         };
         cluster.Cluster.Sleep(3_600_000);
 
@@ -66,7 +69,7 @@ public sealed class HeadChangeTests
         cluster.Cluster.Settle();
 
         Assert.Single(cluster.Cluster.Live("web"));
-        Assert.Contains("still runs, but its directory stacks/shop has left", Assert.Single(cluster.Findings).Problem);
+        Assert.Contains("no longer has its directory stacks/shop", Assert.Single(cluster.Findings).Problem);
         cluster.Push("shop=1");
         Assert.Equal(GitRunState.Queued, cluster.Last().State);
     }

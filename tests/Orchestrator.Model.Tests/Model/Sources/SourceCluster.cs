@@ -54,8 +54,11 @@ internal sealed class SourceCluster
     public Refusal? Add(GitSettings settings, Login? owner = null, string name = "infra") => Change(new ChangeSource
     {
         Source = name,
-        Add = new GitSource { Name = name, Id = name, Settings = settings, Owner = owner ?? Admin,
-            Keys = new GitKeys() },
+        Add = new GitSource
+        {
+            Name = name, Id = name, Settings = settings, Owner = owner ?? Admin,
+            Keys = new GitKeys()
+        },
     });
 
     public void Edit(Action<GitSource> change)
@@ -121,8 +124,11 @@ internal sealed class SourceCluster
     /// <param name="login">The token of a run, or null for a person.</param>
     public Refusal? Apply(Login? login, StackSpec spec, bool reverts = false) => Act(login, new Operation
     {
-        PutStack = new PutStack { Spec = spec, AppliedBy = login?.Name ?? "bob", Origin = login?.Run,
-            Reverts = reverts },
+        PutStack = new PutStack
+        {
+            Spec = spec, AppliedBy = login?.Name ?? "bob", Origin = login?.Run,
+            Reverts = reverts
+        },
     });
 
     public Refusal? Act(Login? login, Operation operation) => Cluster.Propose(new Change
