@@ -31,7 +31,7 @@ internal sealed partial class OrcStep(Sandbox sandbox, SourceOptions options, Gi
             var digests = await ReadDigestsAsync(left, stop);
             foreach (var (stack, digest) in left.Zip(digests))
                 stack.Digest = ByteString.CopyFrom(Convert.FromHexString(digest));
-            // Nobody knows which files this stack reads, so each commit must try it again.
+            // The step has died before it listed the files of this stack, so each commit counts as a change.
             if (digests.Length == 0)
                 first.Digest = DigestOf(checkout.Head.Commit.Id);
         }

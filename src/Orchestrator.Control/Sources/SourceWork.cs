@@ -6,7 +6,7 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Sources;
 
-/// <summary>What the leader knows about sources only in its memory. The next leader does without it.</summary>
+/// <summary>Holds the poll requests, live logs and findings of sources. A new leader begins without them.</summary>
 internal sealed class SourceWork(LeaderWork work)
 {
     private readonly ConcurrentDictionary<string, PollSignal> _signals = [];

@@ -33,7 +33,7 @@ internal sealed class RolloutProgress
     {
         (_round, _service, _asked, _slots) = (round, service, asked, views.Count);
         _policy = (service.IsRollback() ? service.Spec.Rollback : service.Spec.Update) ?? new();
-        // Nobody may be watching an update of the image, so it must not stay half done.
+        // An update of the image runs unattended, so the cluster rolls it back after a failure.
         if (UpdateRecords.IsUpdating(service))
             _policy = new RolloutPolicy(_policy) { FailureAction = FailureAction.Rollback };
         _troubled = views.FindAll(IsTroubled).ToHashSet();

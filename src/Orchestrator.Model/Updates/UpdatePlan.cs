@@ -5,7 +5,7 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Updates;
 
-/// <summary>What the cluster does about a new digest of a service's tag.</summary>
+/// <summary>Tells whether and when the cluster gives a service the new digest of its tag.</summary>
 /// <param name="Text">The end of a sentence whose subject is the service.</param>
 /// <param name="AtMs">The earliest time of the update, or 0 if none is planned.</param>
 /// <param name="IsDue">True if nothing in the state keeps the update from beginning now.</param>
