@@ -28,6 +28,10 @@ export function awaitsApproval(run: Run): boolean {
   return run.state === "GIT_RUN_STATE_AWAITS_APPROVAL";
 }
 
+function isOfCommit(run: Run): boolean {
+  return !run.isRepair && run.state !== "GIT_RUN_STATE_SKIPPED";
+}
+
 export function stateOfSource(source: Source, problems: number): State {
   if (source.paused) return ["idle", "Paused"];
   if (source.problem) return ["bad", "Not following"];
@@ -43,7 +47,7 @@ export function stateOfStack(source: Source, stack: Message<"GitStack">, hasDrif
   if (stack.vanished) return ["warn", "Directory is gone"];
   if (run && !isOver(run)) return stateOfRun(run);
   if (stack.heldBy) return ["idle", `Held by ${stack.heldBy}`];
-  const ofCommit = source.runs.findLast((run) => run.stack === stack.name && !run.isRepair);
+  const ofCommit = source.runs.findLast((run) => run.stack === stack.name && isOfCommit(run));
   if (ofCommit?.state === "GIT_RUN_STATE_FAILED") return stateOfRun(ofCommit);
   if (hasDrifted) return ["warn", "Drifted"];
   return stack.deployed ? ["good", "In sync"] : ["idle", "Not deployed"];
