@@ -1,5 +1,6 @@
 import { tokenStore } from "./api/session";
 import { Frame } from "./Frame";
+import { Dialogs } from "./ui/Action";
 import { Loading } from "./ui/Loaded";
 import { arrivalStore, finishArrival } from "./users/arrival";
 import { LoginPage } from "./users/LoginPage";
@@ -10,13 +11,20 @@ import "./styles/frame.css";
 import "./styles/parts.css";
 import "./styles/table.css";
 import "./styles/pages.css";
-import { render } from "preact";
+import "./styles/actions.css";
+import { Fragment, render } from "preact";
 
 function App() {
   const token = tokenStore.use();
   const arrival = arrivalStore.use();
   if (arrival.isBusy) return <Loading />;
-  return token && !arrival.error ? <Frame key={token} /> : <LoginPage problem={arrival.error} />;
+  if (!token || arrival.error) return <LoginPage problem={arrival.error} />;
+  return (
+    <Fragment key={token}>
+      <Frame />
+      <Dialogs />
+    </Fragment>
+  );
 }
 
 addEventListener("hashchange", finishArrival);

@@ -1,54 +1,152 @@
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { describeError } from "../api/client";
+import { Store } from "../api/Store";
 import { refreshAll } from "../api/useCall";
-import { Form, type Values } from "./Form";
+import { Field, Form, type Values } from "./Form";
 import { formatCommand } from "./format";
-import { Command } from "./marks";
+import { Notice } from "./Loaded";
+import { Command, Prose } from "./marks";
+import { dropQuery, routeStore } from "./route";
+import { isMeant } from "./wishes";
 
 interface Props {
   label: string;
   /** The question in the dialog. */
   title: string;
+  /** It must not contain a credential. Without values, its first words name the action in a link. */
   command: (values: Values) => string[];
-  run: (values: Values) => Promise<unknown>;
-  children?: ComponentChildren;
+  /** It may report its progress, and may return an `Outcome`. */
+  run: (values: Values, report: (progress: string) => void) => Promise<unknown>;
+  tone?: "primary" | "danger" | "quiet";
+  /** The user must type this name first. */
+  confirmName?: string;
+  children?: ComponentChildren | ((values: Values) => ComponentChildren);
 }
 
-/** A button that asks before it acts, and shows the command that does the same. */
+/** What the user must read after an action, such as a new token. Only the open dialog keeps it. */
+export class Outcome {
+  constructor(
+    readonly title: string,
+    readonly body: ComponentChildren,
+  ) {}
+}
+
+type Asked = Props & { isFromLink?: boolean };
+
+// The dialog keeps the action that the user has read, even if the cluster changes or its row vanishes meanwhile.
+const askedStore = new Store<Asked | undefined>(undefined);
+const outcomeStore = new Store<Outcome[]>([]);
+
+/** A button that asks before it acts. The address `PAGE?do=WORDS` asks, too, if its command begins with the words. */
 export function Action(props: Props) {
-  // The dialog keeps the action that the user has read, even if the cluster changes meanwhile.
-  const [asked, setAsked] = useState<Props>();
+  const wish = routeStore.use().query.do;
+  useEffect(() => {
+    if (!isMeant(routeStore.value.query.do, props.label, props.command({}))) return;
+    dropQuery("do");
+    askedStore.set({ ...props, isFromLink: true });
+  }, [wish]);
+  return (
+    <button
+      type="button"
+      class={props.tone}
+      title={formatCommand(props.command({}))}
+      onClick={() => askedStore.set({ ...props })}
+    >
+      {props.label}
+    </button>
+  );
+}
+
+/** Shows the dialogs of all actions. They end with the session. */
+export function Dialogs() {
+  const asked = askedStore.use();
+  const [outcome, ...later] = outcomeStore.use();
+  const page = routeStore.use().parts.join("/");
+  useLayoutEffect(() => () => askedStore.set(undefined), [page]);
+  useLayoutEffect(() => () => outcomeStore.set([]), []);
   return (
     <>
-      <button type="button" title={formatCommand(props.command({}))} onClick={() => setAsked(props)}>
-        {props.label}
-      </button>
-      {asked && <Question {...asked} onClose={() => setAsked(undefined)} />}
+      {asked && <Question key={asked} asked={asked} />}
+      {outcome && <Answer key={outcome} outcome={outcome} onClose={() => outcomeStore.set(later)} />}
     </>
   );
 }
 
-function Question({ label, title, command, run, children, onClose }: Props & { onClose: () => void }) {
+function Question({ asked }: { asked: Asked }) {
+  const { label, title, command, tone, confirmName, children } = asked;
   const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState<Values>({});
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const [progress, setProgress] = useState("");
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    // The key that has followed the link must not confirm the question, too.
+    if (asked.isFromLink) dialog.current?.querySelector("h2")?.focus();
+  }, []);
   const close = () => dialog.current?.close();
+  const submit = async (typed: Values) => {
+    if (confirmName !== undefined && typed.confirmName?.trim() !== confirmName)
+      throw new Error(`type "${confirmName}" to confirm`);
+    const answer = await asked.run(typed, setProgress).catch((error) => {
+      setProgress("");
+      if (dialog.current?.open) throw error;
+      return describeFailure(title, error);
+    });
+    close();
+    if (answer instanceof Outcome) outcomeStore.set([...outcomeStore.value, answer]);
+    refreshAll();
+  };
   return (
-    <dialog ref={dialog} aria-label={title} onClose={onClose}>
+    <dialog ref={dialog} aria-label={title} onClose={() => askedStore.value === asked && askedStore.set(undefined)}>
       <Form
         label={label}
+        isDangerous={tone === "danger"}
         onEdit={setValues}
-        submit={(typed) => run(typed).then(close).then(refreshAll)}
+        submit={submit}
         buttons={
           <button type="button" onClick={close}>
-            Cancel
+            {progress ? "Close" : "Cancel"}
           </button>
         }
       >
-        <h2>{title}</h2>
-        {children}
+        <h2 tabIndex={-1}>{title}</h2>
+        {typeof children === "function" ? children(values) : children}
+        {confirmName !== undefined && (
+          <Field label={`Type ${confirmName} to confirm`}>
+            <input name="confirmName" autocapitalize="off" autocomplete="off" spellcheck={false} required />
+          </Field>
+        )}
         <Command words={command(values)} />
+        {progress && <Notice tone="info">{progress}</Notice>}
       </Form>
+    </dialog>
+  );
+}
+
+// The user has closed the dialog while the action ran, and must still learn that it has failed.
+function describeFailure(title: string, error: unknown): Outcome {
+  return new Outcome(
+    `This has failed: ${title.replace(/\?$/, "")}`,
+    <Notice tone="bad">
+      <Prose text={describeError(error)} />
+    </Notice>,
+  );
+}
+
+function Answer({ outcome, onClose }: { outcome: Outcome; onClose: () => void }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} aria-label={outcome.title} onClose={onClose}>
+      <div class="lines">
+        <h2>{outcome.title}</h2>
+        {outcome.body}
+        <div class="row">
+          <button type="button" class="primary" onClick={() => dialog.current?.close()}>
+            Done
+          </button>
+        </div>
+      </div>
     </dialog>
   );
 }

@@ -9,13 +9,14 @@ export type Values = Record<string, string>;
 interface Props {
   label: string;
   submit: (values: Values) => Promise<unknown>;
+  isDangerous?: boolean;
   onEdit?: (values: Values) => void;
   buttons?: ComponentChildren;
   children?: ComponentChildren;
 }
 
 /** A form that shows its refusal, and cannot be sent twice at once. */
-export function Form({ label, submit, onEdit, buttons, children }: Props) {
+export function Form({ label, submit, isDangerous, onEdit, buttons, children }: Props) {
   const [{ isBusy, error }, setState] = useState({ isBusy: false, error: "" });
   const form = useRef<HTMLFormElement>(null);
   const read = () =>
@@ -26,9 +27,17 @@ export function Form({ label, submit, onEdit, buttons, children }: Props) {
     setState({ isBusy: true, error: "" });
     setState({ isBusy: false, error: await submit(read()).then(() => "", describeError) });
   };
-  useLayoutEffect(() => onEdit?.(read()), []);
+  const known = useRef("");
+  const tell = () => {
+    const values = onEdit && read();
+    if (!values || JSON.stringify(values) === known.current) return;
+    known.current = JSON.stringify(values);
+    onEdit(values);
+  };
+  // A choice can bring further fields.
+  useLayoutEffect(tell);
   return (
-    <form ref={form} onSubmit={send} onInput={() => onEdit?.(read())}>
+    <form ref={form} onSubmit={send} onInput={tell}>
       {children}
       {error && (
         <Notice tone="bad">
@@ -36,7 +45,7 @@ export function Form({ label, submit, onEdit, buttons, children }: Props) {
         </Notice>
       )}
       <div class="row">
-        <button type="submit" class="primary" aria-disabled={isBusy}>
+        <button type="submit" class={isDangerous ? "primary danger" : "primary"} aria-disabled={isBusy}>
           {isBusy ? "Working…" : label}
         </button>
         {buttons}

@@ -15,6 +15,13 @@ export function setQuery(changes: Query): void {
   location.hash = linkTo(routeStore.value.parts.join("/"), { ...routeStore.value.query, ...changes });
 }
 
+/** Takes a value out of the address, and leaves no entry with it in the browser's history. */
+export function dropQuery(name: string): void {
+  const { parts, query } = routeStore.value;
+  history.replaceState(null, "", linkTo(parts.join("/"), { ...query, [name]: undefined }));
+  routeStore.set(parse());
+}
+
 function parse(): { parts: string[]; query: Record<string, string> } {
   const [path = "", query] = location.hash.slice(2).split("?");
   // Unlike decodeURIComponent, this accepts a malformed address.

@@ -1,0 +1,69 @@
+import { callApi } from "../api/client";
+import { clusterStore, listServices } from "../api/cluster";
+import { may } from "../api/session";
+import { useCall } from "../api/useCall";
+import { Action } from "../ui/Action";
+import { formatCount } from "../ui/format";
+import { Notice } from "../ui/Loaded";
+import { linkTo } from "../ui/route";
+
+export function StackActions({ stack: name }: { stack: string }) {
+  clusterStore.use();
+  const services = listServices().filter((service) => service.stack === name && !service.removing);
+  if (!may("operate", name) || services.length === 0) return null;
+  const remove = async () => {
+    await callApi("Api/RemoveStack", { name });
+    location.hash = linkTo("");
+  };
+  return (
+    <>
+      {services.some((service) => service.stopped) ? (
+        <Action
+          label="Start"
+          tone="primary"
+          title={`Start ${name}?`}
+          command={() => ["stack", "start", name]}
+          run={() => callApi("Api/StartStack", { name })}
+        >
+          <p>Each service gets the number of replicas that it had, and scheduled jobs run again.</p>
+        </Action>
+      ) : (
+        <Action
+          label="Stop"
+          title={`Stop ${name}?`}
+          command={() => ["stack", "stop", name]}
+          run={() => callApi("Api/StopStack", { name })}
+        >
+          <p>All replicas end, and no job is started. Settings and named volumes stay. An apply starts it again.</p>
+          <FromSource stack={name} effect="A commit that changes the stack, or a repair, starts it again." />
+        </Action>
+      )}
+      {may("deploy", name) && (
+        <Action
+          label="Remove"
+          tone="danger"
+          confirmName={name}
+          title={`Remove ${name}?`}
+          command={() => ["stack", "rm", name]}
+          run={remove}
+        >
+          <p>
+            This ends {formatCount(services.length, "service")}: {services.map((service) => service.name).join(", ")}.
+            The stack's settings, secrets and history of applies are lost. Named volumes stay on the machines.
+          </p>
+          <FromSource stack={name} effect="A commit that changes the stack brings it back." />
+        </Action>
+      )}
+    </>
+  );
+}
+
+function FromSource({ stack, effect }: { stack: string; effect: string }) {
+  const sources = useCall("GitSources/ListSources", {}, 0).data?.sources ?? [];
+  const source = sources.find(({ source }) => source?.stacks.some(({ name, owned }) => owned && name === stack));
+  return source ? (
+    <Notice tone="warn">
+      This stack comes from the source {source.source?.name}. {effect}
+    </Notice>
+  ) : null;
+}
