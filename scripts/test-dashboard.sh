@@ -8,6 +8,6 @@ scripts/npm.sh
 rm -rf $target
 mapfile -t tests < <(find $source -name '*.test.ts')
 node_modules/.bin/esbuild "${tests[@]}" --bundle --platform=node --format=esm --inject:$source/test-browser.ts \
-  --sourcemap --log-level=warning --outdir=$target
+  --loader:.yaml=text --loader:.yml=text --external:yaml --sourcemap --log-level=warning --outdir=$target
 mapfile -t programs < <(find $target -name '*.test.js' | sort)
 exec timeout 120 node --enable-source-maps --test --test-reporter=tap "${programs[@]}"
