@@ -1,12 +1,21 @@
 // Gives the unit tests the few parts of a browser that modules use while they load.
-const stored = new Map<string, string>();
 const repeat = setInterval;
 
-Object.defineProperty(globalThis, "localStorage", {
-  value: { getItem: (key: string) => stored.get(key) ?? null, setItem: stored.set.bind(stored) },
-});
+for (const name of ["localStorage", "sessionStorage"]) {
+  const stored = new Map<string, string>();
+  const value = {
+    get length() {
+      return stored.size;
+    },
+    key: (index: number) => [...stored.keys()][index] ?? null,
+    getItem: (key: string) => stored.get(key) ?? null,
+    setItem: stored.set.bind(stored),
+    removeItem: stored.delete.bind(stored),
+  };
+  Object.defineProperty(globalThis, name, { value });
+}
 Object.assign(globalThis, {
-  location: { pathname: "/" },
+  location: { pathname: "/", hash: "" },
   addEventListener: () => {},
   // A timer of a page must not keep the tests from ending.
   setInterval: (work: () => void, ms: number) => repeat(work, ms).unref(),
