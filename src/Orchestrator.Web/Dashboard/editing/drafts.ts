@@ -1,0 +1,111 @@
+import { nowMs } from "../api/client";
+import { Store } from "../api/Store";
+import { loginStore, may } from "../api/session";
+
+export interface Draft {
+  stack: string;
+  compose: string;
+  /** The stack's file when the edit began, and its revision then. A new file has neither. */
+  base: string;
+  revision: string;
+  /** The text of .env and the values of a template. They are mostly passwords, so they end with the tab. */
+  values: Record<string, string>;
+}
+
+interface Stored extends Omit<Draft, "values"> {
+  user: string;
+  /** The path of the page that has the draft. */
+  page: string;
+  savedMs: number;
+}
+
+const prefix = `orc-draft:${location.pathname}:`;
+const keptMs = 7 * 86_400_000;
+// The drafts that the browser has refused to store, for example because its storage is full.
+const unstored = new Map<string, Stored & Draft>();
+
+/** Changes whenever a draft changes, also in another tab. */
+export const draftChanges = new Store(0);
+const announce = () => draftChanges.set(draftChanges.value + 1);
+addEventListener("storage", announce);
+
+export function readDraft(page: string): Draft | undefined {
+  const key = keyOf(page);
+  const stored = unstored.get(key) ?? readStored(key);
+  return stored && { values: parse(sessionStorage.getItem(key)) ?? {}, ...stored };
+}
+
+export function saveDraft(page: string, { values, stack, compose, base, revision }: Draft): void {
+  if (!loginStore.value) return;
+  const [key, stored] = [keyOf(page), { stack, compose, base, revision, page, user: userName(), savedMs: nowMs() }];
+  try {
+    localStorage.setItem(key, JSON.stringify(stored));
+    sessionStorage.setItem(key, JSON.stringify(values));
+    unstored.delete(key);
+  } catch {
+    unstored.set(key, { ...stored, values });
+  }
+  announce();
+}
+
+export function survivesReload(page: string): boolean {
+  return !unstored.has(keyOf(page));
+}
+
+export function removeDraft(page: string): void {
+  remove(keyOf(page));
+  announce();
+}
+
+/** Lists the drafts of the user who is logged in. */
+export function listDrafts(): Stored[] {
+  return listKeys().flatMap((key) => {
+    const stored = unstored.get(key) ?? readStored(key);
+    return stored?.user === userName() ? [stored] : [];
+  });
+}
+
+/** Runs after each login. A draft has the values of its stack, so it cannot stay with a user who may not see them. */
+export function tidyDrafts(): void {
+  for (const key of listKeys()) {
+    const stored = unstored.get(key) ?? readStored(key);
+    const isForeign = stored?.user !== userName();
+    if (isForeign) sessionStorage.removeItem(key);
+    if (!stored || nowMs() - stored.savedMs > keptMs || (isForeign && !may("deploy", stored.stack))) remove(key);
+  }
+  announce();
+}
+
+function listKeys(): string[] {
+  const keys = Array.from({ length: localStorage.length }, (_, index) => localStorage.key(index) ?? "");
+  return [...new Set([...keys.filter((key) => key.startsWith(prefix)), ...unstored.keys()])];
+}
+
+function remove(key: string): void {
+  unstored.delete(key);
+  localStorage.removeItem(key);
+  sessionStorage.removeItem(key);
+}
+
+function readStored(key: string): Stored | undefined {
+  const stored = parse<Stored>(localStorage.getItem(key));
+  const texts = [stored?.stack, stored?.compose, stored?.base, stored?.revision, stored?.page];
+  return texts.every((text) => typeof text === "string") ? stored : undefined;
+}
+
+function parse<T>(text: string | null): T | undefined {
+  try {
+    return JSON.parse(text ?? "");
+  } catch {
+    return undefined;
+  }
+}
+
+function keyOf(page: string): string {
+  return prefix + JSON.stringify([userName(), page]);
+}
+
+// A token can have the name of a user.
+function userName(): string {
+  return `${loginStore.value?.kind === "LOGIN_KIND_TOKEN" ? "token" : "user"} ${loginStore.value?.name}`;
+}
