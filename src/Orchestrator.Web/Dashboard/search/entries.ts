@@ -1,0 +1,192 @@
+import { clusterStore, hostOf, listServices, listStacks, type Service } from "../api/cluster";
+import { loginStore, may, mayAnywhere } from "../api/session";
+import type { Message } from "../api/types";
+import { hasEnded } from "../services/states";
+import { mayOnSource } from "../sources/states";
+import { formatEnum } from "../ui/format";
+import { linkTo } from "../ui/route";
+import type { Entry } from "./rank";
+
+export interface Lists {
+  stacks?: Message<"Stack">[];
+  volumes?: Message<"ClusterVolume">[];
+  schedules?: Message<"VolumeSchedule">[];
+  secrets?: Message<"SecretStatus">[];
+  sources?: Message<"SourceStatus">[];
+  users?: Message<"User">[];
+  channels?: Message<"AlertChannel">[];
+}
+
+/** An action with its condition, its title, and the first words of its command. */
+type Offer = [isOffered: unknown, title: string, words: string];
+
+/** Lists all objects, and the actions that the user's roles allow on them. */
+export function listEntries(lists: Lists): Entry[] {
+  const { nodes, replicas } = clusterStore.value;
+  const stacks = new Set([...listStacks(), ...(lists.stacks ?? []).map(({ name }) => name)]);
+  const byStack = Map.groupBy(listServices(), ({ stack }) => stack);
+  return [
+    ...[...stacks].flatMap((stack) => ofStack(stack, byStack.get(stack) ?? [])),
+    ...listServices().flatMap(ofService),
+    ...[...replicas.values()].filter((replica) => !hasEnded(replica)).flatMap(ofReplica),
+    ...[...nodes.values()].flatMap(ofMachine),
+    ...(lists.volumes ?? []).flatMap((volume) => ofVolume(volume, lists)),
+    ...(lists.secrets ?? []).flatMap(({ secret }) =>
+      secret && !secret.stack ? ofSecret(secret.kind, secret.name) : [],
+    ),
+    ...(lists.stacks ?? []).flatMap(({ name, spec }) =>
+      (spec?.secrets ?? []).flatMap((secret) => ofSecret(secret.kind, `${name}/${secret.name}`)),
+    ),
+    ...(lists.sources ?? []).flatMap(({ source }) => (source ? ofSource(source) : [])),
+    ...(lists.users ?? []).flatMap(ofUser),
+    ...(lists.channels ?? []).flatMap(ofChannel),
+    ...actions(
+      "access",
+      [may("own"), "Invite a user", "user add"],
+      [mayAnywhere("own"), "Create a token", "token create"],
+    ),
+    ...actions("secrets", [mayStoreSecrets(), "Create a secret", "secret create"]),
+    ...actions("sources", [mayAnywhere("deploy"), "Add a Git source", "git add"]),
+    ...actions("channels", [may("own"), "Add an alert channel", "Add channel"]),
+    ...actions("cluster", [may("own"), "Schedule backups of the cluster", "cluster backup schedule"]),
+  ];
+}
+
+export function mayStoreSecrets(): boolean {
+  return may("own") || !!loginStore.value?.grants.some(({ stack, secrets }) => !stack && secrets);
+}
+
+function ofStack(stack: string, services: Service[]): Entry[] {
+  const isStopped = services.some(({ stopped }) => stopped);
+  const operates = may("operate", stack) && services.length > 0;
+  return [
+    { kind: "stack", title: stack, link: linkTo(`stacks/${stack}`) },
+    ...jump(may("deploy", stack), `Edit ${stack}`, linkTo(`edit/${stack}`), "its compose file"),
+    ...jump(may("logs", stack), `Logs of ${stack}`, linkTo("logs", { stack })),
+    ...actions(
+      `stacks/${stack}`,
+      [operates && !isStopped, `Stop ${stack}`, `stack stop ${stack}`],
+      [operates && isStopped, `Start ${stack}`, `stack start ${stack}`],
+      [may("deploy", stack), `Remove ${stack}`, `stack rm ${stack}`],
+    ),
+    ...actions(
+      "policies",
+      [may("own"), `Give ${stack} a permit`, `stack allow ${stack}`],
+      [may("own"), `Set the quota of ${stack}`, `stack quota ${stack}`],
+    ),
+  ];
+}
+
+function ofService({ id, stack, name, spec, rollout, history, removing, stopped }: Service): Entry[] {
+  const operates = may("operate", stack) && !removing && !stopped;
+  const steers = operates && !spec?.job;
+  const isPaused = rollout?.state === "ROLLOUT_PAUSED" || rollout?.held;
+  const routes = (spec?.http ?? []).map(({ host, path }) => ["route", host + (path === "/" ? "" : path)]);
+  const ports = (spec?.ports ?? []).map((port) => ["port", `${port.published || port.publishedSctp}`]);
+  return [
+    { kind: "service", title: id, detail: spec?.container?.image, link: linkTo(`services/${id}`) },
+    ...[...routes, ...ports].map(([kind = "", title = ""]) => ({ kind, title, detail: id, link: linkTo("routes") })),
+    ...jump(
+      may("deploy", stack),
+      `Change ${id}`,
+      linkTo(`edit/${stack}`, { service: name }),
+      "edit tag, variable, limit",
+    ),
+    ...jump(may("logs", stack), `Logs of ${id}`, linkTo("logs", { source: id })),
+    ...actions(
+      `services/${id}`,
+      [operates && spec?.job, `Run ${id} now`, `service run ${id}`],
+      [steers, `Restart ${id}`, `rollout restart ${id}`],
+      [steers && spec?.mode === "REPLICATED", `Scale ${id}`, `service scale ${id}`],
+      [steers && history.some(({ good }) => good), `Roll back ${id}`, `rollout undo ${id}`],
+      [steers && rollout?.state === "ROLLOUT_CANARY", `Promote ${id}`, `rollout promote ${id}`],
+      [steers && rollout?.state === "ROLLOUT_RUNNING" && !isPaused, `Pause ${id}`, `rollout pause ${id}`],
+      [steers && isPaused, `Resume ${id}`, `rollout resume ${id}`],
+    ),
+  ];
+}
+
+function ofReplica(replica: Message<"Replica">): Entry[] {
+  const { id, serviceId, slot, stack, observed } = replica;
+  const title = `${serviceId}.${slot}`;
+  return [
+    { kind: "replica", title, detail: `${hostOf(replica)} ${id}`, link: linkTo(`replicas/${id}`) },
+    ...jump(may("shell", stack) && observed?.state === "RUNNING", `Open a shell in ${title}`, linkTo(`shell/${id}`)),
+  ];
+}
+
+function ofMachine({ hostname, availability, description }: Message<"Node">): Entry[] {
+  const page = `machine/${hostname}`;
+  return [
+    { kind: "machine", title: hostname, detail: description?.address, link: linkTo(page) },
+    ...actions(
+      page,
+      [may("operate") && availability !== "DRAIN", `Drain ${hostname}`, `node drain ${hostname}`],
+      [may("operate") && availability === "DRAIN", `Activate ${hostname}`, `node activate ${hostname}`],
+      [may("operate"), `Label ${hostname}`, `node label ${hostname}`],
+      [may("own"), `Remove machine ${hostname}`, `node rm ${hostname}`],
+    ),
+  ];
+}
+
+function ofVolume({ name, stack, hostname, standby }: Message<"ClusterVolume">, lists: Lists): Entry[] {
+  const isOnSeveral = lists.volumes?.some((other) => other.name === name && other.hostname !== hostname);
+  const link = (words?: string) => linkTo(`volumes/${name}`, { node: isOnSeveral ? hostname : "", do: words });
+  const hasSchedule = lists.schedules?.some(({ volume }) => volume === name);
+  const offers: Offer[] = [
+    [may("operate", stack) && hasSchedule, `Back up ${name} now`, "volume backup now"],
+    [may("own"), `Schedule backups of ${name}`, "volume backup schedule"],
+    [may("own", stack) && standby, `Fail over ${name}`, "volume failover"],
+  ];
+  return [
+    { kind: "volume", title: name, detail: hostname, link: link() },
+    ...offers.flatMap(([isOffered, title, words]) => jump(isOffered, title, link(words), hostname)),
+    ...jump(may("own", stack) && (hasSchedule || standby), `Restore ${name}`, link(), hostname),
+  ];
+}
+
+function ofSecret(kind: Message<"SecretKind">, title: string): Entry[] {
+  return kind === "PROJECT_FILES" ? [] : [{ kind: formatEnum(kind).toLowerCase(), title, link: linkTo("secrets") }];
+}
+
+function ofSource(source: Message<"GitSource">): Entry[] {
+  const { name, paused, settings } = source;
+  const operates = mayOnSource("operate", source);
+  return [
+    { kind: "source", title: name, detail: settings?.url, link: linkTo(`sources/${name}`) },
+    ...actions(
+      `sources/${name}`,
+      [operates && !paused, `Sync source ${name}`, `git sync ${name}`],
+      [operates && !paused, `Pause source ${name}`, `git pause ${name}`],
+      [operates && paused, `Resume source ${name}`, `git resume ${name}`],
+    ),
+  ];
+}
+
+function ofUser({ name }: Message<"User">): Entry[] {
+  return [
+    { kind: "user", title: name, link: linkTo("access") },
+    ...actions(
+      "access",
+      [true, `Change the roles of ${name}`, `user set ${name}`],
+      [true, `Reset the password of ${name}`, `user reset ${name}`],
+      [true, `Remove user ${name}`, `user rm ${name}`],
+    ),
+  ];
+}
+
+function ofChannel({ name }: Message<"AlertChannel">): Entry[] {
+  return [
+    { kind: "channel", title: name, link: linkTo("channels") },
+    ...actions("channels", [true, `Test channel ${name}`, `alert test ${name}`]),
+  ];
+}
+
+/** The link only makes the page open the action's dialog. */
+function actions(page: string, ...offers: Offer[]): Entry[] {
+  return offers.flatMap(([isOffered, title, words]) => jump(isOffered, title, linkTo(page, { do: words })));
+}
+
+function jump(isOffered: unknown, title: string, link: string, detail?: string): Entry[] {
+  return isOffered ? [{ kind: "action", title, link, detail }] : [];
+}
