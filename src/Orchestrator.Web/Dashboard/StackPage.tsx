@@ -1,0 +1,67 @@
+import { Problems } from "./alerts/Problems";
+import { listServices } from "./api/cluster";
+import { may } from "./api/session";
+import { useCall } from "./api/useCall";
+import { Drawing } from "./drawing/Drawing";
+import { Applies } from "./editing/Applies";
+import { draftChanges, readDraft } from "./editing/drafts";
+import { PresentFile } from "./editing/PresentFile";
+import { StackActions } from "./stacks/StackActions";
+import { formatCount } from "./ui/format";
+import { Empty, Loaded, Notice } from "./ui/Loaded";
+import { Card, Page } from "./ui/layout";
+import { Badge } from "./ui/marks";
+import { linkTo } from "./ui/route";
+
+export function StackPage({ id: stack }: { id: string }) {
+  draftChanges.use();
+  const services = listServices().filter((service) => service.stack === stack);
+  const present = useCall("Api/ExportStack", { stack });
+  const alerts = useCall("Alerting/ListAlerts", {}, 3000).data?.alerts ?? [];
+  const source = present.data?.source;
+  const isMissing = services.length === 0 && !present.data;
+  const about = (
+    <>
+      {services.some((service) => service.stopped) && <Badge tone="idle">Stopped</Badge>}
+      <span>A stack with {formatCount(services.length, "service")}</span>
+      {source && <a href={linkTo(`sources/${source}`)}>Source {source}</a>}
+      <a href={linkTo("timeline", { stack })}>Timeline</a>
+      {may("logs", stack) && <a href={linkTo("logs", { stack })}>Logs</a>}
+    </>
+  );
+  const actions = (
+    <>
+      {may("deploy", stack) && (
+        <a class="button" href={linkTo(`edit/${stack}`)}>
+          Edit
+        </a>
+      )}
+      <StackActions stack={stack} />
+    </>
+  );
+  return (
+    <Page title={stack} about={!isMissing && about} actions={!isMissing && actions}>
+      {readDraft(`edit/${stack}`) && (
+        <Notice tone="info">
+          <p>
+            You have an edit that is not applied. <a href={linkTo(`edit/${stack}`)}>Continue it</a>
+          </p>
+        </Notice>
+      )}
+      {isMissing ? (
+        <Loaded result={present}>{() => null}</Loaded>
+      ) : (
+        <>
+          <Problems alerts={alerts.filter((alert) => alert.finding?.stack === stack)} />
+          <Card title="Services">
+            {services.length ? <Drawing stack={stack} services={services} /> : <Empty>It has no services.</Empty>}
+          </Card>
+          <div class="bench">
+            <PresentFile stack={stack} result={present} />
+            <Applies stack={stack} />
+          </div>
+        </>
+      )}
+    </Page>
+  );
+}

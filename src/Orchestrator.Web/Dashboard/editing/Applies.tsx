@@ -1,0 +1,80 @@
+import { useState } from "preact/hooks";
+import { callApi } from "../api/client";
+import { may } from "../api/session";
+import type { Message } from "../api/types";
+import { useCall } from "../api/useCall";
+import { Origin } from "../sources/marks";
+import { Action } from "../ui/Action";
+import { showControls } from "../ui/format";
+import { Empty, Loaded } from "../ui/Loaded";
+import { Card } from "../ui/layout";
+import { Ago, Badge, Diff } from "../ui/marks";
+
+type Apply = Message<"StackApply">;
+
+const linesShown = 6;
+
+export function Applies({ stack }: { stack: string }) {
+  return (
+    <Card title="Applies">
+      <Loaded result={useCall("Api/ListApplies", { stack })}>
+        {({ applies }) =>
+          applies.length === 0 ? (
+            <Empty>The cluster keeps no apply of this stack.</Empty>
+          ) : (
+            <ol>
+              {applies
+                .map((apply, index) => <Entry key={apply.revision} apply={apply} later={applies.slice(index + 1)} />)
+                .reverse()}
+            </ol>
+          )
+        }
+      </Loaded>
+    </Card>
+  );
+}
+
+function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
+  const { stack, number, user, atMs, changes, origin } = apply;
+  const [showsAll, setShowsAll] = useState(false);
+  return (
+    <li>
+      <div class="row spread">
+        <span>
+          <strong>Apply {number}</strong>{" "}
+          <small>
+            <Ago ms={atMs} /> {user && `by ${showControls(user)}`}
+          </small>
+        </span>
+        {later.length === 0 && <Badge tone="info">Newest</Badge>}
+        {later.length > 0 && may("deploy", stack) && (
+          <Action
+            label="Return to this"
+            title={`Return ${stack} to apply ${number}?`}
+            command={() => ["stack", "rollback", stack, "--to", `${number}`]}
+            run={() => revert(apply, later)}
+          >
+            <p>All services get their images, settings and secrets from then. Volumes keep their present data.</p>
+            <p>This undoes these later changes:</p>
+            <Diff lines={[...new Set(later.flatMap((newer) => newer.changes))]} />
+          </Action>
+        )}
+      </div>
+      <Origin origin={origin} />
+      <Diff lines={showsAll ? changes : changes.slice(0, linesShown)} />
+      {!showsAll && changes.length > linesShown && (
+        <button type="button" class="link" onClick={() => setShowsAll(true)}>
+          Show all changes
+        </button>
+      )}
+    </li>
+  );
+}
+
+// The user has agreed only to the changes in the dialog.
+async function revert({ stack, number }: Apply, later: Apply[]): Promise<void> {
+  const { applies } = await callApi("Api/ListApplies", { stack });
+  if (applies.at(-1)?.revision !== later.at(-1)?.revision)
+    throw new Error("somebody has applied the stack meanwhile; close this dialog, and choose again");
+  await callApi("Api/RevertStack", { stack, number });
+}
