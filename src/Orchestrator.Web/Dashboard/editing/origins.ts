@@ -1,0 +1,27 @@
+import type { Message } from "../api/types";
+
+type Present = Pick<Message<"ExportStackResponse">, "source" | "origins">;
+
+/** Says which other place has the original of a stack, and will replace an edit. It is empty if there is none. */
+export function describeOrigin({ source, origins }: Present): string {
+  if (source)
+    return `This stack follows the Git source ${source}. The next apply from there replaces your edit, so commit it, too.`;
+  const origin = origins.find(({ isEdit }) => !isEdit);
+  if (!origin) return "";
+  const places: Record<Message<"ApplyWay">, string> = {
+    APPLY_WAY_UNKNOWN: "a file elsewhere",
+    APPLY_WAY_CLI: "a file on another machine, with `orc apply`",
+    APPLY_WAY_DOCKER: "a client of Docker",
+    APPLY_WAY_TEXT: "a file, through the dashboard or the HTTP API",
+    APPLY_WAY_SOURCE: "",
+  };
+  const place = places[origin.way];
+  if (!place) return "";
+  const first = origin.user ? `${nameUser(origin.user)} has applied this stack` : "This stack was applied";
+  return `${first} from ${place}. The next apply from there replaces your edit, so change that file, too.`;
+}
+
+/** Turns a user of the API, such as "token:ci", into the subject of a sentence. */
+export function nameUser(user: string): string {
+  return user.replace(/^(token|context):/, "The $1 ");
+}

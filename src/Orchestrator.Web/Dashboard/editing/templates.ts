@@ -1,0 +1,45 @@
+import blog from "../../../../manifests/blog/compose.yaml";
+import database from "../../../../manifests/database/compose.yaml";
+import jobs from "../../../../manifests/jobs/compose.yaml";
+import monitoring from "../../../../manifests/monitoring/compose.yaml";
+import prometheus from "../../../../manifests/monitoring/prometheus.yml";
+import web from "../../../../manifests/web/compose.yaml";
+
+export interface Template {
+  name: string;
+  compose: string;
+  files?: Record<string, string>;
+}
+
+export interface Variable {
+  name: string;
+  hint: string;
+  kind: "required" | "secret" | "optional";
+}
+
+/** The examples that need no build. */
+export const templates: Template[] = [
+  { name: "web", compose: web },
+  { name: "database", compose: database },
+  { name: "blog", compose: blog },
+  { name: "jobs", compose: jobs },
+  { name: "monitoring", compose: monitoring, files: { "prometheus.yml": prometheus } },
+];
+
+/** Returns the file's first comment. It leaves out how to set variables, because the page asks for them. */
+export function describeTemplate({ compose }: Template): string {
+  const comment = (/^(#.*\n)+/.exec(compose)?.[0] ?? "").replace(/^# ?/gm, "").trim();
+  const sentences = comment.split(/(?<=\.)\s+/);
+  return sentences.filter((sentence) => !sentence.includes("must be set")).join(" ");
+}
+
+export function variablesOf({ compose }: Template): Variable[] {
+  const find = (pattern: RegExp, kind: Variable["kind"]) =>
+    [...compose.matchAll(pattern)].map(([, name = "", hint = ""]) => [name, { name, hint, kind }] as const);
+  const all = new Map([
+    ...find(/\$\{(\w+):\?([^}]*)\}/g, "required"),
+    ...find(/\{ environment: (\w+) \}/g, "secret"),
+    ...find(/\$\{(\w+):-([^}]*)\}/g, "optional"),
+  ]);
+  return [...all.values()];
+}
