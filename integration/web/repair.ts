@@ -31,7 +31,9 @@ async function applyFile(page: Page): Promise<void> {
   await press(page, "Show the plan");
   await awaitText(page, "Remove service web");
   assert.doesNotMatch(await orc("ps", stack), /cache/);
-  await press(page, "Apply");
+  await press(page, "Apply and remove service web");
+  await page.getByLabel(`Type ${stack} to confirm`).fill(stack);
+  await confirm(page, `orc apply -f compose.yaml --name ${stack}`);
   await awaitText(page, "The stack is up.");
 }
 

@@ -49,6 +49,7 @@ async function visitAll(page: Page): Promise<void> {
   await page.getByLabel("compose.yaml").fill(JSON.stringify(shopWith("db"), null, 2));
   await press(page, "Show the plan");
   await inspect(page, "apply", "Replace service worker");
+  await press(page, "Discard");
 }
 
 async function operate(page: Page): Promise<void> {

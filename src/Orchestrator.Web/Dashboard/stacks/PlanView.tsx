@@ -1,10 +1,13 @@
-import { useEffect, useState } from "preact/hooks";
-import { callApi, describeError, streamApi } from "../api/client";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { describeError, streamApi } from "../api/client";
 import type { AnswerOf, Message, RequestOf } from "../api/types";
+import { Action } from "../ui/Action";
 import { Form } from "../ui/Form";
-import { formatEnum } from "../ui/format";
+import { formatCount, formatEnum } from "../ui/format";
 import { Notice, Warnings } from "../ui/Loaded";
 import { Badge, Command, Diff, Prose, type Tone } from "../ui/marks";
+import { linkTo } from "../ui/route";
+import { describeRemovals } from "./removals";
 
 export interface Planned {
   project: RequestOf<"Api/ApplyCompose"> & { stack: string };
@@ -25,27 +28,53 @@ const verdicts: Record<Message<"VerdictState">, [Tone, string]> = {
   VERDICT_STATE_STILL_WORKING: ["warn", "The rollout still goes on."],
 };
 
-export function PlanView({ project, plan }: Planned) {
-  const [revision, setRevision] = useState("");
-  const changesOf = ({ actions }: Planned["plan"]) =>
-    JSON.stringify(actions.map(({ verb, kind, name }) => [verb, kind, name]));
-  const apply = async () => {
-    if (changesOf(await callApi("Api/PlanCompose", project)) !== changesOf(plan))
-      throw new Error("the stack has changed meanwhile; show the plan again");
-    setRevision((await callApi("Api/ApplyCompose", project)).revision);
-  };
+interface Props extends Planned {
+  /** The revision of the apply, once it is made. */
+  applied?: string;
+  apply: () => Promise<unknown>;
+}
+
+export function PlanView({ project: { stack }, plan, applied, apply }: Props) {
+  const top = useRef<HTMLParagraphElement>(null);
+  const changes = plan.actions.filter(({ verb }) => verb !== "UNCHANGED");
+  const same = plan.actions.length - changes.length;
+  useEffect(() => top.current?.focus(), [plan]);
   return (
     <>
+      <p ref={top} class="summary" tabIndex={-1}>
+        {changes.length ? `The file makes ${formatCount(changes.length, "change")}.` : "The file changes nothing."}{" "}
+        {changes.length > 0 && same > 0 && <span class="muted">It leaves {formatCount(same, "object")} alone.</span>}
+      </p>
       <Warnings texts={plan.warnings} />
-      <PlannedActions actions={plan.actions} />
-      {revision ? (
-        <Progress stack={project.stack} revision={revision} />
-      ) : (
-        <Form label="Apply" submit={apply}>
-          <Command words={["apply", "-f", "compose.yaml", "--name", project.stack]} />
-        </Form>
-      )}
+      <PlannedActions actions={changes} />
+      {applied ? <Progress stack={stack} revision={applied} /> : <Confirm stack={stack} plan={plan} apply={apply} />}
     </>
+  );
+}
+
+function Confirm({ stack, plan, apply }: { stack: string } & Pick<Props, "plan" | "apply">) {
+  const removals = describeRemovals(plan.actions);
+  const words = ["apply", "-f", "compose.yaml", "--name", stack];
+  if (!removals)
+    return (
+      <Form label="Apply" submit={apply}>
+        <Command words={words} />
+      </Form>
+    );
+  return (
+    <div class="summary">
+      <Action
+        label={`Apply and remove ${removals}`}
+        tone="danger"
+        confirmName={stack}
+        title={`Remove ${removals} from ${stack}?`}
+        command={() => words}
+        run={apply}
+      >
+        <PlannedActions actions={plan.actions.filter(({ verb }) => verb === "REMOVE")} />
+        <p>Named volumes keep their files on the machines.</p>
+      </Action>
+    </div>
   );
 }
 
@@ -82,6 +111,9 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
           <Prose text={text} />
         </p>
       ))}
+      <p>
+        <a href={linkTo(`stacks/${stack}`)}>Open {stack}</a>
+      </p>
     </Notice>
   );
 }

@@ -1,0 +1,91 @@
+import { useEffect } from "preact/hooks";
+import { listServices } from "../api/cluster";
+import { may } from "../api/session";
+import type { Message } from "../api/types";
+import { type Result, useCall } from "../api/useCall";
+import { Empty, Loaded, Notice, Warnings } from "../ui/Loaded";
+import { Page } from "../ui/layout";
+import { Prose } from "../ui/marks";
+import { linkTo } from "../ui/route";
+import { Conflict } from "./Conflict";
+import { type Draft, draftChanges, readDraft, removeDraft, saveDraft } from "./drafts";
+import { describeOrigin } from "./origins";
+import { QuickChange } from "./QuickChange";
+import { usePlan } from "./usePlan";
+import { Workbench } from "./Workbench";
+
+type Present = Message<"ExportStackResponse">;
+
+export function EditPage({ id: stack }: { id: string }) {
+  const about = (
+    <>
+      Nothing changes until you confirm the plan. <a href={linkTo(`stacks/${stack}`)}>Back to {stack}</a>
+    </>
+  );
+  return (
+    <Page title={`Edit ${stack}`} about={about}>
+      {may("deploy", stack) ? <Edit stack={stack} /> : <Empty>Your roles do not let you change this stack.</Empty>}
+    </Page>
+  );
+}
+
+function Edit({ stack }: { stack: string }) {
+  draftChanges.use();
+  const page = `edit/${stack}`;
+  const result = useCall("Api/ExportStack", { stack });
+  const present = result.data;
+  const planning = usePlan(page);
+  const stored = readDraft(page);
+  const draft = draftOf(stack, stored, present);
+  // This happens when an apply has succeeded, but its answer was lost.
+  const isDone = !!stored && stored.compose === present?.compose && !stored.values[".env"];
+  useEffect(() => void (isDone && removeDraft(page)), [isDone]);
+  if (!draft) return <Loaded result={result}>{() => null}</Loaded>;
+  const change = (changes: Partial<Draft>) => saveDraft(page, { ...draft, ...changes });
+  const changeAndPlan = (compose: string) => {
+    change({ compose });
+    return planning.makePlan({ ...draft, compose });
+  };
+  const resolve = (compose: string) => {
+    planning.dropPlan();
+    if (present) change({ compose, base: present.compose, revision: present.revision });
+  };
+  return (
+    <>
+      <Hints stack={stack} result={result} />
+      {present && Number(present.revision) > Number(draft.revision) && (
+        <Conflict draft={draft} present={present} resolve={resolve} />
+      )}
+      <QuickChange text={draft.compose} submit={changeAndPlan} />
+      <Workbench page={page} draft={draft} change={change} planning={planning} />
+    </>
+  );
+}
+
+function draftOf(stack: string, stored?: Draft, present?: Present): Draft | undefined {
+  if (!present) return stored;
+  const { compose, revision } = present;
+  if (!stored) return { stack, compose, base: compose, revision, values: {} };
+  // A new revision with the same file, such as after a new secret, leaves nothing to decide.
+  return stored.base === compose ? { ...stored, revision } : stored;
+}
+
+function Hints({ stack, result: { data, error } }: { stack: string; result: Result<Present> }) {
+  const origin = data && describeOrigin(data);
+  const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
+  const warnings = [
+    ...(error ? [`The present file cannot be read. ${error}`] : []),
+    ...(isStopped ? ["The stack is stopped. An apply starts it again."] : []),
+    ...(data?.warnings ?? []),
+  ];
+  return (
+    <>
+      {origin && (
+        <Notice tone={data.source ? "warn" : "info"}>
+          <Prose text={origin} />
+        </Notice>
+      )}
+      <Warnings texts={warnings} />
+    </>
+  );
+}

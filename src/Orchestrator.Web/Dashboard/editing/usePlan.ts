@@ -1,0 +1,54 @@
+import { useState } from "preact/hooks";
+import { callApi } from "../api/client";
+import { refreshAll } from "../api/useCall";
+import type { Planned } from "../stacks/PlanView";
+import { type Draft, readDraft, removeDraft } from "./drafts";
+import { makeRandomText } from "./random";
+
+export type Planning = ReturnType<typeof usePlan>;
+
+interface State extends Planned {
+  draft: Draft;
+  applied?: string;
+}
+
+export function projectOf({ stack, compose, values }: Draft, files?: Record<string, string>): Planned["project"] {
+  const { ".env": variables = "", ...others } = values;
+  const environment = Object.fromEntries(Object.entries(others).filter(([, value]) => value));
+  return { stack, compose, environment, files: { ...files, ".env": variables } };
+}
+
+/** Plans and applies the draft of a page. */
+export function usePlan(page: string, files?: Record<string, string>) {
+  const [state, setState] = useState<State>();
+  const makePlan = async (draft: Draft) => {
+    setState(undefined);
+    if (!draft.compose.trim()) throw new Error("the file is empty");
+    const project = projectOf(draft, files);
+    const plan = await callApi("Api/PlanCompose", project);
+    // A plan for a stack that was removed meanwhile shows that it creates everything, so it can go on.
+    if (draft.revision && plan.revision !== draft.revision && plan.revision !== "0") {
+      refreshAll();
+      throw new Error(`the stack has changed since this edit began; decide about these changes first`);
+    }
+    const expected = { expectedRevision: plan.revision, expectedImages: plan.images, requestId: makeRandomText() };
+    setState({ draft, plan, project: { ...project, ...expected } });
+  };
+  const apply = async () => {
+    if (!state) return;
+    const { revision } = await callApi("Api/ApplyCompose", state.project).finally(refreshAll);
+    const now = readDraft(page);
+    if (now && isSame(now, state.draft)) removeDraft(page);
+    setState({ ...state, applied: revision });
+  };
+  // A plan holds only for the text from which it was made. Its progress stays until the next edit.
+  const planFor = (draft: Draft) => {
+    const isAfterApply = state?.applied && !readDraft(page);
+    return state && (isAfterApply || isSame(draft, state.draft)) ? state : undefined;
+  };
+  return { makePlan, apply, planFor, dropPlan: () => setState(undefined), applied: state?.applied && state.draft };
+}
+
+function isSame(a: Draft, b: Draft): boolean {
+  return JSON.stringify(projectOf(a)) === JSON.stringify(projectOf(b));
+}
