@@ -1,9 +1,10 @@
 import { useEffect, useErrorBoundary } from "preact/hooks";
 import { clusterStore, watchCluster } from "./api/cluster";
-import { loginStore, mayAnywhere } from "./api/session";
+import { loginStore } from "./api/session";
 import { useCall } from "./api/useCall";
+import { tidyDrafts } from "./editing/drafts";
 import { Navigation } from "./Navigation";
-import { screens } from "./screens";
+import { maySee, screens } from "./screens";
 import { Empty, Loading, Notice } from "./ui/Loaded";
 import { Page } from "./ui/layout";
 import { Ago } from "./ui/marks";
@@ -16,6 +17,8 @@ export function Frame() {
   const login = loginStore.use();
   useEffect(() => loginStore.set(me.data), [me.data]);
   useEffect(watchCluster, []);
+  useEffect(() => login && tidyDrafts(), [login?.id]);
+  useEffect(() => (cluster.heardMs ? preloadPages() : undefined), [cluster.heardMs > 0]);
   const { parts } = routeStore.use();
   return (
     <div class="frame">
@@ -44,6 +47,12 @@ export function Frame() {
   );
 }
 
+// The pages are then there when the server is lost, or has been upgraded.
+function preloadPages(): () => void {
+  const timer = setTimeout(() => import("./pages").catch(() => {}), 2000);
+  return () => clearTimeout(timer);
+}
+
 function CurrentScreen() {
   const [failure] = useErrorBoundary();
   const [path = "", ...rest] = routeStore.use().parts;
@@ -56,7 +65,7 @@ function CurrentScreen() {
         <Notice tone="bad">{String(failure)}</Notice>
       </Page>
     );
-  if (screen && mayAnywhere(screen.right)) return <screen.Body id={rest.join("/")} />;
+  if (screen && maySee(screen)) return <screen.Body id={rest.join("/")} />;
   return (
     <Page title={screen ? "Not allowed" : "Not found"}>
       <Empty>{screen ? "Your roles do not include this page." : "The dashboard has no page at this address."}</Empty>

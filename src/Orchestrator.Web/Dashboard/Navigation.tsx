@@ -1,9 +1,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { callApi } from "./api/client";
 import { clusterStore } from "./api/cluster";
-import { loginStore, mayAnywhere, setToken } from "./api/session";
-import { screens } from "./screens";
-import { formatGrants } from "./ui/format";
+import { loginStore, setToken } from "./api/session";
+import { draftChanges, listDrafts, removeDraft } from "./editing/drafts";
+import { maySee, screens } from "./screens";
+import { Search } from "./search/Search";
+import { Action } from "./ui/Action";
+import { formatCount, formatGrants } from "./ui/format";
 import { Badge } from "./ui/marks";
 import { linkTo, routeStore } from "./ui/route";
 
@@ -18,23 +21,11 @@ export function Navigation() {
       <a class="brand" href="#/">
         <img src="icon.svg" alt="" /> Orchestrator
       </a>
+      <Search pages={listPages()} />
       <button type="button" class="menu" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         Menu
       </button>
-      <nav aria-label="Pages">
-        {screens.map(
-          ({ path, menu, right }) =>
-            menu &&
-            mayAnywhere(right) && (
-              <a key={path} href={linkTo(path)} aria-current={path === (route.parts[0] ?? "") ? "page" : undefined}>
-                <svg viewBox="0 0 24 24" aria-hidden="true">
-                  <path d={menu[1]} />
-                </svg>
-                {menu[0]}
-              </a>
-            ),
-        )}
-      </nav>
+      <Entries path={route.parts[0] ?? ""} />
       <div class="account">
         <div class="row spread">
           <strong>{login?.name}</strong>
@@ -42,15 +33,80 @@ export function Navigation() {
         </div>
         <small>{login && formatGrants(login.grants)}</small>
         <div class="row spread">
-          <button type="button" title="orc auth logout" onClick={logOut}>
-            Log out
-          </button>
+          <LogOut />
           <a href="licenses.txt">
             <small>Licenses</small>
           </a>
         </div>
       </div>
     </header>
+  );
+}
+
+/** Rarely used pages are listed only while the user is in their section. */
+function Entries({ path: current }: { path: string }) {
+  const visible = screens.filter(maySee);
+  const [parent, ownLabel] = screens.find(({ path }) => path === current)?.under ?? [current];
+  const below = visible.filter(({ under }) => under?.[0] === parent && under[1]);
+  const markOf = (path: string) => (path === current ? "page" : path === parent && !ownLabel ? "true" : undefined);
+  return (
+    <nav aria-label="Pages">
+      {visible.map(
+        ({ path, menu }) =>
+          menu && [
+            <a key={path} href={linkTo(path)} aria-current={markOf(path)}>
+              <svg viewBox="0 0 24 24" aria-hidden="true">
+                <path d={menu[1]} />
+              </svg>
+              {menu[0]}
+            </a>,
+            ...(path === parent ? below : []).map(({ path, under }) => (
+              <a key={path} class="below" href={linkTo(path)} aria-current={markOf(path)}>
+                {under?.[1]}
+              </a>
+            )),
+          ],
+      )}
+    </nav>
+  );
+}
+
+function listPages() {
+  return screens.filter(maySee).flatMap(({ path, menu, under }) => {
+    const title = menu?.[0] ?? under?.[1];
+    return title ? [{ kind: "page", title, link: linkTo(path) }] : [];
+  });
+}
+
+function LogOut() {
+  draftChanges.use();
+  const drafts = listDrafts();
+  const discard = () => {
+    for (const { page } of drafts) removeDraft(page);
+    return logOut();
+  };
+  if (drafts.length === 0)
+    return (
+      <button type="button" title="orc auth logout" onClick={logOut}>
+        Log out
+      </button>
+    );
+  return (
+    <Action
+      label="Log out"
+      title={`Log out, and discard ${formatCount(drafts.length, "draft")}?`}
+      command={() => ["auth", "logout"]}
+      run={discard}
+    >
+      <p>Drafts can contain passwords, so they do not stay for the next user of this browser.</p>
+      <p class="row">
+        {drafts.map(({ page, stack }) => (
+          <a key={page} href={linkTo(page)}>
+            {stack || "A new file"}
+          </a>
+        ))}
+      </p>
+    </Action>
   );
 }
 

@@ -1,15 +1,16 @@
 import { useState } from "preact/hooks";
 import { Problems, Silences } from "./alerts/Problems";
 import { clusterStore, listServices, listStacks, type Service } from "./api/cluster";
-import { may, mayAnywhere } from "./api/session";
+import { may } from "./api/session";
 import { type Metric, type UsageOf, useUsage } from "./api/usage";
 import { useCall } from "./api/useCall";
 import { MachineTable } from "./machines/MachineTable";
 import { StateBadge, stateOfService } from "./services/states";
+import { NextSteps } from "./steps/NextSteps";
 import { formatBytes, formatCount, formatNumber } from "./ui/format";
 import { Empty, Loaded, Notice, Warnings } from "./ui/Loaded";
 import { Card, Page, Tile } from "./ui/layout";
-import { Prose, type Tone } from "./ui/marks";
+import type { Tone } from "./ui/marks";
 import { linkTo } from "./ui/route";
 
 const urgency: Record<Tone, number> = { bad: 0, warn: 1, info: 2, good: 2, idle: 2 };
@@ -21,10 +22,13 @@ export function OverviewPage() {
   const ranked = listServices().map((service) => ({ service, rank: urgency[stateOfService(service)[0]] }));
   const services = ranked.sort((a, b) => a.rank - b.rank).map(({ service }) => service);
   const troubled = ranked.filter(({ rank }) => rank < urgency.good).length;
+  const isFound = (name: string) => name.toLowerCase().includes(filter.toLowerCase());
   const stacks = Map.groupBy(
-    services.filter(({ id }) => id.toLowerCase().includes(filter.toLowerCase())),
+    services.filter(({ id }) => isFound(id)),
     ({ stack }) => stack,
   );
+  for (const name of useBareStacks()) if (isFound(name) && !stacks.has(name)) stacks.set(name, []);
+  const steps = book.data && <NextSteps channels={book.data.channels.length} isOpen={services.length === 0} />;
   const finder = (
     <input
       type="search"
@@ -49,16 +53,11 @@ export function OverviewPage() {
           </>
         )}
       </Loaded>
+      {services.length === 0 && steps}
       <Totals services={services} troubled={troubled} usage={usage} />
       {stacks.size === 0 && (
         <div class="card">
-          <Empty>
-            {filter ? (
-              "No service has such a name."
-            ) : (
-              <>No stack runs yet. {mayAnywhere("deploy") && <a href="#/apply">Apply a compose file.</a>}</>
-            )}
-          </Empty>
+          <Empty>{filter ? "No service has such a name." : "No stack runs yet."}</Empty>
         </div>
       )}
       <div class="stacks">
@@ -69,13 +68,15 @@ export function OverviewPage() {
       <Card title="Machines">
         <MachineTable usage={usage} />
       </Card>
-      {may("own") && book.data?.channels.length === 0 && (
-        <small>
-          <Prose text="Nobody is told of problems yet. Add a receiver with `orc alert channel`." />
-        </small>
-      )}
+      {services.length > 0 && steps}
     </Page>
   );
+}
+
+// The watch has only services, so it does not know the stacks that have none.
+function useBareStacks(): string[] {
+  const stacks = useCall("Api/ListStacks", {}, 60_000).data?.stacks ?? [];
+  return stacks.filter(({ spec }) => !spec?.services.length).map(({ name }) => name);
 }
 
 function Totals({ services, troubled, usage }: { services: Service[]; troubled: number; usage: UsageOf }) {
@@ -88,8 +89,8 @@ function Totals({ services, troubled, usage }: { services: Service[]; troubled: 
       <Tile label="Services" value={`${services.length}`}>
         {troubled ? `${troubled} in trouble` : `in ${formatCount(listStacks().length, "stack")}`}
       </Tile>
-      <Tile label="Replicas" value={`${sum(({ status }) => status.running)} of ${sum(({ status }) => status.asked)}`}>
-        ready and up to date
+      <Tile label="Replicas" value={`${sum(({ status }) => status.serving)} of ${sum(({ status }) => status.asked)}`}>
+        ready
       </Tile>
       <Tile label="Workers" value={`${nodes.filter((node) => node.status === "NODE_READY").length} of ${nodes.length}`}>
         ready
@@ -103,14 +104,24 @@ function Totals({ services, troubled, usage }: { services: Service[]; troubled: 
 
 function Stack({ stack, services, usage }: { stack: string; services: Service[]; usage: UsageOf }) {
   return (
-    <Card title={stack} actions={<a href={linkTo("timeline", { stack })}>Timeline</a>}>
+    <section class="card" aria-label={stack}>
+      <div class="row spread head">
+        <h2>
+          <a href={linkTo(`stacks/${stack}`)}>{stack}</a>
+        </h2>
+        <div class="row">
+          {may("deploy", stack) && <a href={linkTo(`edit/${stack}`)}>Edit</a>}
+          <a href={linkTo("timeline", { stack })}>Timeline</a>
+        </div>
+      </div>
+      {services.length === 0 && <Empty>It has no services.</Empty>}
       <ul>
         {services.map((service) => (
           <li key={service.id} class="service">
             <a href={linkTo(`services/${service.id}`)}>{service.name}</a>
             <StateBadge state={stateOfService(service)} />
             <span title="Ready replicas">
-              {service.spec?.job ? "job" : `${service.status.running}/${service.status.asked}`}
+              {service.spec?.job ? "job" : `${service.status.serving}/${service.status.asked}`}
             </span>
             <span title="Memory" class="muted">
               {formatBytes(usage(`service:${service.id}`, "memory"))}
@@ -118,6 +129,6 @@ function Stack({ stack, services, usage }: { stack: string; services: Service[];
           </li>
         ))}
       </ul>
-    </Card>
+    </section>
   );
 }

@@ -12,6 +12,9 @@ import "./styles/parts.css";
 import "./styles/table.css";
 import "./styles/pages.css";
 import "./styles/actions.css";
+import "./styles/stack.css";
+import "./styles/editor.css";
+import "./styles/search.css";
 import { Fragment, render } from "preact";
 
 function App() {
