@@ -58,7 +58,6 @@ function PartLink({ box: { part, x, y, width, height }, choose }: { box: Box<Par
       class={`part is-${part.kind} ${tone}`}
       href={part.link}
       title={whole}
-      aria-label={whole}
       style={{ left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }}
       onPointerEnter={() => choose(part.id)}
       onPointerLeave={() => choose("")}
@@ -66,9 +65,11 @@ function PartLink({ box: { part, x, y, width, height }, choose }: { box: Box<Par
       onBlur={() => choose("")}
     >
       <Icon name={part.kind} />
+      <span class="spoken">{part.kind}</span>
       <strong>{title}</strong>
       <Badge tone={tone}>{label}</Badge>
       <small>{detail}</small>
+      <span class="spoken">{part.relation}</span>
     </a>
   );
 }

@@ -6,7 +6,7 @@ import { type Result, useCall } from "../api/useCall";
 import { Empty, Loaded, Notice, Warnings } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { Prose } from "../ui/marks";
-import { linkTo } from "../ui/route";
+import { linkTo, routeStore } from "../ui/route";
 import { Conflict } from "./Conflict";
 import { type Draft, draftChanges, readDraft, removeDraft, saveDraft } from "./drafts";
 import { describeOrigin } from "./origins";
@@ -38,12 +38,12 @@ function Edit({ stack }: { stack: string }) {
   const stored = readDraft(page);
   const draft = draftOf(stack, stored, present);
   // This happens when an apply has succeeded, but its answer was lost.
-  const isDone = !!stored && stored.compose === present?.compose && !stored.values[".env"];
+  const isDone = !!stored && stored.compose === present?.compose && !stored.values[".env"] && !stored.form;
   useEffect(() => void (isDone && removeDraft(page)), [isDone]);
   if (!draft) return <Loaded result={result}>{() => null}</Loaded>;
   const change = (changes: Partial<Draft>) => saveDraft(page, { ...draft, ...changes });
   const changeAndPlan = (compose: string) => {
-    change({ compose });
+    change({ compose, form: undefined });
     return planning.makePlan({ ...draft, compose });
   };
   const resolve = (compose: string) => {
@@ -56,7 +56,12 @@ function Edit({ stack }: { stack: string }) {
       {present && Number(present.revision) > Number(draft.revision) && (
         <Conflict draft={draft} present={present} resolve={resolve} />
       )}
-      <QuickChange text={draft.compose} submit={changeAndPlan} />
+      <QuickChange
+        key={routeStore.value.query.service}
+        draft={draft}
+        onEdit={(form) => change({ form })}
+        submit={changeAndPlan}
+      />
       <Workbench page={page} draft={draft} change={change} planning={planning} />
     </>
   );

@@ -2,21 +2,27 @@ import { useMemo, useState } from "preact/hooks";
 import { Field, Form } from "../ui/Form";
 import { Card } from "../ui/layout";
 import { routeStore } from "../ui/route";
+import type { Draft } from "./drafts";
 import { type Change, changeSettings, readSettings, type Settings } from "./settings";
 
+interface Props {
+  draft: Draft;
+  onEdit: (form: Draft["form"]) => void;
+  submit: (text: string) => Promise<unknown>;
+}
+
 /** A small form for the frequent changes of one service. It edits the same text as the editor. */
-export function QuickChange({ text, submit }: { text: string; submit: (text: string) => Promise<unknown> }) {
+export function QuickChange({ draft: { compose: text, form }, onEdit, submit }: Props) {
   const services = useMemo(() => readSettings(text), [text]);
-  const [chosen, choose] = useState(routeStore.value.query.service ?? "");
-  const [change, setChange] = useState<Change>({});
+  const [chosen, choose] = useState(routeStore.value.query.service ?? form?.service ?? "");
   const [first = ""] = services.keys();
   const service = services.has(chosen) ? chosen : first;
   const settings = services.get(service);
+  const change = form?.service === service ? form.change : {};
+  const setChange = (typed: Change) => onEdit({ service, change: typed });
   const send = async () => {
     if (!settings) throw new Error("the form needs a valid file with a service");
-    const changed = changeSettings(text, service, change);
-    setChange({});
-    await submit(changed);
+    await submit(changeSettings(text, service, change));
   };
   const field = (name: "tag" | "memory" | "cpus", label: string, placeholder: string) => (
     <Field label={label}>
@@ -35,7 +41,7 @@ export function QuickChange({ text, submit }: { text: string; submit: (text: str
       <Form label="Change and plan" submit={send}>
         <div class="filters quick">
           <Field label="Service">
-            <select value={service} onChange={(event) => [choose(event.currentTarget.value), setChange({})]}>
+            <select value={service} onChange={(event) => choose(event.currentTarget.value)}>
               {[...services.keys()].map((name) => (
                 <option key={name}>{name}</option>
               ))}

@@ -44,6 +44,12 @@ test("a draft is removed when somebody logs in who may not see the values of its
   assert.equal(textOf(localStorage), "");
 });
 
+test("values do not outlast a draft that another tab has removed", () => {
+  localStorage.removeItem(localStorage.key(0) ?? "");
+  logIn("bob");
+  assert.equal(textOf(sessionStorage), "");
+});
+
 test("old and damaged drafts are removed", () => {
   const later = Date.now() + 8 * 86_400_000;
   localStorage.setItem("orc-draft:/:damaged", "{");

@@ -1,6 +1,7 @@
 import { nowMs } from "../api/client";
 import { Store } from "../api/Store";
 import { loginStore, may } from "../api/session";
+import type { Change } from "./settings";
 
 export interface Draft {
   stack: string;
@@ -10,9 +11,11 @@ export interface Draft {
   revision: string;
   /** The text of .env and the values of a template. They are mostly passwords, so they end with the tab. */
   values: Record<string, string>;
+  /** What is typed into the small form, and is not in the text yet. It ends with the tab, too. */
+  form?: { service: string; change: Change };
 }
 
-interface Stored extends Omit<Draft, "values"> {
+interface Stored extends Omit<Draft, "values" | "form"> {
   user: string;
   /** The path of the page that has the draft. */
   page: string;
@@ -32,18 +35,18 @@ addEventListener("storage", announce);
 export function readDraft(page: string): Draft | undefined {
   const key = keyOf(page);
   const stored = unstored.get(key) ?? readStored(key);
-  return stored && { values: parse(sessionStorage.getItem(key)) ?? {}, ...stored };
+  return stored && { values: {}, ...parse<Pick<Draft, "form">>(sessionStorage.getItem(key)), ...stored };
 }
 
-export function saveDraft(page: string, { values, stack, compose, base, revision }: Draft): void {
+export function saveDraft(page: string, { values, form, stack, compose, base, revision }: Draft): void {
   if (!loginStore.value) return;
   const [key, stored] = [keyOf(page), { stack, compose, base, revision, page, user: userName(), savedMs: nowMs() }];
   try {
     localStorage.setItem(key, JSON.stringify(stored));
-    sessionStorage.setItem(key, JSON.stringify(values));
+    sessionStorage.setItem(key, JSON.stringify({ values, form }));
     unstored.delete(key);
   } catch {
-    unstored.set(key, { ...stored, values });
+    unstored.set(key, { ...stored, values, form });
   }
   announce();
 }
@@ -77,7 +80,9 @@ export function tidyDrafts(): void {
 }
 
 function listKeys(): string[] {
-  const keys = Array.from({ length: localStorage.length }, (_, index) => localStorage.key(index) ?? "");
+  const keys = [localStorage, sessionStorage].flatMap((storage) =>
+    Array.from({ length: storage.length }, (_, index) => storage.key(index) ?? ""),
+  );
   return [...new Set([...keys.filter((key) => key.startsWith(prefix)), ...unstored.keys()])];
 }
 
