@@ -10,7 +10,8 @@ marks_in() { grep -rhosE --include='*.cs' 'Slow\(Part\.\w+' "$1" | cut -d. -f2 |
 parts_of() { # FILE
   case ${1/Orchestrator./} in
     docs/tutorial.md) echo release ;;
-    README.md | docs/* | manifests/*) echo cluster ;;
+    README.md | docs/*) echo cluster ;;
+    manifests/*) echo shipped cluster ;;
     *.md | site/* | bench/* | scripts/bench-* | tests/Lint/*) ;;
     src/*.csproj) echo shipped release ;;
     src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;

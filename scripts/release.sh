@@ -16,8 +16,8 @@ if [ -x "$made/bin/orc-runtime" ]; then echo "$made/bin"; exit; fi
 
 rm -rf "$made"
 mkdir -p "$made/source"
-# The dashboard needs the scripts and the files of npm, which the first releases do not have.
-needed=(src scripts deploy Directory.{Build,Packages}.props {global,package,package-lock,tsconfig}.json)
+# The dashboard needs the examples, the scripts and the files of npm, which the first releases do not all have.
+needed=(src scripts deploy manifests Directory.{Build,Packages}.props {global,package,package-lock,tsconfig}.json)
 git ls-tree --name-only "$commit" "${needed[@]}" | xargs git archive "$commit" | tar -C "$made/source" -x
 cd "$made/source"
 export RunAnalyzers=false EnforceCodeStyleInBuild=false CppCompilerAndLinker=gcc ObjCopyName=objcopy
