@@ -21,13 +21,13 @@ internal static class AccessTokenCommands
         shell.On(new("ls", "List tokens and sessions"), async (session, _, stop) =>
     {
         var logins = (await session.Accounts.ListLoginsAsync(new(), cancellationToken: stop)).Logins;
-        var table = new Table("ID", "NAME", "ROLES", "EXPIRES", "MADE BY", "FROM");
+        var table = new Table("ID", "NAME", "ROLES", "EXPIRES", "MADE BY", "FROM", "LAST USE");
         foreach (var login in logins)
             table.Add(
                 login.Id, AccountRecords.NameOf(login), GrantText.Format(login.Grants),
                 login.ExpiresMs < session.Time.GetUtcNow().ToUnixTimeMilliseconds() ? "expired"
                     : Times.Of(login.ExpiresMs),
-                login.CreatedBy, login.Address);
+                login.CreatedBy, login.Address, login.UsedMs > 0 ? Times.Of(login.UsedMs) : "");
         return session.Show(() => JsonOutput.List(logins, JsonOutput.Of), () => table);
     });
 

@@ -21,6 +21,7 @@ internal sealed class AuditReader(ReplicatedStore store, Proposals proposals, Au
 
     private static bool Fits(AuditRecord record, ListAuditRequest request) =>
         record.AtMs >= request.SinceMs && record.Number > request.After
+        && (request.UntilMs == 0 || record.AtMs < request.UntilMs)
         && (request.Stack.Length == 0 || record.Stack == request.Stack)
         && (request.User.Length == 0 || record.User == request.User || record.User.Split(':', 2)[^1] == request.User);
 }

@@ -122,7 +122,7 @@ public sealed class ControlServer : IAsyncDisposable
         _audit = new AuditWriter(store, _proposals, identity, time, loggers.CreateLogger("audit"));
         var authorization =
             new Authorization(identity, refusals, revocations, calls, _admission) { Audit = _audit };
-        var loginCheck = new LoginCheck(store, calls, _audit, time);
+        var loginCheck = new LoginCheck(store, calls, _audit, new TokenUses(store, _proposals).Note, time);
         _web = new(store, settings.Member(Id), WebSettingsOf(authorization), Key, options.RunWeb, _logger);
         _monitoring = new(Parts, directory.Root, metrics, loggers.CreateLogger("monitoring"));
         var api = BindMethods(images, registries, logins, look);

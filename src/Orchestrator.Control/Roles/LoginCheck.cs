@@ -13,7 +13,8 @@ using Orchestrator.Transport;
 namespace Orchestrator.Control.Roles;
 
 /// <summary>Checks the token of a call, before the server reads any of its messages.</summary>
-internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWriter audit, TimeProvider time)
+internal sealed class LoginCheck(
+    ReplicatedStore store, OpenCalls calls, AuditWriter audit, Action<Login> noteUse, TimeProvider time)
 {
     private const string Scheme = "Bearer ";
     private const int PublicBytesMost = 32 << 10;
@@ -74,7 +75,9 @@ internal sealed class LoginCheck(ReplicatedStore store, OpenCalls calls, AuditWr
             throw Refusals.Unauthenticated(
                 "the token is unknown: it was revoked, has expired, or belongs to another cluster; people log in with "
                 + "`orc auth login`");
-        return caller with { Login = login, Rights = FindRights(login) ?? throw Expired(login) };
+        var rights = FindRights(login) ?? throw Expired(login);
+        noteUse(login);
+        return caller with { Login = login, Rights = rights };
     }
 
     private static RpcException Expired(Login login)

@@ -72,7 +72,7 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
             caller.Need(Right.Own, grant.Stack);
         if (caller is { Login.Kind: LoginKind.Token, Rights.OwnsCluster: false })
             throw Refusals.Precondition("the token of a stack cannot make tokens, because they would outlive it");
-        token.CreatedBy = caller.Name;
+        (token.CreatedBy, token.UsedMs) = (caller.Name, 0);
         return token;
     }
 

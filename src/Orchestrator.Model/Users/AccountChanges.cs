@@ -21,6 +21,7 @@ internal sealed class AccountChanges(Draft draft)
         ChangeAccounts.KindOneofCase.SetOidc => SetProvider(change.SetOidc),
         ChangeAccounts.KindOneofCase.AddLogin => Add(change.AddLogin),
         ChangeAccounts.KindOneofCase.RemoveLogin => RemoveLogin(change.RemoveLogin),
+        ChangeAccounts.KindOneofCase.UseToken when draft.Level >= FormatLevel.Fourth => NoteUse(change.UseToken),
         ChangeAccounts.KindOneofCase.UpdatePolicy => PolicyChanges.Update(draft, change.UpdatePolicy),
         _ => Refuse.Invalid("the change of users is empty"),
     };
@@ -101,6 +102,9 @@ internal sealed class AccountChanges(Draft draft)
         Keep(Known.WithoutLogins(oldest.Contains));
         return Check(null, [], Known.Logins.Values.Count(login => login.Kind == session.Kind));
     }
+
+    private Refusal? NoteUse(string id) => Known.Logins.TryGetValue(id, out var token)
+        ? Keep(Known with { Logins = Known.Logins.SetItem(id, new Login(token) { UsedMs = draft.NowMs }) }) : null;
 
     private Refusal? RemoveLogin(string id) => Known.Logins.ContainsKey(id)
         ? Keep(Known with { Logins = Known.Logins.Remove(id) })
