@@ -28,6 +28,8 @@ internal static class ChangeText
         Operation.KindOneofCase.PutStack => $"apply stack {operation.PutStack.Spec?.Name}",
         Operation.KindOneofCase.UpdateImage => $"update the image of service {operation.UpdateImage.ServiceId}",
         Operation.KindOneofCase.RemoveStack => $"remove stack {operation.RemoveStack.Name}",
+        Operation.KindOneofCase.SwitchStack =>
+            $"{(operation.SwitchStack.Stopped ? "stop" : "start")} stack {operation.SwitchStack.Name}",
         Operation.KindOneofCase.ScaleService => $"scale service {operation.ScaleService.ServiceId} to "
             + operation.ScaleService.Replicas.ToString(CultureInfo.InvariantCulture),
         Operation.KindOneofCase.RemoveService => $"remove service {operation.RemoveService.ServiceId}",

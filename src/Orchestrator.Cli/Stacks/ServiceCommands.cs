@@ -183,11 +183,13 @@ internal static class ServiceCommands
         return string.Create(CultureInfo.InvariantCulture, $"{status.Running}/{status.Asked}{completed}{failed}");
     }
 
+    private static string DescribeStop(Service service) => service.Stopped ? " (stopped)" : "";
+
     private static string Running(ServiceStatus status, List<Service> all)
     {
         if (status.Service.IsEndedRun())
             return JobWords.Outcome(status.Service.Run);
-        var removing = status.Service.Removing ? " (removing)" : "";
+        var removing = status.Service.Removing ? " (removing)" : DescribeStop(status.Service);
         return status.Service.Spec?.IsScheduled() == true
             ? string.Create(CultureInfo.InvariantCulture, $"{all.Count(s => status.Service.Runs.Contains(s.Id) && !s.IsEndedRun())} runs{removing}")
             : string.Create(CultureInfo.InvariantCulture, $"{Count(status)}{Auto(status)}{removing}");

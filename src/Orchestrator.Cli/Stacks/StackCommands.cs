@@ -12,10 +12,11 @@ namespace Orchestrator.Cli.Stacks;
 
 internal static class StackCommands
 {
-    public static Command Create(Shell shell) => new("stack", "List, roll back, limit and remove stacks")
+    public static Command Create(Shell shell) => new("stack", "List, stop, roll back, limit and remove stacks")
     {
         List(shell), Remove(shell), History(shell), Rollback(shell), PolicyCommands.Allow(shell),
         PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), PolicyCommands.List(shell),
+        StackSwitchCommands.Stop(shell), StackSwitchCommands.Start(shell),
     };
 
     public static Argument<string> Name() => new("STACK") { Description = "name of the stack" };

@@ -11,6 +11,12 @@ internal static class RemovalWait
 
     public static async Task RunAsync(Session session, string stack, CancellationToken cancellation)
     {
+        await AwaitEndAsync(session, stack, cancellation);
+        session.Out.WriteLine($"stack {stack} has ended");
+    }
+
+    public static async Task AwaitEndAsync(Session session, string stack, CancellationToken cancellation)
+    {
         var request = new ListReplicasRequest { Stack = stack };
         var shown = "";
         while ((await session.Api.ListReplicasAsync(request, cancellationToken: cancellation)).Replicas
@@ -20,6 +26,5 @@ internal static class RemovalWait
                 session.Error.WriteLine($"waiting for the end of {shown = names}");
             await Task.Delay(s_pause, session.Time, cancellation);
         }
-        session.Out.WriteLine($"stack {stack} has ended");
     }
 }

@@ -19,6 +19,7 @@ internal static class StackMethods
         BindStacks(api, parts, stacks);
         BindParts(api, new(parts.Store, parts.Proposals, resolver, stacks));
         BindServices(api, new(parts.Store, parts.Proposals, parts.Leader));
+        BindSwitch(api, new StackSwitch(parts.Store, parts.Proposals));
         BindRuns(api, new(parts.Store, parts.Proposals, images, parts.Leader));
         new UploadsEndpoint(relay, parts.Proposals, parts.Key, new CopyWait(parts.Store, parts.Time).WaitAsync)
             .Bind(api);
@@ -62,6 +63,12 @@ internal static class StackMethods
         api.Unary<ScaleServiceRequest, ScaleServiceResponse>("Api/ScaleService", services.ScaleAsync);
         api.Unary<RemoveServiceRequest, RemoveServiceResponse>("Api/RemoveService", services.RemoveAsync);
         api.Unary<SteerRolloutRequest, SteerRolloutResponse>("Api/SteerRollout", services.SteerAsync);
+    }
+
+    private static void BindSwitch(MethodBinder api, StackSwitch stacks)
+    {
+        api.Unary<SwitchStackRequest, SwitchStackResponse>("Api/StopStack", stacks.StopAsync);
+        api.Unary<SwitchStackRequest, SwitchStackResponse>("Api/StartStack", stacks.StartAsync);
     }
 
     private static void BindRuns(MethodBinder api, Runs runs)

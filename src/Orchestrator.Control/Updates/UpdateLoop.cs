@@ -50,7 +50,7 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
     private async Task RunRoundAsync(ClusterState state, CancellationToken stop)
     {
         var sources = state.Services.Values
-            .Where(service => service is { Spec.AutoUpdate: not null, Removing: false, Run: null })
+            .Where(service => service is { Spec.AutoUpdate: not null, Removing: false, Stopped: false, Run: null })
             .Select(service => new ImageSource(state, service, work.Sessions.Images.Nodes, lookups))
             .Where(source => state.FormatLevel >= FormatLevel.Fourth && !source.IsPinned && !source.IsLocal).ToList();
         foreach (var gone in _obstacles.Keys.Except(sources.Select(source => source.Service.Id)))

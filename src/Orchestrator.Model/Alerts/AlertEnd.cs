@@ -33,7 +33,7 @@ public sealed record AlertEnd(string Text, bool Works)
         (service, finding) switch
         {
             (null or { Removing: true }, _) => new AlertEnd($"{finding.About} was removed", false),
-            ({ Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } }, _) =>
+            ({ Stopped: true } or { Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } }, _) =>
                 new AlertEnd($"{finding.About} was stopped", false),
             ({ Spec: { Mode: ServiceMode.Global, Job: null } }, _) when AskedSlots.Of(state, service).Count == 0 =>
                 new AlertEnd($"{finding.About} has no node to run on", false),

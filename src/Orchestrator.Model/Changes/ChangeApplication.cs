@@ -91,6 +91,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.SetServerLocked => ServerChanges.SetLocked(draft, operation.SetServerLocked),
         Operation.KindOneofCase.PutStack => StackChanges.Put(draft, operation.PutStack),
         Operation.KindOneofCase.RemoveStack => StackChanges.Remove(draft, operation.RemoveStack.Name),
+        Operation.KindOneofCase.SwitchStack => StackStops.Switch(draft, operation.SwitchStack),
         Operation.KindOneofCase.ScaleService => ServiceChanges.Scale(draft, operation.ScaleService),
         Operation.KindOneofCase.SteerRollout => Rollouts.Steer(draft, operation.SteerRollout),
         Operation.KindOneofCase.SetRollout => Rollouts.Set(draft, operation.SetRollout),

@@ -22,7 +22,7 @@ public static class WorkloadChecks
         ServicesOf(state).Select(service => new ServiceCheck(state, service, nowMs).FindUnserved()).OfType<Finding>();
 
     private static IEnumerable<Service> ServicesOf(ClusterState state) =>
-        state.Services.Values.Where(service => !service.Removing && !service.IsEndedRun());
+        state.Services.Values.Where(service => !service.Removing && !service.Stopped && !service.IsEndedRun());
 
     private static IEnumerable<Finding> Workers(ClusterState state)
     {

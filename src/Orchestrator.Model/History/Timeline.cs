@@ -74,6 +74,7 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
     private string?[] ChangesOf(Service old, Service now) =>
     [
         old.Spec.Replicas != now.Spec.Replicas ? $"was scaled from {old.Spec.Replicas} to {now.Spec.Replicas}" : null,
+        old.Stopped != now.Stopped ? $"was {(now.Stopped ? "stopped" : "started")}" : null,
         now.Version < old.Version ? $"returns from version {old.Version} to {now.Version}" : null,
         (old.Version, old.Rollout?.State) == (now.Version, now.Rollout?.State) ? null : now.Rollout?.State switch
         {

@@ -91,7 +91,8 @@ public static class Reconciler
             new RunRound(round, service).Run();
         // A server of an earlier release may have started a blue-green rollout although both versions write to the same
         // files. They must not run at once, so this service is updated in the normal way.
-        else if (service is { Removing: false, Rollout.WithoutTraffic.Count: > 0 } && !SoleUse.IsNeededBy(service.Spec))
+        else if (service is { Removing: false, Stopped: false, Rollout.WithoutTraffic.Count: > 0 }
+            && !SoleUse.IsNeededBy(service.Spec))
             new BlueGreenRound(round, service, isRolledBack).Run();
         else
             new ServiceRound(round, service, round.State.ReplicasOf(service.Id), isRolledBack).Run();

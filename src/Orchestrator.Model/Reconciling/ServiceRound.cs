@@ -33,6 +33,13 @@ internal sealed partial class ServiceRound(
     /// then already reconciled the earlier version.</returns>
     public RolloutState? Run()
     {
+        // The rollout of a stopped service rests, because a version without replicas must not count as good.
+        if (service is { Stopped: true, Removing: false })
+        {
+            foreach (var slot in Unsettled)
+                Retire(View(slot));
+            return RolloutState.RolloutRunning;
+        }
         FindSlotsWithWork();
         (_rollout, _moves) = (new(round, service, _asked, _views), new(round, service, _asked));
         _groups = new(service, _moves);

@@ -11,7 +11,7 @@ namespace Orchestrator.Model.Services;
 
 internal static class ServiceChanges
 {
-    public static Refusal? Put(Draft draft, string stack, ServiceSpec spec)
+    public static Refusal? Put(Draft draft, string stack, ServiceSpec spec, bool starts = false)
     {
         var known = draft.Service(ServiceIds.Of(stack, spec.Name));
         var next = known?.Clone() ?? new Service
@@ -33,6 +33,8 @@ internal static class ServiceChanges
         else
             next.Spec = spec.Clone();
         next.Removing = false;
+        if (starts && next.Stopped)
+            EndStop(next, draft.NowMs);
         CronTimes.Renew(next, known?.Spec.Job?.Cron, draft.NowMs, draft.Level);
         OrderedCertificates.Give(draft, next);
         if (GiveVirtualIps(draft, next) is { } refusal)
@@ -42,12 +44,21 @@ internal static class ServiceChanges
         return null;
     }
 
+    /// <summary>Changes the given copy. The time of the stop must not count for the deadlines of a rollout.</summary>
+    public static void EndStop(Service service, long nowMs)
+    {
+        service.Stopped = false;
+        service.Rollout?.ResumedMs = nowMs;
+    }
+
     public static Refusal? Scale(Draft draft, ScaleService scale)
     {
         if (draft.Service(scale.ServiceId) is not { Removing: false } service)
             return Unknown(scale.ServiceId);
         if (service.Run is not null)
             return Runs.NotOfRun(service);
+        if (service.Stopped)
+            return Refuse.Invalid($"service {service.Id}: it is stopped; first run `orc stack start {service.Stack}`");
         if (scale.Replicas is < 0 or > ServiceRules.ReplicasMax)
             return Refuse.Invalid($"service {service.Id}: replicas is {scale.Replicas}; it must be 0 to {ServiceRules.ReplicasMax}");
         if (service.Spec.Mode == ServiceMode.Global)

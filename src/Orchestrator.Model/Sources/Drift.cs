@@ -13,6 +13,8 @@ public static class Drift
         .. from stack in source.Stacks
            where stack.Spec is not null && stack.IsDeployable()
            where !source.Runs.Any(run => run.Stack == stack.Name && run.State == GitRunState.Deploying)
+           // A repair would start the stack that a person has stopped.
+           where !state.Services.Values.Any(service => service.Stopped && service.Stack == stack.Name)
            let actions = StackPlan.Compute(state, WithPresentImages(state, stack.Spec)).Where(IsChange).ToList()
            where actions.Count > 0
            select new StackDrift { Stack = stack.Name, Actions = { actions } },

@@ -92,7 +92,7 @@ internal static class StackChanges
     private static Refusal? PutServices(Draft draft, StackSpec spec)
     {
         foreach (var service in spec.Services.OrderBy(s => s.Name, StringComparer.Ordinal))
-            if (ServiceChanges.Put(draft, spec.Name, service) is { } refusal)
+            if (ServiceChanges.Put(draft, spec.Name, service, starts: true) is { } refusal)
                 return refusal;
         return spec.Services.Select(s => PublishedPorts.Conflict(draft, spec.Name, s) ?? PublishedPorts.RouteConflict(draft.Services, spec.Name, s))
             .FirstOrDefault(r => r is not null);

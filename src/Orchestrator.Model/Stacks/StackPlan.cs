@@ -14,9 +14,17 @@ public static class StackPlan
     private static IEnumerable<PlannedAction> Services(ClusterState state, StackSpec spec)
     {
         var known = state.Services.Values.Where(s => s.Stack == spec.Name && s is { Removing: false, Run: null }).ToDictionary(s => s.Name, StringComparer.Ordinal);
-        var planned = spec.Services.Select(s => ServiceAction(state, known.GetValueOrDefault(s.Name), s));
+        var planned = spec.Services.Select(s =>
+            WithStart(ServiceAction(state, known.GetValueOrDefault(s.Name), s), known.GetValueOrDefault(s.Name)));
         return InOrder(planned.Concat(Removed("service", known.Keys, spec.Services.Select(s => s.Name))));
     }
+
+    private static PlannedAction WithStart(PlannedAction action, Service? known) => known?.Stopped != true ? action
+        : new PlannedAction(action)
+        {
+            Verb = action.Verb == PlannedVerb.Unchanged ? PlannedVerb.Update : action.Verb,
+            Fields = { "stopped: true -> false" },
+        };
 
     private static PlannedAction ServiceAction(ClusterState state, Service? known, ServiceSpec spec)
     {

@@ -10,7 +10,7 @@ internal static class Settlement
 
     public static bool IsSettled(SlotReplicas slot, int number, Service? service, Func<string, Node?> node, Cluster? cluster)
     {
-        if (service is null || service.Removing || IsBeyond(service, number)
+        if (service is null || service.Removing || service.Stopped || IsBeyond(service, number)
             || slot.All.Length > HistoryMax + 1)
             return false;
         var live = 0;

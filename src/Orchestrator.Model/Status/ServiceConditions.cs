@@ -14,6 +14,8 @@ public static class ServiceConditions
         var service = status.Service;
         if (service.Removing)
             return ConditionRemoving;
+        if (service.Stopped)
+            return ConditionStopped;
         if (service.Spec.Job is not null)
             return OfJob(state, status);
         var newest = state.ReplicasOf(service.Id).Slots.Values.Select(slot => slot.Newest).OfType<Replica>()

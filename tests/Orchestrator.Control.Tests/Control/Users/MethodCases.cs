@@ -31,6 +31,7 @@ internal static class MethodCases
           Api/ScaleService 'service':'shop/web','replicas':1; Api/SteerRollout 'service':'shop/web'
           Api/StartRun 'service':'shop/web'; Api/StopRun 'run':'shop/web@1'; Api/BackupVolume 'volume':'shop_data'
           Api/MoveVolume 'name':'shop_data','to':'none'; Api/VerifyVolumeBackup 'schedule':{'volume':'shop_data'}
+          Api/StopStack 'name':'shop'; Api/StartStack 'name':'shop'
         operator cluster
           Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
         deployer any

@@ -13,9 +13,12 @@ public sealed class PermitPathTests
 {
     private const string Automatic = "automatic rollback";
 
+    // It needs a stopped stack, so it has its test in DailyWorkTests.
+    private const string StartOfStack = "Api/StartStack";
+
     // These methods start nothing. Builds and images have their own tests.
     private const string Harmless = """
-        Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun
+        Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun Api/StopStack
         ProjectUploads/Upload Api/MoveVolume Api/BackupVolume Api/VerifyVolumeBackup Alerting/SetSilence
         LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage LocalImages/Join
         """;
@@ -47,6 +50,7 @@ public sealed class PermitPathTests
         MethodTable.Rows.Where(row => row is { StackOf: not null, Right: Right.Operate or Right.Deploy or Right.Shell })
             .Select(row => row.Name).Order(),
         s_entries.Concat(s_returns).Concat(s_starts).Select(path => path.Method).Union(s_applies)
+            .Append(StartOfStack)
             .Concat(Harmless.Split([' ', '\n'])).Order());
 
     [Theory]

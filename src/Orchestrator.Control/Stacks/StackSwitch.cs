@@ -1,0 +1,32 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Policies;
+using Orchestrator.Control.Store;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Stacks;
+
+/// <summary>Stops and starts stacks.</summary>
+internal sealed class StackSwitch(ReplicatedStore store, Proposals proposals)
+{
+    public Task<SwitchStackResponse> StopAsync(SwitchStackRequest request, Caller caller, CancellationToken stop) =>
+        SwitchAsync(request, isStopped: true, caller, stop);
+
+    public async Task<SwitchStackResponse> StartAsync(SwitchStackRequest request, Caller caller, CancellationToken stop)
+    {
+        var state = await store.ReadAsync(caller, stop);
+        var confinement = new Confinement(caller, store.State, null);
+        foreach (var service in state.Services.Values.Where(each => each.Stack == request.Name && each.Stopped))
+            confinement.CheckStart(service.Id);
+        return await SwitchAsync(request, isStopped: false, caller, stop);
+    }
+
+    private async Task<SwitchStackResponse> SwitchAsync(
+        SwitchStackRequest request, bool isStopped, Caller caller, CancellationToken stop)
+    {
+        proposals.NeedLevel(FormatLevel.Fourth, "stopping a stack");
+        var change = new Operation { SwitchStack = new SwitchStack { Name = request.Name, Stopped = isStopped } };
+        var result = await proposals.ProposeAsync(change, request.RequestId, caller.Actor, stop);
+        return result.Refusal is null ? new SwitchStackResponse { Revision = result.Revision }
+            : throw Refusals.Of(result.Refusal);
+    }
+}
