@@ -35,7 +35,7 @@ export function StackActions({ stack: name }: { stack: string }) {
           run={() => callApi("Api/StopStack", { name })}
         >
           <p>All replicas end, and no job is started. Settings and named volumes stay. An apply starts it again.</p>
-          <FromSource stack={name} effect="A commit that changes the stack, or a repair, starts it again." />
+          <FromSource stack={name} effect="A commit that changes the stack starts it again." />
         </Action>
       )}
       {may("deploy", name) && (

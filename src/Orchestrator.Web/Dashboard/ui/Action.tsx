@@ -20,7 +20,7 @@ interface Props {
   run: (values: Values, report: (progress: string) => void) => Promise<unknown>;
   tone?: "primary" | "danger" | "quiet";
   /** The user must type this name first. */
-  confirmName?: string;
+  confirmName?: string | ((values: Values) => string);
   children?: ComponentChildren | ((values: Values) => ComponentChildren);
 }
 
@@ -74,7 +74,7 @@ export function Dialogs() {
 }
 
 function Question({ asked }: { asked: Asked }) {
-  const { label, title, command, tone, confirmName, children } = asked;
+  const { label, title, command, tone, children } = asked;
   const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState<Values>({});
   const [progress, setProgress] = useState("");
@@ -84,9 +84,12 @@ function Question({ asked }: { asked: Asked }) {
     if (asked.isFromLink) dialog.current?.querySelector("h2")?.focus();
   }, []);
   const close = () => dialog.current?.close();
+  const nameFor = (typed: Values) =>
+    typeof asked.confirmName === "function" ? asked.confirmName(typed) : asked.confirmName;
+  const confirmName = nameFor(values);
   const submit = async (typed: Values) => {
-    if (confirmName !== undefined && typed.confirmName?.trim() !== confirmName)
-      throw new Error(`type "${confirmName}" to confirm`);
+    const name = nameFor(typed);
+    if (name !== undefined && typed.confirmName?.trim() !== name) throw new Error(`type "${name}" to confirm`);
     const answer = await asked.run(typed, setProgress).catch((error) => {
       setProgress("");
       if (dialog.current?.open) throw error;

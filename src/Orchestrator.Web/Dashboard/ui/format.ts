@@ -61,12 +61,14 @@ export function formatCommand(words: string[]): string {
 
 /** Drops colour codes, and writes other control characters as text, so that they cannot hide or reorder anything. */
 export function showControls(text: string): string {
-  return text
-    .replace(/\p{Cc}\[[\d;]*m|\r$/gu, "")
-    .replace(
-      /(?![\t\n])[\p{Cc}\p{Bidi_Control}]/gu,
-      (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`,
-    );
+  return escapeControls(text.replace(/\p{Cc}\[[\d;]*m|\r$/gu, ""));
+}
+
+export function escapeControls(text: string): string {
+  return text.replace(
+    /(?![\t\n])[\p{Cc}\p{Bidi_Control}]/gu,
+    (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
 }
 
 export function decodeBase64(text: string): Uint8Array {
