@@ -1,5 +1,5 @@
 import { createParser } from "eventsource-parser";
-import { setToken, tokenStore } from "./session";
+import { endSession, tokenStore } from "./session";
 import type { AnswerOf, Method, RequestOf } from "./types";
 
 // The server sends a comment more often than this on a quiet stream.
@@ -63,7 +63,7 @@ async function post(method: Method, request: unknown, signal?: AbortSignal): Pro
   const shiftMs = Date.parse(response.headers.get("date") ?? "") - Date.now();
   clockShiftMs = Math.abs(shiftMs) > 5000 ? shiftMs : 0;
   if (response.ok) return response;
-  if (response.status === 401 && token && token === tokenStore.value) setToken("");
+  if (response.status === 401 && token && token === tokenStore.value) endSession(nowMs());
   const refusal = await response.json().catch(() => ({}));
   throw new Error(refusal.message ?? `a proxy has answered with the status ${response.status}`);
 }

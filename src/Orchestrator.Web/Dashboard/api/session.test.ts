@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { partOf } from "../test-browser";
-import { loginStore, may, mayAnywhere, setToken } from "./session";
+import { endSession, endStore, loginStore, may, mayAnywhere, setToken } from "./session";
 import type { Message } from "./types";
 
 test("a grant for a stack gives its role and its extra rights only there", () => {
@@ -9,6 +9,18 @@ test("a grant for a stack gives its role and its extra rights only there", () =>
   assert.deepEqual([may("operate", "shop"), may("logs", "shop"), mayAnywhere("operate")], [true, true, true]);
   assert.deepEqual([may("deploy", "shop"), may("shell", "shop")], [false, false]);
   assert.deepEqual([may("view", "blog"), may("view")], [false, false]);
+});
+
+test("the end of a session has a reason until the next login", () => {
+  const endAt = (nowMs: number) => {
+    loginStore.set(partOf<Message<"Login">>({ kind: "LOGIN_KIND_PASSWORD", expiresMs: "100" }));
+    endSession(nowMs);
+    return endStore.value;
+  };
+  assert.match(endAt(100), /has expired/);
+  assert.match(endAt(99), /user was removed/);
+  setToken("another");
+  assert.equal(endStore.value, "");
 });
 
 test("a new token has none of the rights of the old one", () => {

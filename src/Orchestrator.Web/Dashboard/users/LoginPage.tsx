@@ -1,16 +1,23 @@
+import type { FunctionComponent } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { callApi } from "../api/client";
+import { callApi, describeError } from "../api/client";
+import { endStore } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Field, Form, type Values } from "../ui/Form";
-import { Notice } from "../ui/Loaded";
+import { Loading, Notice } from "../ui/Loaded";
 import { Prose } from "../ui/marks";
 import { enter, visitProvider } from "./arrival";
 
-const ways = { Password: WithPassword, Invitation: WithInvitation, Token: WithToken };
+const ways: Record<"Password" | "Invitation" | "Token", FunctionComponent<{ linked: string }>> = {
+  Password: WithPassword,
+  Invitation: WithInvitation,
+  Token: WithToken,
+};
 
-export function LoginPage({ problem }: { problem: string }) {
-  const [way, setWay] = useState<keyof typeof ways>("Password");
+export function LoginPage({ problem, invitation }: { problem: string; invitation: string }) {
+  const [way, setWay] = useState<keyof typeof ways>(invitation ? "Invitation" : "Password");
+  const end = endStore.use();
   const issuer = useCall("Auth/GetLoginOptions", {}, 0).data?.oidcIssuer;
   const Way = ways[way];
   useEffect(() => {
@@ -27,6 +34,7 @@ export function LoginPage({ problem }: { problem: string }) {
             <Prose text={problem} />
           </Notice>
         )}
+        {end && !problem && !invitation && <Notice tone="info">{end} Log in to return to your page.</Notice>}
         {issuer && <Form label={`Continue with ${new URL(issuer).hostname}`} submit={visitProvider} />}
         <div class="segments">
           {(["Password", "Invitation", "Token"] as const).map((name) => (
@@ -35,7 +43,7 @@ export function LoginPage({ problem }: { problem: string }) {
             </button>
           ))}
         </div>
-        <Way />
+        <Way linked={invitation} />
       </div>
       <small>
         <Prose text="In a terminal, `orc dashboard` logs you in." />
@@ -76,7 +84,8 @@ function WithToken() {
   );
 }
 
-function WithInvitation() {
+function WithInvitation({ linked }: { linked: string }) {
+  const [refusal, setRefusal] = useState("");
   const [user, setUser] = useState<Message<"InvitedUser"> & { invitation: string }>();
   const read = async (invitation: string) =>
     setUser({ invitation, ...(await callApi("Auth/ReadInvitation", { invitation })) });
@@ -84,9 +93,22 @@ function WithInvitation() {
     if (password !== again) throw new Error("the two passwords differ");
     enter(await callApi("Auth/AcceptInvitation", { invitation: user?.invitation, password, code }));
   };
+  useEffect(() => {
+    if (linked) read(linked).catch((error) => setRefusal(describeError(error)));
+  }, []);
+  if (!user && linked && !refusal) return <Loading />;
   if (!user)
     return (
-      <Form key="read" label="Continue" submit={({ invitation = "" }) => read(invitation.trim())}>
+      <Form
+        key="read"
+        label="Continue"
+        submit={({ invitation = "" }) => read(invitation.trim().replace(/.*invitation=/, ""))}
+      >
+        {refusal && (
+          <Notice tone="warn">
+            <Prose text={refusal} />
+          </Notice>
+        )}
         <Field label="Invitation">
           <input name="invitation" type="password" autocomplete="off" required />
         </Field>

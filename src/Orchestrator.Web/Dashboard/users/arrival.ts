@@ -2,7 +2,7 @@ import { callApi, describeError } from "../api/client";
 import { Store } from "../api/Store";
 import { setToken } from "../api/session";
 import type { Message } from "../api/types";
-import { routeStore } from "../ui/route";
+import { dropQuery, routeStore } from "../ui/route";
 
 const pendingKey = "orc-oidc";
 const redirectUri = location.origin + location.pathname;
@@ -10,8 +10,17 @@ const redirectUri = location.origin + location.pathname;
 /** The state of a login that has begun elsewhere: in `orc dashboard`, or at a provider. */
 export const arrivalStore = new Store({ isBusy: false, error: "" });
 
+/** The invitation of the link that has opened the page. */
+export const invitationStore = new Store("");
+
+/** Browsers send no fragment to servers, so no proxy can log the invitation. */
+export function linkToInvitation(invitation: string): string {
+  return `${redirectUri}#/?${new URLSearchParams({ invitation })}`;
+}
+
 export function enter({ token }: { token: string }): void {
   setToken(token);
+  invitationStore.set("");
   arrivalStore.set({ isBusy: false, error: "" });
 }
 
@@ -22,6 +31,11 @@ export async function visitProvider(): Promise<void> {
 }
 
 export function finishArrival(): void {
+  const { invitation } = routeStore.value.query;
+  if (invitation) {
+    dropQuery("invitation");
+    invitationStore.set(invitation);
+  }
   const [{ link }, answer] = [routeStore.value.query, new URLSearchParams(location.search)];
   if (!link && !answer.has("state")) return;
   // The code must not stay in the browser's history.
