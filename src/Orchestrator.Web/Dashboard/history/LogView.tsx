@@ -2,14 +2,15 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { callApi, nowMs } from "../api/client";
 import type { Message, RequestOf } from "../api/types";
 import { usePoll } from "../api/useCall";
-import { decodeBase64, formatCount, formatTime, showControls } from "../ui/format";
+import { decodeBase64, formatCount, formatTime } from "../ui/format";
 import { Empty, Loaded, Warnings } from "../ui/Loaded";
 import { linkTo } from "../ui/route";
+import { paint } from "./colours";
+import { DownloadLog } from "./DownloadLog";
 
 type Search = RequestOf<"Histories/SearchLogs">;
 type Found = Message<"FoundLines"> & { askedMs: number };
 
-const lineLength = 2000;
 // The clocks of nodes differ, so each search for new lines overlaps the last one.
 const overlapMs = 60_000;
 const decoder = new TextDecoder();
@@ -43,7 +44,7 @@ export function LogView({ search, limit }: { search: Search; limit: number }) {
     <Loaded result={result}>
       {({ lines: [first], missed, hasOlder }) => (
         <>
-          <Warnings texts={missed.map((reason) => `Lines are missing from ${reason}`)} />
+          <Warnings texts={missed.map((reason) => `Some lines may be missing: ${reason}.`)} />
           {!first ? (
             <Empty>{search.text ? "No line contains this text." : "Nothing was logged in this time."}</Empty>
           ) : (
@@ -67,7 +68,10 @@ export function LogView({ search, limit }: { search: Search; limit: number }) {
               {formatCount(lines?.length ?? 0, "line")}
               {isLive && (isFollowing ? " · following" : " · paused until you scroll to the end")}
             </small>
-            {first && hasOlder && <a href={older(first)}>Older lines</a>}
+            <div class="row">
+              {first && hasOlder && <a href={older(first)}>Older lines</a>}
+              {first && <DownloadLog search={search} />}
+            </div>
           </div>
         </>
       )}
@@ -76,23 +80,22 @@ export function LogView({ search, limit }: { search: Search; limit: number }) {
 }
 
 function Line({ line, marked }: { line: Message<"LogLine">; marked: string }) {
-  const whole = showControls(decoder.decode(decodeBase64(line.text)));
-  const text = whole.length > lineLength ? `${whole.slice(0, lineLength)}…` : whole;
-  const at = marked ? text.toLowerCase().indexOf(marked.toLowerCase()) : -1;
+  const pieces = paint(decoder.decode(decodeBase64(line.text)), marked);
   return (
     <div class={line.stderr ? "stderr" : undefined}>
       <time>{formatTime(timeOf(line)).slice(5)}</time>
       <b>{line.replicaName}</b>
       <span>
-        {at < 0 ? (
-          text
-        ) : (
-          <>
-            {text.slice(0, at)}
-            <mark>{text.slice(at, at + marked.length)}</mark>
-            {text.slice(at + marked.length)}
-          </>
-        )}
+        {pieces.map(({ text, look, isMarked }, index) => {
+          if (isMarked) return <mark key={index}>{text}</mark>;
+          return look ? (
+            <span key={index} class={look}>
+              {text}
+            </span>
+          ) : (
+            text
+          );
+        })}
       </span>
     </div>
   );

@@ -5,6 +5,7 @@ import { QuerySelect, QueryTime, useQueryTime } from "../ui/filters";
 import { Page } from "../ui/layout";
 import { Command } from "../ui/marks";
 import { routeStore, setQuery } from "../ui/route";
+import { toLogsCommand } from "./DownloadLog";
 import { LogView } from "./LogView";
 
 export function LogsPage() {
@@ -12,13 +13,7 @@ export function LogsPage() {
   const [since, until] = [useQueryTime("since"), useQueryTime("until")];
   const stacks = listStacks().filter((name) => may("logs", name));
   const services = listServices().filter((service) => (stack ? [stack] : stacks).includes(service.stack));
-  const flags = {
-    stack,
-    grep: text,
-    since: since && new Date(since).toISOString(),
-    until: until && new Date(until).toISOString(),
-  };
-  const words = Object.entries(flags).flatMap(([name, value]) => (value ? [`--${name}`, value] : []));
+  const search = { stacks: stack ? [stack] : [], source, text, sinceMs: `${since}`, untilMs: `${until}` };
   return (
     <Page title="Logs" about="Search running and ended replicas on all machines.">
       <div class="filters">
@@ -41,12 +36,9 @@ export function LogsPage() {
         <QueryTime label="Until" name="until" />
       </div>
       <div class="card tall">
-        <LogView
-          limit={500}
-          search={{ stacks: stack ? [stack] : [], source, text, sinceMs: `${since}`, untilMs: `${until}` }}
-        />
+        <LogView limit={500} search={search} />
       </div>
-      <Command words={["logs", "--all", ...words, ...(source ? [source] : [])]} />
+      <Command words={toLogsCommand(search)} />
     </Page>
   );
 }
