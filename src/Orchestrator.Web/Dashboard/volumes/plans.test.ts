@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readPlan, readSchedule, showPlan, toPlanWords } from "./plans";
+
+test("a plan that is shown is read back unchanged", () => {
+  for (const schedule of ["@every 6h", "0 3 * * *"]) {
+    const plan = { place: "s3://b/p", schedule, keep: 3, endpoint: "https://s3", region: "eu" };
+    assert.deepEqual(readPlan(showPlan(plan)).plan, plan);
+  }
+});
+
+test("half a credential is refused", () => {
+  assert.throws(() => readPlan({ password: "one", again: "other" }), /differ/);
+  assert.throws(() => readPlan({ accessKey: "id" }), /both/);
+  assert.throws(() => readPlan({ sessionToken: "t" }), /needs the key/);
+});
+
+test("the command has no credential", () => {
+  const names = ["password", "again", "accessKey", "secretKey", "sessionToken", "before", "after"];
+  const values = { ...Object.fromEntries(names.map((name) => [name, "SECRET"])), endpoint: "https://a:SECRET@s3" };
+  assert.doesNotMatch(toPlanWords(values).join(" "), /SECRET/);
+});
+
+test("a volume's schedule has its commands as words, and a time limit", () => {
+  const { schedule } = readSchedule("shop_data", "", { ...showPlan(), before: "sh -c 'dump >x'" });
+  assert.deepEqual([schedule?.before, schedule?.after, schedule?.timeoutMs], [["sh", "-c", "dump >x"], [], "21600000"]);
+});

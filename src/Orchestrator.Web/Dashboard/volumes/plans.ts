@@ -1,0 +1,63 @@
+import type { Message, RequestOf } from "../api/types";
+import type { Values } from "../ui/Form";
+import { splitCommand, toFlags } from "../ui/words";
+
+export const usualHours = 6;
+
+/** Empty credentials keep those that the cluster has. */
+export function readPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
+  const { place = "", at = "", keep, endpoint, region, password = "", again = "" } = values;
+  const [accessKey, secretKey, sessionToken] = [values.accessKey, values.secretKey, values.sessionToken].map((text) =>
+    text?.trim(),
+  );
+  if (password !== again) throw new Error("the two passwords differ");
+  if (!accessKey !== !secretKey) throw new Error("the access key needs both its id and its secret");
+  if (sessionToken && !secretKey) throw new Error("the session token needs the key that it belongs to");
+  const plan = {
+    place: place.trim(),
+    schedule: at.trim().replace(/^[a-z]/i, "@$&"),
+    keep: Number(keep),
+    endpoint,
+    region,
+  };
+  return { plan, password, accessKey, secretKey, sessionToken };
+}
+
+export function readSchedule(volume: string, node: string, values: Values): RequestOf<"Api/ScheduleVolumeBackups"> {
+  const { plan, ...credentials } = readPlan(values);
+  const [before, after] = [splitCommand(values.before ?? ""), splitCommand(values.after ?? "")];
+  const timeoutMs = `${Math.round((Number(values.hours) || usualHours) * 3_600_000)}`;
+  const { service, stop } = values;
+  return {
+    ...credentials,
+    schedule: { volume, node, record: { plan }, before, after, service, stop: !!stop, timeoutMs },
+  };
+}
+
+export function showPlan(plan?: Message<"BackupPlan">): Values {
+  const { place = "", schedule = "daily", keep = 14, endpoint = "", region = "" } = plan ?? {};
+  return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, endpoint, region };
+}
+
+/** The commands before and after a backup often have a password, so they stay out, too. */
+export function toPlanWords(values: Values): string[] {
+  const { place, at, keep, region, service, stop, hours } = values;
+  const hide = (text = "") => text.replace(/\/\/.*@/, "//");
+  return [
+    hide(place) || "PLACE",
+    ...toFlags({
+      at: at?.replace(/^@/, ""),
+      keep,
+      endpoint: hide(values.endpoint),
+      region,
+      "access-key": values.accessKey && "ID",
+      "secret-key-file": values.secretKey && "FILE",
+      "session-token-file": values.sessionToken && "FILE",
+      before: values.before && "COMMAND",
+      after: values.after && "COMMAND",
+      service,
+      stop: !!stop,
+      timeout: Number(hours) && Number(hours) !== usualHours ? `${Math.round(Number(hours) * 60)}m` : "",
+    }),
+  ];
+}

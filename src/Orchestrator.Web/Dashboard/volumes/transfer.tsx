@@ -1,0 +1,96 @@
+import { streamApi } from "../api/client";
+import { clusterStore } from "../api/cluster";
+import type { Message, RequestOf } from "../api/types";
+import { Action, Outcome } from "../ui/Action";
+import type { Values } from "../ui/Form";
+import { CheckField, ChoiceField, MoreFields, TextField } from "../ui/fields";
+import { formatBytes, formatCount, showControls } from "../ui/format";
+import { Warnings } from "../ui/Loaded";
+import { toFlags } from "../ui/words";
+
+type Transfer = `Api/${"RestoreVolumeBackup" | "VerifyVolumeBackup" | "RewindVolume" | "MoveVolume"}`;
+type Report = (progress: string) => void;
+type Target = { to: string; node: string; stop: boolean };
+
+/** Runs a long call to its end. The server gives it up when the connection ends, so the tab must stay open. */
+export async function transfer<M extends Transfer>(
+  method: M,
+  request: RequestOf<M>,
+  volume: string,
+  report: Report,
+): Promise<Outcome> {
+  const stay = (event: Event) => event.preventDefault();
+  const seen: { last?: Message<"VolumeProgress"> } = {};
+  addEventListener("beforeunload", stay);
+  await streamApi(method, request, new AbortController().signal, (answer) => {
+    seen.last = answer as Message<"VolumeProgress">;
+    const { step, bytes } = seen.last;
+    report(
+      `${volume} ${showControls(step)}${Number(bytes) ? `: ${formatBytes(Number(bytes))}` : ""}. Keep this tab open.`,
+    );
+  }).finally(() => removeEventListener("beforeunload", stay));
+  if (!seen.last?.sum) throw new Error("the connection ended before the result; this page shows where the volume is");
+  const { step, sum, left } = seen.last;
+  return new Outcome(
+    `${volume} ${showControls(step)}`,
+    <>
+      {Number(sum.files) > 0 && (
+        <p>
+          {formatCount(Number(sum.files), "file")}, {formatBytes(Number(sum.bytes))}
+        </p>
+      )}
+      <Warnings texts={left ? [left] : []} />
+    </>,
+  );
+}
+
+export function listMachines(): string[][] {
+  return [...clusterStore.value.nodes.values()].map((node) => [node.hostname]).sort();
+}
+
+interface Props {
+  label: string;
+  title: string;
+  volume: string;
+  /** The machine, if the volume has other files on other machines. */
+  node: string;
+  /** The time of the files that come back. */
+  from: string;
+  words: string[];
+  run: (target: Target, report: Report) => Promise<unknown>;
+}
+
+/** Asks before the files of a volume are replaced. The name to type is that of the volume which loses its files. */
+export function Overwrite({ label, title, volume, node, from, words, run }: Props) {
+  const read = (values: Values) => ({ to: values.to?.trim() ?? "", node: values.node ?? node, stop: !!values.stop });
+  const nameOf = (values: Values) => read(values).to || volume;
+  return (
+    <Action
+      label={label}
+      tone="danger"
+      confirmName={nameOf}
+      title={title}
+      command={(values) => [...words, ...toFlags(read(values))]}
+      run={(values, report) => run(read(values), report)}
+    >
+      {(values) => (
+        <>
+          <p>
+            The files of <strong>{nameOf(values)}</strong> are replaced by those from {from}. Its services lose all that
+            was written since then.
+          </p>
+          <CheckField label="Stop the replicas that use the volume meanwhile" name="stop" isSet />
+          <MoreFields>
+            <TextField label="Write into another volume" name="to" />
+            <ChoiceField
+              label="Machine, if the volume is new or its machine is lost"
+              name="node"
+              value={node}
+              options={[["", "That of the volume"], ...listMachines()]}
+            />
+          </MoreFields>
+        </>
+      )}
+    </Action>
+  );
+}
