@@ -1,0 +1,118 @@
+import { useEffect, useState } from "preact/hooks";
+import { callApi, describeError } from "../api/client";
+import { clusterStore } from "../api/cluster";
+import { may } from "../api/session";
+import type { Message } from "../api/types";
+import type { Result } from "../api/useCall";
+import { Action, Outcome } from "../ui/Action";
+import type { Values } from "../ui/Form";
+import { CheckField, ChoiceField } from "../ui/fields";
+import { formatDuration } from "../ui/format";
+import { Loaded, Notice, Warnings } from "../ui/Loaded";
+import { toFlags } from "../ui/words";
+import { listMachines, transfer } from "./transfer";
+
+type Volume = Message<"ClusterVolume">;
+
+export function CopyActions({ volume }: { volume: Volume }) {
+  const { stack, copy, standby } = volume;
+  const isLost = clusterStore.use().nodes.get(copy?.nodeId ?? "")?.status !== "NODE_READY";
+  const isCurrent = !copy?.leftBehind;
+  return (
+    <>
+      {isCurrent && isLost && standby && may("own", stack) && <Failover name={volume.name} />}
+      {isCurrent && !isLost && may("operate", stack) && <Move volume={volume} />}
+      {may("own", stack) && <Remove volume={volume} />}
+    </>
+  );
+}
+
+function Failover({ name }: { name: string }) {
+  const failOver = async ({ token }: Values) => {
+    if (!token) throw new Error("the cluster has offered no failover; close this dialog, and try again");
+    const { volumes, to } = await callApi("Api/FailoverVolume", { name, token });
+    return new Outcome(`${volumes.join(", ")} continues on ${to}`, <p>Its services start there.</p>);
+  };
+  return (
+    <Action
+      label="Fail over"
+      tone="danger"
+      confirmName={name}
+      title={`Continue ${name} from its standby?`}
+      command={() => ["volume", "failover", name]}
+      run={failOver}
+    >
+      <FailoverPlan name={name} />
+    </Action>
+  );
+}
+
+// It asks only once, because the token must stand for the loss that the user has read.
+function FailoverPlan({ name }: { name: string }) {
+  const [result, setResult] = useState<Result<Message<"FailoverVolumeResponse">>>({});
+  useEffect(() => {
+    callApi("Api/FailoverVolume", { name }).then(
+      (data) => setResult({ data }),
+      (error) => setResult({ error: describeError(error) }),
+    );
+  }, []);
+  return (
+    <Loaded result={result}>
+      {({ volumes, from, to, ageMs, lossMs, warnings, token }) => (
+        <>
+          <p>
+            The copy of {volumes.join(", ")} on {to} is {formatDuration(Number(ageMs))} old. A failover loses up to{" "}
+            <strong>{formatDuration(Math.ceil(Number(lossMs) / 1000) * 1000)}</strong> of the writes on {from}.
+          </p>
+          <Warnings texts={warnings} />
+          <input type="hidden" name="token" value={token} />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Move({ volume: { name, hostname: from } }: { volume: Volume }) {
+  return (
+    <Action
+      label="Move"
+      title={`Move ${name} away from ${from}`}
+      command={({ to, stop }) => ["volume", "move", name, to || "NODE", ...toFlags({ from, stop: !!stop })]}
+      run={({ to, stop }, report) => transfer("Api/MoveVolume", { name, from, to, stop: !!stop }, name, report)}
+    >
+      <ChoiceField
+        label="New machine"
+        name="to"
+        options={[["", "Choose…"], ...listMachines().filter(([machine]) => machine !== from)]}
+        required
+      />
+      <CheckField label="Stop the replicas that use the volume, and start them there" name="stop" isSet />
+    </Action>
+  );
+}
+
+function Remove({ volume: { name, hostname, copy, services, usedBy } }: { volume: Volume }) {
+  const remove = async ({ force }: Values) => {
+    const { left } = await callApi("Api/RemoveVolume", { name, node: copy?.nodeId, force: !!force });
+    return left && new Outcome(`${name} is removed`, <Warnings texts={[left]} />);
+  };
+  const users = usedBy.length ? usedBy : services;
+  return (
+    <Action
+      label="Remove"
+      tone="danger"
+      confirmName={name}
+      title={`Remove ${name} from ${hostname}?`}
+      command={({ force }) => ["volume", "rm", name, ...toFlags({ node: hostname, force: !!force })]}
+      run={remove}
+    >
+      <p>
+        {name.startsWith("/")
+          ? "The cluster forgets that this directory has data, so services may start elsewhere without it."
+          : `All its files on ${hostname} are lost. Stored backups stay.`}
+      </p>
+      {users.length > 0 && <Notice tone="warn">It has the data of {users.join(", ")}.</Notice>}
+      <CheckField label="Also if its machine is down, or a service then starts with an empty volume" name="force" />
+    </Action>
+  );
+}

@@ -1,0 +1,74 @@
+import { may } from "../api/session";
+import { useCall } from "../api/useCall";
+import { formatBytes, showControls } from "../ui/format";
+import { Loaded, Warnings } from "../ui/Loaded";
+import { Card, Page } from "../ui/layout";
+import { Ago } from "../ui/marks";
+import { RareWork } from "../ui/RareWork";
+import { linkTo } from "../ui/route";
+import { actionColumn, Table } from "../ui/Table";
+import { Backups } from "./Backups";
+import { CopyActions } from "./CopyActions";
+import { copyColumns, useVolumes, type Volume } from "./columns";
+import { Snapshots } from "./Snapshots";
+
+const columns = [...copyColumns, actionColumn<Volume>((volume) => <CopyActions volume={volume} />)];
+
+export function VolumePage({ name }: { name: string }) {
+  const result = useVolumes([name]);
+  const copies = result.data ?? [];
+  const stack = copies[0]?.stack ?? "";
+  const schedules = useCall("Api/ListVolumeBackups", {}).data?.schedules.filter(({ volume }) => volume === name);
+  // A volume with other files on each machine has a schedule for each.
+  const current = copies.filter((volume) => !volume.copy?.leftBehind);
+  const wanted = current.length > 1 ? current.map((volume) => volume.hostname) : [];
+  const nodes = new Set([...(schedules?.map((schedule) => schedule.node) ?? []), ...wanted]);
+  if (nodes.size === 0 && current.length > 0) nodes.add("");
+  return (
+    <Page title={showControls(name)} about={<a href={linkTo("volumes")}>All volumes</a>}>
+      <Warnings texts={[...new Set(copies.map((volume) => volume.doubt).filter(Boolean))]} />
+      <Card title="Files">
+        <Loaded result={result}>
+          {(rows) => (
+            <Table rows={rows} columns={columns} keyOf={(row) => row.hostname} empty="No machine has this volume." />
+          )}
+        </Loaded>
+      </Card>
+      {schedules &&
+        [...nodes].map((node) => (
+          <Backups
+            key={node}
+            subject={{ volume: name, node, stack }}
+            schedule={schedules.find((one) => one.node === node)}
+          />
+        ))}
+      {copies.some((volume) => volume.standby) && <Snapshots name={name} stack={stack} />}
+      {may("own", stack) && (
+        <Card title="In a terminal">
+          <ul>
+            <RareWork title="Download" words={["volume", "snapshot", name, "-o", "FILE"]}>
+              It saves the files as a tar archive.
+            </RareWork>
+            <RareWork title="Upload" words={["volume", "restore", name, "FILE", "--stop"]}>
+              It replaces the files by those of an archive.
+            </RareWork>
+            {may("own") && <ReplacedFiles name={name} />}
+          </ul>
+        </Card>
+      )}
+    </Page>
+  );
+}
+
+function ReplacedFiles({ name }: { name: string }) {
+  const files = useCall("Api/ListReplacedFiles", { volume: name }, 60_000).data?.files ?? [];
+  return (
+    <>
+      {files.map(({ id, hostname, sizeBytes, replacedMs }) => (
+        <RareWork key={id} title="Replaced files" words={["volume", "recover", name, id, "--stop"]}>
+          {hostname} keeps {formatBytes(Number(sizeBytes))} that were replaced <Ago ms={replacedMs} />.
+        </RareWork>
+      ))}
+    </>
+  );
+}
