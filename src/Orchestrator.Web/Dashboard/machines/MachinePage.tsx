@@ -6,9 +6,10 @@ import { useCall } from "../api/useCall";
 import { Charts } from "../history/Charts";
 import { ReplicaTable } from "../services/ReplicaTable";
 import { hasEnded, StateBadge, stateOfNode } from "../services/states";
-import { showControls } from "../ui/format";
 import { Card, Page } from "../ui/layout";
+import { MachineLabels } from "./MachineLabels";
 import { DrainAction } from "./MachineTable";
+import { RemoveMachine } from "./RemoveMachine";
 
 export function MachinePage({ id: hostname }: { id: string }) {
   const { nodes, replicas } = clusterStore.use();
@@ -17,12 +18,18 @@ export function MachinePage({ id: hostname }: { id: string }) {
   const node = [...nodes.values()].find((known) => known.hostname === hostname);
   const live = [...replicas.values()].filter((replica) => replica.nodeId === node?.id && !hasEnded(replica));
   const { address, architecture, version } = node?.description ?? {};
-  const labels = Object.entries(node?.labels ?? {}).map(([name, value]) => showControls(`${name}=${value}`));
-  const facts = [address, architecture, version && `orcd ${version}`, ...labels].filter(Boolean).join(" · ");
+  const facts = [address, architecture, version && `orcd ${version}`].filter(Boolean).join(" · ");
   return (
     <Page
       title={hostname}
-      actions={node && <DrainAction node={node} />}
+      actions={
+        node && (
+          <>
+            <DrainAction node={node} />
+            <RemoveMachine node={node} />
+          </>
+        )
+      }
       about={
         node ? (
           <>
@@ -34,13 +41,14 @@ export function MachinePage({ id: hostname }: { id: string }) {
         )
       }
     >
-      <Problems alerts={alerts.filter((alert) => alert.finding?.machine === hostname)} />
+      <Problems alerts={alerts.filter((alert) => alert.finding?.machine === hostname || alert.causedBy === hostname)} />
       {may("view") && (
         <Charts subject={`node:${hostname}`} shown={["cpu", "memory", "space", "network", "disk", "restarts"]} />
       )}
       <Card title="Replicas">
         <ReplicaTable replicas={live} usage={usage} sortBy="Memory" />
       </Card>
+      {node && <MachineLabels node={node} />}
     </Page>
   );
 }
