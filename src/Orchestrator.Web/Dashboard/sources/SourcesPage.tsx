@@ -8,6 +8,8 @@ import { Ago, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
 import { Approve, DeployAgain, Repair, SourceActions } from "./actions";
 import { Commit, RunLink, StateBadge } from "./marks";
+import { AddSource, SourceEdits } from "./SourceEdits";
+import { SourceKeys } from "./SourceKeys";
 import { describeRef, type Run, type Source, stateOfRun, stateOfSource, stateOfStack } from "./states";
 
 type Status = Message<"SourceStatus">;
@@ -16,15 +18,15 @@ type Stack = Message<"GitStack">;
 export function SourcesPage({ id }: { id: string }) {
   const result = useCall("GitSources/ListSources", { name: id }, 3000);
   return (
-    <Page title={id ? `Source ${id}` : "Sources"} about="A commit deploys the stacks whose files it changes.">
+    <Page
+      title={id ? `Source ${id}` : "Sources"}
+      about="A commit deploys the stacks whose files it changes."
+      actions={!id && <AddSource />}
+    >
       <Loaded result={result}>
         {({ sources }) => (
           <>
-            {sources.length === 0 && (
-              <Empty>
-                <Prose text="The cluster follows no Git repository yet. Add one with `orc git add URL`." />
-              </Empty>
-            )}
+            {sources.length === 0 && <Empty>The cluster follows no Git repository yet.</Empty>}
             {sources.map(
               ({ source, ...status }) =>
                 source && <SourceCard key={source.name} source={source} status={status} rows={id ? 50 : 5} />,
@@ -42,6 +44,7 @@ function SourceCard({ source, status, rows }: { source: Source; status: Omit<Sta
     <>
       <StateBadge state={stateOfSource(source, status.findings.length)} />
       <SourceActions source={source} />
+      <SourceEdits source={source} />
     </>
   );
   return (
@@ -56,6 +59,15 @@ function SourceCard({ source, status, rows }: { source: Source; status: Omit<Sta
           {status.findings.map((finding) => (
             <Problem key={finding.stack + finding.part + finding.problem} finding={finding} />
           ))}
+          <details>
+            <summary>Keys</summary>
+            <div class="lines">
+              <SourceKeys source={source} />
+              <small>
+                <Prose text="`orc git deploy-key --rotate` and `orc git key --rotate` replace them." />
+              </small>
+            </div>
+          </details>
         </div>
         <Table
           rows={source.stacks}
