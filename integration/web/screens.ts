@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
+import { finish, send } from "./dialogs";
 import { applyExamples, serviceOf, shopWith } from "./example-stacks";
 import { directory, orc, withBrowser } from "./lab";
 import { apply, awaitText, collectFaults, confirm, follow, inspect, press, useShell } from "./pages";
@@ -84,11 +85,10 @@ async function watchFlood(page: Page): Promise<void> {
 async function becomeViewer(page: Page): Promise<void> {
   await follow(page, "Access");
   await press(page, "Create token");
-  await page.getByLabel("Name").fill("wall");
+  await page.getByLabel("Name", { exact: true }).fill("wall");
   await page.getByLabel("Stack").selectOption("shop");
-  await confirm(page, "orc token create wall --role shop=viewer");
-  const token = await page.locator(".credential").innerText();
-  await press(page, "Hide");
+  await send(page, {}, "orc token create wall --role shop=viewer");
+  const [token = ""] = await finish(page, "shown only now");
   await inspect(page, "access", "shop=viewer");
   await press(page, "Log out");
   await inspect(page, "login", "Password");

@@ -40,6 +40,7 @@ async function steer(page: Page): Promise<void> {
   await follow(page, "Timeline");
   await inspect(page, "timeline-of-source", subject);
   await follow(page, "Access");
+  await follow(page, "Audit trail");
   await inspect(page, "audit-of-source", subject);
 }
 

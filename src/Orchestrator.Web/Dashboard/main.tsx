@@ -2,7 +2,7 @@ import { tokenStore } from "./api/session";
 import { Frame } from "./Frame";
 import { Dialogs } from "./ui/Action";
 import { Loading } from "./ui/Loaded";
-import { arrivalStore, finishArrival } from "./users/arrival";
+import { arrivalStore, finishArrival, invitationStore } from "./users/arrival";
 import { LoginPage } from "./users/LoginPage";
 import "@xterm/xterm/css/xterm.css";
 import "uplot/dist/uPlot.min.css";
@@ -12,6 +12,7 @@ import "./styles/parts.css";
 import "./styles/table.css";
 import "./styles/pages.css";
 import "./styles/actions.css";
+import "./styles/work.css";
 import "./styles/stack.css";
 import "./styles/editor.css";
 import "./styles/search.css";
@@ -20,8 +21,10 @@ import { Fragment, render } from "preact";
 function App() {
   const token = tokenStore.use();
   const arrival = arrivalStore.use();
+  const invitation = invitationStore.use();
   if (arrival.isBusy) return <Loading />;
-  if (!token || arrival.error) return <LoginPage problem={arrival.error} />;
+  if (!token || arrival.error || invitation)
+    return <LoginPage key={invitation} problem={arrival.error} invitation={invitation} />;
   return (
     <Fragment key={token}>
       <Frame />

@@ -1,13 +1,12 @@
 import { callApi } from "../api/client";
 import { listStacks } from "../api/cluster";
-import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import type { Values } from "../ui/Form";
 import { ChoiceField, LinesField, MoreFields, NumberField, SecretField, TextField } from "../ui/fields";
 import { formatEnum } from "../ui/format";
-import { Empty, Loaded, Notice } from "../ui/Loaded";
+import { Loaded, Notice } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { Badge, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
@@ -43,23 +42,19 @@ export function ChannelsPage() {
     <Page
       title="Alert channels"
       about="The cluster tells these receivers when a problem begins and ends."
-      actions={may("own") && result.data && <AddChannel taken={result.data.channels.map(({ name }) => name)} />}
+      actions={result.data && <AddChannel taken={result.data.channels.map(({ name }) => name)} />}
     >
       <div class="card">
-        {may("own") ? (
-          <Loaded result={result}>
-            {({ channels }) => (
-              <Table
-                rows={channels}
-                columns={columns}
-                keyOf={(channel) => channel.name}
-                empty="There is no channel, so nobody is told of a problem."
-              />
-            )}
-          </Loaded>
-        ) : (
-          <Empty>Only owners of the whole cluster see its channels.</Empty>
-        )}
+        <Loaded result={result}>
+          {({ channels }) => (
+            <Table
+              rows={channels}
+              columns={columns}
+              keyOf={(channel) => channel.name}
+              empty="There is no channel, so nobody is told of a problem."
+            />
+          )}
+        </Loaded>
       </div>
     </Page>
   );

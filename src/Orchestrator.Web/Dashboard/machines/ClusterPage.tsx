@@ -1,10 +1,9 @@
 import { callApi } from "../api/client";
-import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action } from "../ui/Action";
 import { formatCount, formatEnum } from "../ui/format";
-import { Empty, Loaded, Warnings } from "../ui/Loaded";
+import { Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { RareWork } from "../ui/RareWork";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
@@ -20,14 +19,8 @@ export function ClusterPage() {
       title="Cluster"
       about="A backup of the cluster has its stacks, secrets and users, but not the files of volumes."
     >
-      {may("own") ? (
-        <>
-          <ClusterBackups />
-          <Settings />
-        </>
-      ) : (
-        <Empty>Only owners of the whole cluster see this page.</Empty>
-      )}
+      <ClusterBackups />
+      <Settings />
     </Page>
   );
 }
