@@ -28,8 +28,4 @@ public static class UpdateSpecs
         next.ImagePlatforms.Add(SpecPlatforms.Normalize(platforms));
         return next;
     }
-
-    internal static string Describe(AutoUpdate? policy) => policy is null ? ""
-        : $"min_age {Amount.Time(policy.AgeMs())}, every {Amount.Time(policy.IntervalMs())}"
-            + (policy.Window.Length > 0 ? $", window {policy.Window} {policy.TimeZone}".TrimEnd() : "");
 }

@@ -16,10 +16,14 @@ internal static class ServiceFields
         var (old, now) = (Of(before), Of(after));
         var shown = old.Keys.Union(now.Keys, StringComparer.Ordinal)
             .Select(k => (Name: k, Old: old.GetValueOrDefault(k, ""), Now: now.GetValueOrDefault(k, "")))
-            .Where(f => f.Old != f.Now).Select(f => $"{f.Name}: {Shown(f.Old)} -> {Shown(f.Now)}");
-        return [.. shown.Concat(HiddenFields.Differences(before, after)).Order(StringComparer.Ordinal),
+            .Where(f => f.Old != f.Now).Select(f => Line(f.Name, f.Old, f.Now));
+        var hidden = HiddenFields.Differences(before, after).ToList();
+        var nested = NestedFields.Differences(before, after, hidden);
+        return [.. shown.Concat(nested).Concat(hidden).Order(StringComparer.Ordinal),
             .. SecretFields.Differences(before.Container, after.Container), .. SentMounts.Differences(before, after)];
     }
+
+    internal static string Line(string name, string old, string now) => $"{name}: {Shown(old)} -> {Shown(now)}";
 
     private static string Shown(string text) => text.Length == 0 ? "(none)" : text;
 
@@ -28,29 +32,23 @@ internal static class ServiceFields
         var fields = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["replicas"] = Text($"{spec.Replicas}"),
-            ["mode"] = spec.Mode == ServiceMode.Global ? "global" : "",
+            ["mode"] = Mode(spec),
             ["platform"] = spec.Platform,
             ["ports"] = string.Join(", ", spec.Ports.Select(Port)),
             ["network_mode"] = spec.NetworkMode,
             ["gpus"] = spec.Container?.Gpus ?? "",
             ["networks"] = string.Join(", ", spec.Networks.Select(Network)),
-            ["depends_on"] = string.Join(", ", spec.DependsOn.Select(d => $"{d.Service} ({d.Condition}{(d.Required ? "" : ", optional")}{(d.Restart ? ", restart" : "")})")),
-            ["restart"] = spec.Restart is { } restart ? Restart(restart) : "",
-            ["update_config"] = spec.Update is { } update ? Rollout(update) : "",
-            ["rollback_config"] = spec.Rollback is { } rollback ? Rollout(rollback) : "",
-            ["x-orc-drain"] = spec.DrainMs == 0 ? "" : Amount.Seconds(spec.DrainMs),
-            ["limits"] = Resources(spec.Limits),
-            ["reservations"] = Resources(spec.Reservations),
+            ["depends_on"] = string.Join(", ", spec.DependsOn.Select(Dependency)),
+            ["x-orc-drain"] = ComposeValues.Time(spec.DrainMs),
             ["x-orc-identity"] = spec.StableIdentity ? "stable" : "",
-            ["x-orc-fence-after"] = spec.FenceAfterMs == 0 ? "" : Amount.Seconds(spec.FenceAfterMs),
-            ["x-orc-update"] = UpdateSpecs.Describe(spec.AutoUpdate),
+            ["x-orc-fence-after"] = ComposeValues.Time(spec.FenceAfterMs),
             ["x-orc-volume-overlap"] = spec.VolumeOverlap ? "true" : "",
         };
-        fields["job"] = JobText.Of(spec.Job);
+        fields["x-orc-parallelism"] = ComposeValues.Number(spec.Job?.Parallelism ?? 0);
+        fields["x-orc-deadline"] = ComposeValues.Time(spec.Job?.DeadlineMs ?? 0);
         fields["x-orc-http"] = string.Join(", ", spec.Http.Select(Route));
         PlacementFields.Add(fields, spec);
         EndpointFields.Add(fields, spec);
-        HealthFields.Add(fields, spec);
         AddContainer(fields, spec.Container ?? new());
         return fields;
     }
@@ -64,9 +62,8 @@ internal static class ServiceFields
         fields["volumes_from"] = string.Join(", ", container.VolumesFrom);
         fields["volumes without a name"] = string.Join(", ", container.UnnamedVolumes);
         fields["volumes"] = string.Join(", ", container.Mounts.Select(Mount));
-        fields["healthcheck"] = container.Healthcheck is { } check ? Healthcheck(check) : "";
         fields["stop_signal"] = container.StopSignal;
-        fields["stop_grace_period"] = container.StopGracePeriodMs == 0 ? "" : Amount.Seconds(container.StopGracePeriodMs);
+        fields["stop_grace_period"] = ComposeValues.Time(container.StopGracePeriodMs);
         fields["cap_add"] = string.Join(", ", container.CapAdd);
         fields["cap_drop"] = string.Join(", ", container.CapDrop);
         fields["read_only"] = container.ReadOnly ? "true" : "";
@@ -81,7 +78,7 @@ internal static class ServiceFields
         fields["ulimits"] = string.Join(", ", container.Ulimits.Select(u => Text($"{u.Name}={u.Soft}:{u.Hard}")));
         fields["devices"] = string.Join(", ", container.Devices.Select(d => $"{d.Source}:{d.Target}:{d.Permissions}"));
         fields["group_add"] = string.Join(", ", container.GroupAdd);
-        fields["shm_size"] = container.ShmSizeBytes == 0 ? "" : Amount.Bytes(container.ShmSizeBytes);
+        fields["shm_size"] = ComposeValues.Size(container.ShmSizeBytes);
         fields["extra_hosts"] = string.Join(", ", container.ExtraHosts);
         fields["dns"] = string.Join(", ", container.Dns);
         fields["dns_search"] = string.Join(", ", container.DnsSearch);
@@ -100,8 +97,6 @@ internal static class ServiceFields
     private static void AddRuntime(Dictionary<string, string> fields, ContainerSpec container)
     {
         fields["pull_policy"] = container.PullPolicy;
-        fields["logging"] = container.Log is { } log
-            ? $"max-size {(log.MaxSizeBytes > 0 ? Amount.Bytes(log.MaxSizeBytes) : "default")} max-file {(log.MaxFiles > 0 ? Text($"{log.MaxFiles}") : "default")}" : "";
         fields["cgroup"] = container.CgroupMode;
         fields["uts"] = container.UtsMode;
         fields["device_cgroup_rules"] = string.Join(", ", container.DeviceRules);
@@ -130,43 +125,15 @@ internal static class ServiceFields
         return more.Count == 0 ? attachment.Network : $"{attachment.Network} ({string.Join(", ", more)})";
     }
 
-    private static string Restart(RestartPolicy restart) =>
-        Text($"{restart.Condition} delay {Amount.Seconds(restart.DelayMs)} max_attempts {restart.MaxAttempts} window {Amount.Seconds(restart.WindowMs)}");
-
-    private static string Rollout(RolloutPolicy policy) =>
-        Text($"parallelism {(policy.HasParallelism ? policy.Parallelism : 1)} delay {Amount.Seconds(policy.DelayMs)} {policy.Order} on failure {policy.FailureAction}")
-        + Text($" monitor {Amount.Seconds(policy.MonitorMs)} max_failure_ratio {policy.MaxFailurePpm / 1e6}")
-        + Text($" progress_deadline {Amount.Seconds(policy.ProgressDeadlineMs)} canary {policy.Canary}")
-        + (policy.CanaryPercent > 0 ? Text($" with {policy.CanaryPercent}% of the traffic") : "")
-        + (policy.BlueGreen ? " blue-green" : "")
-        + (policy is { BlueGreen: true, ManualPromotion: true } ? ", promoted by hand" : "")
-        + (policy is { BlueGreen: true, HasKeepOldMs: true } ? Text($" keep_old {Amount.Seconds(policy.KeepOldMs)}")
-            : "");
-
-    private static string Resources(Resources? resources)
+    private static string Mode(ServiceSpec spec) => spec switch
     {
-        var parts = new List<string>();
-        if (resources?.NanoCpus > 0)
-            parts.Add(Amount.Cpus(resources.NanoCpus));
-        if (resources?.MemoryBytes > 0)
-            parts.Add(Amount.Bytes(resources.MemoryBytes));
-        if (resources?.Pids > 0)
-            parts.Add(Text($"{resources.Pids} pids"));
-        if (resources?.MemorySwapBytes is { } swap and not 0)
-            parts.Add(swap < 0 ? "any swap" : $"{Amount.Bytes(swap)} with swap");
-        if (resources?.MemoryReservationBytes > 0)
-            parts.Add($"keeps {Amount.Bytes(resources.MemoryReservationBytes)}");
-        if (resources?.CpusetCpus.Length > 0)
-            parts.Add($"cores {resources.CpusetCpus}");
-        if (resources?.CpusetMems.Length > 0)
-            parts.Add($"memory nodes {resources.CpusetMems}");
-        if (resources?.CpuShares > 0)
-            parts.Add(Text($"{resources.CpuShares} cpu shares"));
-        if (resources?.BlkioWeight > 0)
-            parts.Add(Text($"blkio weight {resources.BlkioWeight}"));
-        parts.AddRange(PlacementFields.Generic(resources));
-        return string.Join(", ", parts);
-    }
+        { Job: not null } => $"{ComposeValues.Word(spec.Mode)}-job",
+        { Mode: ServiceMode.Global } => "global",
+        _ => "",
+    };
+
+    private static string Dependency(Dependency on) => $"{on.Service} ({ComposeValues.Word(on.Condition, '_')}"
+        + $"{(on.Required ? "" : ", optional")}{(on.Restart ? ", restart" : "")})";
 
     private static string Mount(MountSpec mount) =>
         $"{(mount.Type == MountType.Tmpfs ? "tmpfs" : mount.Source)}:{mount.Target}{(mount.Subpath.Length > 0 ? "/" + mount.Subpath : "")}"
@@ -177,10 +144,6 @@ internal static class ServiceFields
         + string.Concat(mount.TmpfsOptions.Select(option => $" {option}"))
         + string.Concat(mount.KeptVolumes.OrderBy(k => k.Key).Select(k => Text($" (slot {k.Key} keeps {k.Value})")))
         + (mount.Propagation.Length > 0 ? " " + mount.Propagation : "") + (mount.VolumeId.Length > 0 ? " name " + mount.VolumeId : "");
-
-    private static string Healthcheck(Healthcheck check) =>
-        Text($"interval {Amount.Seconds(check.IntervalMs)} timeout {Amount.Seconds(check.TimeoutMs)} retries {check.Retries}")
-        + Text($" start_period {Amount.Seconds(check.StartPeriodMs)} start_interval {Amount.Seconds(check.StartIntervalMs)}");
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

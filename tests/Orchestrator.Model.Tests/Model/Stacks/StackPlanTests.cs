@@ -102,7 +102,7 @@ public sealed class StackPlanTests
         everything.Container.PostStart.Add(new Hook());
         everything.Container.PreStop.Add(new Hook());
         everything.AutoUpdate = new AutoUpdate();
-        var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything).Where(f => f != "healthcheck.test: added").ToList();
+        var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything);
         // The two lists of platforms follow from the images, whose changes are shown.
         var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 5
             + ContainerSpec.Descriptor.Fields.InDeclarationOrder().Count - 3;
@@ -146,7 +146,8 @@ public sealed class StackPlanTests
                     FieldType.Int32 => 10,
                     _ => (object)10L,
                 });
-            Assert.StartsWith("limits: (none) -> ", Assert.Single(ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, changed)), StringComparison.Ordinal);
+            var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, changed);
+            Assert.Matches(@"^[\w.]+: \(none\) -> \d", Assert.Single(shown));
         }
     }
 
