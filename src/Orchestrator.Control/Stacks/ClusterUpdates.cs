@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
 
@@ -11,9 +12,11 @@ internal sealed class ClusterUpdates(bool showsClusterSecrets)
     private ClusterState? _sent;
     private Dictionary<string, ServiceStatus> _statuses = [];
     private Dictionary<string, Secret> _secrets = [];
+    private Dictionary<string, ReplicaStatus> _replicas = [];
 
-    /// <summary>True if a service can become healthy by the mere passing of time.</summary>
-    public bool AwaitsTime => _statuses.Values.Any(status => status.Condition == ServiceCondition.ConditionFailing);
+    /// <summary>True if a service can get another condition by the mere passing of time.</summary>
+    public bool AwaitsTime => _statuses.Values.Any(status => status.Condition is ServiceCondition.ConditionFailing
+        or ServiceCondition.ConditionStarting or ServiceCondition.ConditionUpdating);
 
     /// <summary>Returns null if nothing has changed that the client sees.</summary>
     public ClusterUpdate? Next(ClusterState state, long nowMs)
@@ -21,7 +24,7 @@ internal sealed class ClusterUpdates(bool showsClusterSecrets)
         var before = _sent ?? ClusterState.Empty;
         var statuses = state.Services.ToDictionary(s => s.Key, s => Services.StatusOf(state, s.Value));
         foreach (var status in statuses.Values)
-            status.Condition = ServiceConditions.Of(state, status, nowMs);
+            ServiceHealth.Judge(state, status, nowMs);
         var update = new ClusterUpdate
         {
             Services = { Changed(_statuses, statuses).Select(WithoutOldSpecs) },
@@ -34,9 +37,18 @@ internal sealed class ClusterUpdates(bool showsClusterSecrets)
             RemovedNetworks = { Removed(before.Networks, state.Networks) },
         };
         AddSecrets(update, state);
+        if (_sent?.Revision != state.Revision)
+            AddReplicas(update, state);
         var isNew = _sent is null || update.CalculateSize() > 0;
         (_sent, _statuses, update.Revision) = (state, statuses, state.Revision);
         return isNew ? update : null;
+    }
+
+    private void AddReplicas(ClusterUpdate update, ClusterState state)
+    {
+        var replicas = state.Replicas.ToDictionary(entry => entry.Key, entry => ReplicaStatuses.Of(state, entry.Value));
+        update.ReplicaStatuses.Add(Changed(_replicas, replicas));
+        _replicas = replicas;
     }
 
     private void AddSecrets(ClusterUpdate update, ClusterState state)

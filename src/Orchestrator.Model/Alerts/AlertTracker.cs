@@ -28,7 +28,7 @@ public sealed class AlertTracker
         {
             Put =
             {
-                Current.Where(a => a.Id.Length > 0 && IsNews(a, open.GetValueOrDefault(KeyOf(a)))),
+                Current.Where(a => a.Id.Length > 0 && IsNews(a, open.GetValueOrDefault(KeyOf(a)))).Select(ToStore),
                 open.Where(a => !_seen.ContainsKey(a.Key)).Select(a => new Alert(a.Value) { EndedMs = nowMs }),
             },
             Remove = { book.Alerts.Where(alert => IsOver(alert, nowMs)).Select(alert => alert.Id) },
@@ -69,6 +69,12 @@ public sealed class AlertTracker
             OutageSinceMs = finding.Outage && nowMs - seen.OutageSeenMs > QuietMs ? nowMs : seen.OutageSinceMs,
         };
     }
+
+    // Servers of earlier releases do not know these fields, and each leader finds them again in its first round.
+    private static Alert ToStore(Alert alert) => new Alert(alert)
+    {
+        Finding = new Finding(alert.Finding) { RemedyKind = RemedyKind.Unknown, ReplicaId = "" },
+    };
 
     private static bool IsNews(Alert alert, Alert? open) =>
         alert.CausedBy != open?.CausedBy || alert.Finding.Outage != open.Finding.Outage;

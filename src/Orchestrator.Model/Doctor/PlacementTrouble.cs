@@ -21,7 +21,7 @@ internal static class PlacementTrouble
             .FirstOrDefault(node => SlotCheck.IsLost(node) && AskedSlots.Suits(service, node!, state.Cluster));
         if (lost is not null)
             return new SlotTrouble(waiting.Message, $"start {lost.Hostname} again") { Lost = lost };
-        return new SlotTrouble(waiting.Message, RemedyFor(state, waiting, homes));
+        return new SlotTrouble(waiting.Message, RemedyFor(state, waiting, homes)) { Kind = RemedyKind.FindPlace };
     }
 
     private static string RemedyFor(ClusterState state, Replica waiting, List<string> homes)

@@ -37,14 +37,31 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
     public Finding? Find()
     {
         var isDown = IsDown;
-        if (Slots.Select(slot => slot.FindTrouble(service, isDown)).OfType<SlotTrouble>().FirstOrDefault() is { } one)
+        if (FindTrouble(isDown) is { } one)
             return Describe(one);
         if (isDown && Slots.Count(slot => slot.IsDone) == _asked.Count)
             return FindUnserved();
         return (FindSlowCrashes().FirstOrDefault() ?? FindFailedRun()) is not { } text ? null : new Finding
         {
             Subject = "service", Stack = service.Stack, About = Subjects.JobOf(service.Id), Problem = text,
-            Remedy = $"correct the cause, which `orc logs --all {service.Id}` shows",
+            Remedy = $"correct the cause, which `orc logs --all {service.Id}` shows", RemedyKind = RemedyKind.ReadLog,
+        };
+    }
+
+    /// <summary>Corrects a condition that looks harmless although the service has a problem.</summary>
+    public ServiceCondition Correct(ServiceCondition condition)
+    {
+        var trouble = FindTrouble(IsDown);
+        if (Serving == 0 && trouble is { Kind: RemedyKind.FindPlace, Lost: null })
+            return ServiceCondition.ConditionUnplaced;
+        if (IsDown && (condition == ServiceCondition.ConditionRunning || Find() is { Outage: true }))
+            return ServiceCondition.ConditionDown;
+        return condition switch
+        {
+            ServiceCondition.ConditionRunning when Serving < _asked.Count => ServiceCondition.ConditionDegraded,
+            ServiceCondition.ConditionStarting or ServiceCondition.ConditionUpdating
+                when trouble is { IsStart: false } => ServiceCondition.ConditionDegraded,
+            _ => condition,
         };
     }
 
@@ -59,17 +76,26 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
             });
         if (_asked.Count == 0 && LacksPlatform)
             return Describe(new SlotTrouble(
-                "no node can run its image", "use an image for the platform of the workers, or add a worker for it"));
+                "no node can run its image", "use an image for the platform of the workers, or add a worker for it")
+            {
+                Kind = RemedyKind.FindPlace,
+            });
         if (_asked.Count == 0)
             return Describe(new SlotTrouble(
-                "no active node meets its constraints", "label or activate a node for it, or change its constraints"));
+                "no active node meets its constraints", "label or activate a node for it, or change its constraints")
+            {
+                Kind = RemedyKind.FindPlace,
+            });
         if (Slots.Count(slot => slot.IsDone) == _asked.Count)
             return Describe(new SlotTrouble(
                 "its program has ended with exit code 0, and its restart policy does not start it again",
-                $"run `orc rollout restart {service.Id}`, and set `restart: always`"));
+                $"run `orc rollout restart {service.Id}`, and set `restart: always`") { Kind = RemedyKind.Restart });
         return Describe(Slots.Find(slot => !slot.IsDone)?.DescribeStart(service)
             ?? new SlotTrouble("it has no replica yet", $"`orc stack status {service.Stack}` says what it waits for"));
     }
+
+    private SlotTrouble? FindTrouble(bool isDown) =>
+        Slots.Select(slot => slot.FindTrouble(service, isDown)).OfType<SlotTrouble>().FirstOrDefault();
 
     private Finding Describe(SlotTrouble trouble) => new Finding
     {
@@ -77,7 +103,8 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         Outage = IsDown && !IsFirstStart(trouble),
         Problem = (IsFirstStart(trouble) ? $"{service.Id} is still starting" : Headline())
             + $"{(trouble.Restarts > 1 ? $" after {trouble.Restarts} restarts" : "")}: {trouble.Cause}",
-        Remedy = trouble.Remedy, Cause = trouble.Lost?.Hostname ?? "",
+        Remedy = trouble.Remedy, Cause = trouble.Lost?.Hostname ?? "", ReplicaId = trouble.ReplicaId,
+        RemedyKind = trouble.Lost is null ? trouble.Kind : RemedyKind.CheckMachine,
     };
 
     // The first start of a service is no outage, because no client depends on the service yet.

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Model.Doctor;
 
@@ -26,11 +27,12 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
         ended is { Observed.OomKilled: true, Spec.Limits.MemoryBytes: > 0 and var limit }
             ? $"out of memory at its limit of {Amount.Bytes(limit)}" : RestartRule.Reason(ended);
 
-    public bool Serves(Service service) => slot.All.Any(replica =>
-        replica.IsServing() && replica.Desired == DesiredState.DesiredRunning
-        && NodeOf(replica)?.Status != NodeStatus.NodeDown && !service.HasNoTraffic(replica.SpecRevision));
+    public bool Serves(Service service) => slot.All.Any(replica => ReplicaStatuses.Serves(state, service, replica));
 
-    public SlotTrouble? FindTrouble(Service service, bool isDown) => Newest.WhyWaiting() switch
+    public SlotTrouble? FindTrouble(Service service, bool isDown) =>
+        FindCause(service, isDown) is { } trouble ? trouble with { ReplicaId = Newest.Id } : null;
+
+    private SlotTrouble? FindCause(Service service, bool isDown) => Newest.WhyWaiting() switch
     {
         ReplicaReason.NoNode or ReplicaReason.NoAddress or ReplicaReason.NoPlatform =>
             PlacementTrouble.Of(state, service, slot),
@@ -58,7 +60,10 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
         if (Newest.State() == ReplicaState.Running && Newest.Observed.NotReady)
             return new SlotTrouble(
                 $"its readiness probe fails{(Newest.Observed.Message is { Length: > 0 } said ? $": {said}" : "")}",
-                $"correct what the program lacks, or the probe in x-orc-probes; `orc logs {service.Id}` may say which");
+                $"correct what the program lacks, or the probe in x-orc-probes; `orc logs {service.Id}` may say which")
+            {
+                Kind = RemedyKind.ReadLog,
+            };
         if (Newest.WhyWaiting() == ReplicaReason.Dependency)
             return new SlotTrouble($"it {Newest.Message}", "wait for that service, or repair it if it fails")
             {
@@ -86,25 +91,30 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
 
     private SlotTrouble DescribeCrash(Service service) =>
         slot.All.LastOrDefault(replica => !replica.IsLive() && replica.Observed is not null) is { } last
-            ? new SlotTrouble(EndOf(last), RemedyFor(last, service)) { Restarts = Newest.FailuresInRow }
-            : new SlotTrouble("it ends again and again", ReadLog(service)) { Restarts = Newest.FailuresInRow };
+            ? Describe(EndOf(last), RemedyFor(last, service)) with { Restarts = Newest.FailuresInRow }
+            : Describe("it ends again and again", ReadLog(service)) with { Restarts = Newest.FailuresInRow };
 
     private SlotTrouble DescribeEnd(Service service) =>
-        new SlotTrouble($"{EndOf(Newest)}; {Newest.Message}", RemedyFor(Newest, service));
+        Describe($"{EndOf(Newest)}; {Newest.Message}", RemedyFor(Newest, service));
 
-    private static string ReadLog(Service service) => $"correct the cause, which `orc logs --all {service.Id}` shows";
+    private static SlotTrouble Describe(string cause, (RemedyKind Kind, string Text) remedy) =>
+        new SlotTrouble(cause, remedy.Text) { Kind = remedy.Kind };
 
-    private static string RemedyFor(Replica ended, Service service) => ended switch
+    private static (RemedyKind, string) ReadLog(Service service) =>
+        (RemedyKind.ReadLog, $"correct the cause, which `orc logs --all {service.Id}` shows");
+
+    private static (RemedyKind, string) RemedyFor(Replica ended, Service service) => ended switch
     {
         { Observed.OomKilled: true, Spec.Limits.MemoryBytes: > 0 } =>
-            "raise mem_limit or deploy.resources.limits.memory, and apply the file",
-        { Observed.OomKilled: true } =>
-            "its machine lacks memory; set deploy.resources.reservations.memory, so that it gets a node with room",
-        { Observed.Health: Health.Unhealthy } =>
-            $"correct the program or its healthcheck; `orc ps {service.Stack} --all` shows the output of the check",
-        { Observed.State: ReplicaState.Complete } =>
-            "keep the program in the foreground, or set `restart: on-failure` if it is meant to end",
-        { Observed.StartedMs: 0 } => "correct the setting that the cause names, and apply the file",
+            (RemedyKind.RaiseMemory, "raise mem_limit or deploy.resources.limits.memory, and apply the file"),
+        { Observed.OomKilled: true } => (RemedyKind.EditStack,
+            "its machine lacks memory; set deploy.resources.reservations.memory, so that it gets a node with room"),
+        { Observed.Health: Health.Unhealthy } => (RemedyKind.ReadLog,
+            $"correct the program or its healthcheck; `orc ps {service.Stack} --all` shows the output of the check"),
+        { Observed.State: ReplicaState.Complete } => (RemedyKind.EditStack,
+            "keep the program in the foreground, or set `restart: on-failure` if it is meant to end"),
+        { Observed.StartedMs: 0 } =>
+            (RemedyKind.EditStack, "correct the setting that the cause names, and apply the file"),
         _ => ReadLog(service),
     };
 }
