@@ -26,7 +26,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         });
         return new()
         {
-            Alerts = { alerts.OrderBy(alert => (alert.CausedBy.Length > 0, !alert.Finding.Outage, alert.SinceMs)) },
+            Alerts = { AlertOrder.Of(store.State, alerts) },
             Silences = { book.Silences.Where(s => s.UntilMs > nowMs && rights.Has(Right.View, s.Stack)) },
             Channels = { book.Channels.Where(_ => rights.OwnsCluster).Select(WithProblem) },
         };
