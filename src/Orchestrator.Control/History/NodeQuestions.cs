@@ -33,10 +33,17 @@ internal static class NodeQuestions
             }
             catch (Exception e) when (e is RpcException or OperationCanceledException or IOException)
             {
-                missed.Add(
-                    $"{node.Hostname} did not answer: {(e as RpcException)?.Status.Detail ?? "the time is over"}");
+                missed.Add($"{node.Hostname} did not answer{Explain(node, e)}");
             }
         });
         return [.. missed.Order(StringComparer.Ordinal)];
     }
+
+    private static string Explain(Node node, Exception failure) => failure switch
+    {
+        _ when node.Status == NodeStatus.NodeDown => ", because it is down",
+        RpcException refusal => $" ({refusal.Status.Detail})",
+        IOException => ", because the connection has ended",
+        _ => " in time",
+    };
 }
