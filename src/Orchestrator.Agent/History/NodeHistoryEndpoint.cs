@@ -31,6 +31,7 @@ internal sealed class NodeHistoryEndpoint(
         var counters = new NodeCounters
         {
             ClockMs = Environment.TickCount64, Machine = _machine.Read(), Routes = { http.Routes },
+            Versions = { http.Versions },
         };
         foreach (var (replica, container) in Containers)
             if (container is { State: ContainerState.Running, Record.Process: { } process })

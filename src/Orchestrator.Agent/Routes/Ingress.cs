@@ -141,6 +141,8 @@ internal sealed class Ingress : IAsyncDisposable
 
     public IEnumerable<RouteCounters> Routes => Current?.Status.Routes ?? [];
 
+    public IEnumerable<RouteCounters> Versions => Current?.Status.Versions ?? [];
+
     /// <summary>
     /// Disconnects from the process that serves HTTP routes. The process continues to run, so that clients do not
     /// notice a restart of the agent.

@@ -20,6 +20,9 @@ internal sealed class HttpBackend(IPEndPoint address) : IDisposable
 
     public IPEndPoint Address => address;
 
+    /// <summary>The counters of its version; null if the servers do not tell the version.</summary>
+    public RouteRecords? Records { get; set; }
+
     /// <summary>The address as the access log shows it.</summary>
     public byte[] Name { get; } = Encoding.ASCII.GetBytes(address.ToString());
 

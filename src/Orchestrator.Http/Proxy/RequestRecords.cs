@@ -34,6 +34,7 @@ public sealed class RequestRecords(AccessLog log, MetricFactory metrics)
         if (note.Destination is { } to)
             (to.Records ??= _routes.GetOrAdd((to.ServiceId, HttpRoutes.Name(to.Route)), _ => new()))
                 .Count(note.Status, note.Took);
+        note.Backend?.Records?.Count(note.Status, note.Took);
         _services.GetOrAdd(note.Service, static (name, all) => new ServiceRecords(all, name), this).Count(note);
         var line = t_line ??= new ByteWriter();
         line.Clear();

@@ -30,6 +30,7 @@ public sealed class HttpIngress : IAsyncDisposable
 
     private readonly ConcurrentDictionary<IPEndPoint, HttpBackend> _backends = [];
     private readonly Lock _updating = new();
+    private readonly VersionRecords _versions = new VersionRecords();
     private readonly SemaphoreSlim _changed = new(0, 1);
     private readonly CancellationTokenSource _stop = new();
     private readonly CertificateStore _certificates;
@@ -85,6 +86,9 @@ public sealed class HttpIngress : IAsyncDisposable
     /// <summary>The problems with this node's routes, as sentences for users.</summary>
     public IReadOnlyList<string> Troubles => [.. new[] { _plain.Trouble, _tls.Trouble }.OfType<string>(), .. _routes.IsEmpty ? [] : _shadowed];
 
+    /// <summary>The requests that replicas have got, by their service and version.</summary>
+    public IEnumerable<RouteCounters> Versions => _versions.Counters;
+
     /// <summary>The numbers of the open ports; 0 for closed ones.</summary>
     public (int Plain, int Tls, int Http3) Ports => (_plain.Bound, _tls.Bound, _http3.Bound);
 
@@ -112,6 +116,7 @@ public sealed class HttpIngress : IAsyncDisposable
         {
             var next = new RouteTable<HttpBackend>(endpoints, networks, address => _backends.GetOrAdd(address, a => new HttpBackend(a)));
             _steps.Attach(next);
+            _versions.Attach(endpoints, next);
             var secrets = next.Destinations.SelectMany(d => d.Route.SecretVersions()).ToHashSet();
             // Requests run meanwhile, so the secrets of both tables must be there when the table is replaced.
             _certificates.Load(secrets);

@@ -164,6 +164,7 @@ public sealed class IngressProcess : IAsyncDisposable
         foreach (var (service, requests) in _records.Passed)
             status.Passed[service] = requests;
         status.Routes.AddRange(_records.Routes);
+        status.Versions.AddRange(_ingress.Versions);
         if (!withMetrics)
             return status;
         using var text = new MemoryStream();

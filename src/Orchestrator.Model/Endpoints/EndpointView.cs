@@ -35,6 +35,8 @@ public static class EndpointView
         (endpoint.DnsRoundRobin, endpoint.PreferLocal, endpoint.Sticky, endpoint.Guarded) = (spec.DnsRoundRobin, spec.PreferLocal, spec.Sticky, spec.Allow is not null);
         if (CanaryPercentOf(service) is > 0 and var percent)
             MarkCanaries(endpoint, percent, running.Where(r => r.SpecRevision == service.SpecRevision).Select(r => r.Id).ToHashSet(StringComparer.Ordinal));
+        if (spec.Http.Count > 0)
+            MarkVersions(state, endpoint);
         if (endpoint.Guarded)
             AddCallers(state, endpoint, CallersOf(state, service));
         return endpoint;
@@ -58,6 +60,12 @@ public static class EndpointView
 
     private static int CanaryPercentOf(Service service) =>
         service is { Spec.Update: { Canary: > 0, CanaryPercent: var percent }, Rollout: { Promoted: false, RolledBack: 0, State: not RolloutState.RolloutComplete }, History.Count: > 0 } ? percent : 0;
+
+    private static void MarkVersions(ClusterState state, ServiceEndpoint endpoint)
+    {
+        foreach (var backend in endpoint.Networks.SelectMany(network => network.Backends))
+            backend.SpecRevision = state.Replicas[backend.ReplicaId].SpecRevision;
+    }
 
     private static void MarkCanaries(ServiceEndpoint endpoint, int percent, HashSet<string> canaries)
     {
