@@ -23,4 +23,10 @@ public static class RolloutStates
     /// <summary>Returns whether the service returned to this version, because another one failed or a user asked for
     /// it.</summary>
     public static bool IsRollback(this Service service) => service.Rollout is { RolledBack: > 0 };
+
+    /// <summary>Returns the reason to refuse a command for another version than the present one, or null.</summary>
+    /// <param name="expected">The spec revision that the user has read, or 0 for any.</param>
+    public static string? FindOtherVersion(this Service service, ulong expected) =>
+        expected == 0 || expected == service.SpecRevision ? null
+            : $"service {service.Id} has changed to version {service.Version} meanwhile; look at that version first";
 }

@@ -46,6 +46,13 @@ internal sealed class HistoryQueries(
         return servers.ListAsync(request);
     }
 
+    public async Task<RolloutReport> ReadRolloutAsync(
+        ReadRolloutRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var state = await store.ReadAsync(caller, cancellation);
+        return RolloutReports.Of(state, Lookup.Service(state, request.Service), recorder.Versions);
+    }
+
     public async Task<FoundLines> SearchLogsAsync(
         SearchLogsRequest request, Caller caller, CancellationToken cancellation)
     {

@@ -22,6 +22,8 @@ internal sealed class HistoryRecorder(
 
     public HistoryBatch Newest { get; private set; } = new();
 
+    public VersionRequests Versions { get; private set; } = VersionRequests.None;
+
     /// <summary>The problems of routes and of the history itself.</summary>
     public IReadOnlyList<Finding> Findings { get; private set; } = [];
 
@@ -58,6 +60,7 @@ internal sealed class HistoryRecorder(
         finally
         {
             (Newest, Findings, FullDisks, _routeSteps) = (new(), [], [], []);
+            Versions = VersionRequests.None;
             exported.Publish([]);
         }
     }
@@ -69,6 +72,8 @@ internal sealed class HistoryRecorder(
         var nodes = state.Nodes.Values.Where(node => BuildNodes.FindObstacle(node) is null);
         await relay.AskEachAsync<NodeCounters>(
             nodes, ("Measure", new Nothing(), s_patience), (node, counters) => now[node.Id] = counters, cancellation);
+        var pairs = now.Where(node => before.ContainsKey(node.Key)).Select(node => (before[node.Key], node.Value));
+        Versions = Versions.Next(state.Services, pairs, Newest.AtMs);
         Newest = new() { AtMs = atMs, Usage = { Sum(state, before, now) } };
         exported.Publish(Newest.Usage);
         var stored = await servers.StoreAsync(Newest);

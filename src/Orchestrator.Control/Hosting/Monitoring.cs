@@ -44,6 +44,7 @@ internal sealed class Monitoring : IAsyncDisposable
         api.Unary<ReadMetricsRequest, MetricSeries>("Histories/ReadMetrics", _queries.ReadMetricsAsync);
         api.Unary<Nothing, HistoryBatch>("Histories/ListUsage", _queries.ListUsageAsync);
         api.Unary<ListEventsRequest, ClusterEvents>("Histories/ListEvents", _queries.ListEventsAsync);
+        api.Unary<ReadRolloutRequest, RolloutReport>("Histories/ReadRollout", _queries.ReadRolloutAsync);
         api.Unary<SearchLogsRequest, FoundLines>("Histories/SearchLogs", _queries.SearchLogsAsync);
         api.Unary<HistoryBatch, StoreHistoryResponse>("ServerHistory/Store", (r, _, _) => _history.StoreAsync(r));
         api.Unary<ReadMetricsRequest, MetricSeries>("ServerHistory/ReadMetrics", (r, _, _) => _history.ReadAsync(r));

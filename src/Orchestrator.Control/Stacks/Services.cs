@@ -59,6 +59,7 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
     {
         var id = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service).Id;
         var steer = new Operation { SteerRollout = new SteerRollout { ServiceId = id, Verb = request.Verb, ToVersion = request.ToVersion } };
+        Expect(steer.SteerRollout, request.ExpectedSpecRevision);
         if (request.Verb == RolloutVerb.RolloutUndo)
             CheckUndo(steer, store.State, caller);
         else if (request.Verb is not RolloutVerb.RolloutPause)
@@ -67,6 +68,15 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         return result.Refusal is null
             ? new SteerRolloutResponse { Revision = result.Revision, Service = store.State.Services.GetValueOrDefault(id) }
             : throw Refusals.Of(result.Refusal);
+    }
+
+    // Servers of earlier releases would ignore the field, so the leader alone compares until all of them know it.
+    private void Expect(SteerRollout steer, ulong specRevision)
+    {
+        if (proposals.Level >= FormatLevel.Fourth)
+            steer.ExpectedSpecRevision = specRevision;
+        else if (store.State.Services.GetValueOrDefault(steer.ServiceId)?.FindOtherVersion(specRevision) is { } other)
+            throw Refusals.Of(new Refusal { Kind = RefusalKind.Conflict, Message = other });
     }
 
     // An earlier version may need a permit that the stack no longer has.

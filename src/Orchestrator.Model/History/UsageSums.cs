@@ -82,7 +82,7 @@ public sealed class UsageSums(ClusterState state)
         return new() { Subject = subject, Values = { sums[..Subjects.Metrics].Select(value => (float)value) } };
     }
 
-    private static double Quantile(double[] buckets, double share)
+    internal static double Quantile(double[] buckets, double share)
     {
         var rest = buckets.Sum() * share;
         for (var i = 0; rest > 0 && i < buckets.Length; rest -= buckets[i++])

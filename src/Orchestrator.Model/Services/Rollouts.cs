@@ -164,6 +164,8 @@ internal static class Rollouts
             return Refuse.NotFound($"service {steer.ServiceId}: there is no such service");
         if (service.Run is not null)
             return Runs.NotOfRun(service);
+        if (draft.Level >= FormatLevel.Fourth && service.FindOtherVersion(steer.ExpectedSpecRevision) is { } other)
+            return Refuse.Conflict(other);
         var next = service.Clone();
         next.Rollout ??= new() { State = RolloutState.RolloutComplete };
         var refusal = steer.Verb switch
