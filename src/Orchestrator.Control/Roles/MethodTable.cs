@@ -208,6 +208,7 @@ internal static class MethodTable
     [
         List("Histories/ListUsage"), List("Histories/ListEvents"), List("Histories/SearchLogs", Logs),
         OnStack<ReadMetricsRequest>("Histories/ReadMetrics", View, (r, _) => Subjects.StackOf(r.Subject)),
+        OnStack<ReadRolloutRequest>("Histories/ReadRollout", View, (r, of) => of.Service(r.Service)),
         List("Alerting/ListAlerts"), List("Alerting/ListCertificates"),
         OnStack<SetSilenceRequest>("Alerting/SetSilence", Operate, (r, _) => r.Silence?.Stack,
             r => $"silence {AlertRules.Describe(r.Silence ?? new())} for {Amount.Seconds(r.LastsMs)}"),

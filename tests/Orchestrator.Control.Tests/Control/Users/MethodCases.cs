@@ -22,6 +22,7 @@ internal static class MethodCases
           Api/WhyReplica 'replica':'shop/web.1'; Api/WatchRun 'run':'shop/web@1'
           Api/ListVolumeSnapshots 'name':'shop_data'
           Histories/ReadMetrics 'subject':'service:shop/web'; Histories/ListEvents 'stacks':['shop']
+          Histories/ReadRollout 'service':'shop/web'
         viewer cluster
           Api/Examine; Api/ListRegistry; Api/ListReplacedFiles; Histories/ReadMetrics 'subject':'node:a'
         operator any
