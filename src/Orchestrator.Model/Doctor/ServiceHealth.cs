@@ -17,6 +17,7 @@ public static class ServiceHealth
         status.Condition = ServiceConditions.Of(state, status, nowMs) switch
         {
             ConditionRunning when status.Serving >= status.Asked => ConditionRunning,
+            ConditionStopped when service.Stopped => ConditionStopped,
             (ConditionRemoving or ConditionFailing or ConditionFailed) and var certain => certain,
             var apparent => new ServiceCheck(state, service, nowMs).Correct(apparent),
         };
