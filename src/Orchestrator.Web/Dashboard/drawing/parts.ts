@@ -87,7 +87,7 @@ function volumesOf({ id, name, stack, spec }: Service, volumes?: Volume[]): Part
       title: source,
       detail: hosts ? `${target} · ${hosts}` : target,
       state: stateOfVolume(copies),
-      link: linkTo("volumes"),
+      link: linkTo(copies?.[0] ? `volumes/${copies[0].name}` : "volumes"),
       relation: `is mounted by ${name}`,
     };
   });

@@ -19,7 +19,7 @@ const remarksShown = 8;
 export function Editor({ isForPasting, ...props }: Props & { isForPasting?: boolean }) {
   const [kind, setKind] = useState(localStorage.getItem(preference) ?? (isForPasting ? "plain" : "rich"));
   const [hasFailed, setFailed] = useState(false);
-  const rich = useRef<RichEditor>();
+  const rich = useRef<RichEditor | undefined>(undefined);
   const plain = useRef<HTMLTextAreaElement>(null);
   const isRich = kind === "rich" && !hasFailed;
   const choose = (chosen: string) => {

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Message } from "../api/types";
 import type { Result } from "../api/useCall";
+import { saveFile } from "../ui/download";
 import { formatCommand, showControls } from "../ui/format";
 import { Loaded, Warnings } from "../ui/Loaded";
 import { Card } from "../ui/layout";
@@ -17,11 +18,7 @@ export function PresentFile({ stack, result }: { stack: string; result: Result<M
     );
     setNote(isCopied ? "Copied." : "The browser refuses to copy.");
   };
-  const download = () => {
-    const href = URL.createObjectURL(new Blob([text ?? ""], { type: "application/yaml" }));
-    Object.assign(document.createElement("a"), { href, download: `${stack}.yaml` }).click();
-    setTimeout(() => URL.revokeObjectURL(href), 60_000);
-  };
+  const download = () => saveFile(`${stack}.yaml`, [text ?? ""], "application/yaml");
   const actions = text && (
     <>
       <small role="status">{note}</small>

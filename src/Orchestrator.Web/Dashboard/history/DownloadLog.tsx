@@ -1,6 +1,7 @@
 import { callApi } from "../api/client";
 import type { Message, RequestOf } from "../api/types";
 import { Action, Outcome } from "../ui/Action";
+import { saveFile } from "../ui/download";
 import { decodeBase64, formatCount, showControls } from "../ui/format";
 import { Warnings } from "../ui/Loaded";
 import { toFlags } from "../ui/words";
@@ -19,7 +20,10 @@ export function toLogsCommand({ stacks, source, text, sinceMs, untilMs }: Search
 export function DownloadLog({ search }: { search: Search }) {
   const download = async () => {
     const { lines, hasOlder, missed } = await callApi("Histories/SearchLogs", { ...search, limit });
-    save(`${(search.source || search.stacks?.[0] || "cluster").replace(/[^\w.-]/g, "_")}.log`, lines.map(formatLine));
+    saveFile(
+      `${(search.source || search.stacks?.[0] || "cluster").replace(/[^\w.-]/g, "_")}.log`,
+      lines.map(formatLine),
+    );
     const gaps = missed.map((reason) => `Some lines may be missing: ${reason}.`);
     if (hasOlder) gaps.push('There are older lines. Set "Until" on the page Logs to get them.');
     return (
@@ -43,10 +47,4 @@ export function DownloadLog({ search }: { search: Search }) {
 function formatLine({ timeNs, replicaName, text }: Message<"LogLine">): string {
   const time = new Date(Number(timeNs.slice(0, -6))).toISOString();
   return `${time} ${replicaName} ${showControls(decoder.decode(decodeBase64(text)))}\n`;
-}
-
-function save(name: string, lines: string[]): void {
-  const href = URL.createObjectURL(new Blob(lines, { type: "text/plain" }));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

@@ -1,5 +1,5 @@
 import { clusterStore, hostOf, listServices, listStacks, type Service } from "../api/cluster";
-import { loginStore, may, mayAnywhere } from "../api/session";
+import { may, mayAnywhere } from "../api/session";
 import type { Message } from "../api/types";
 import { hasEnded } from "../services/states";
 import { mayOnSource } from "../sources/states";
@@ -31,12 +31,8 @@ export function listEntries(lists: Lists): Entry[] {
     ...[...replicas.values()].filter((replica) => !hasEnded(replica)).flatMap(ofReplica),
     ...[...nodes.values()].flatMap(ofMachine),
     ...(lists.volumes ?? []).flatMap((volume) => ofVolume(volume, lists)),
-    ...(lists.secrets ?? []).flatMap(({ secret }) =>
-      secret && !secret.stack ? ofSecret(secret.kind, secret.name) : [],
-    ),
-    ...(lists.stacks ?? []).flatMap(({ name, spec }) =>
-      (spec?.secrets ?? []).flatMap((secret) => ofSecret(secret.kind, `${name}/${secret.name}`)),
-    ),
+    ...(lists.secrets ?? []).flatMap(({ secret }) => (secret && !secret.stack ? ofSharedSecret(secret.name) : [])),
+    ...(lists.stacks ?? []).flatMap(({ name, spec }) => (spec?.secrets ?? []).map((own) => ofOwnSecret(name, own))),
     ...(lists.sources ?? []).flatMap(({ source }) => (source ? ofSource(source) : [])),
     ...(lists.users ?? []).flatMap(ofUser),
     ...(lists.channels ?? []).flatMap(ofChannel),
@@ -45,15 +41,11 @@ export function listEntries(lists: Lists): Entry[] {
       [may("own"), "Invite a user", "user add"],
       [mayAnywhere("own"), "Create a token", "token create"],
     ),
-    ...actions("secrets", [mayStoreSecrets(), "Create a secret", "secret create"]),
+    ...actions("secrets", [may("secrets"), "Create a secret", "Create secret"]),
     ...actions("sources", [mayAnywhere("deploy"), "Add a Git source", "git add"]),
     ...actions("channels", [may("own"), "Add an alert channel", "Add channel"]),
     ...actions("cluster", [may("own"), "Schedule backups of the cluster", "cluster backup schedule"]),
   ];
-}
-
-export function mayStoreSecrets(): boolean {
-  return may("own") || !!loginStore.value?.grants.some(({ stack, secrets }) => !stack && secrets);
 }
 
 function ofStack(stack: string, services: Service[]): Entry[] {
@@ -71,8 +63,8 @@ function ofStack(stack: string, services: Service[]): Entry[] {
     ),
     ...actions(
       "policies",
-      [may("own"), `Give ${stack} a permit`, `stack allow ${stack}`],
-      [may("own"), `Set the quota of ${stack}`, `stack quota ${stack}`],
+      [may("own") && services.length, `Give ${stack} a permit`, `stack allow ${stack}`],
+      [may("own") && services.length, `Set the quota of ${stack}`, `stack quota ${stack}`],
     ),
   ];
 }
@@ -129,29 +121,51 @@ function ofMachine({ hostname, availability, description }: Message<"Node">): En
   ];
 }
 
-function ofVolume({ name, stack, hostname, standby }: Message<"ClusterVolume">, lists: Lists): Entry[] {
-  const isOnSeveral = lists.volumes?.some((other) => other.name === name && other.hostname !== hostname);
-  const link = (words?: string) => linkTo(`volumes/${name}`, { node: isOnSeveral ? hostname : "", do: words });
+function ofVolume({ name, stack, hostname, standby, copy }: Message<"ClusterVolume">, lists: Lists): Entry[] {
+  const page = `volumes/${name}`;
+  const own = { kind: "volume", title: name, detail: hostname, link: linkTo(page) };
+  // The user must choose among several copies on the volume's page.
+  if (lists.volumes?.some((other) => other.name === name && other.hostname !== hostname)) return [own];
   const hasSchedule = lists.schedules?.some(({ volume }) => volume === name);
-  const offers: Offer[] = [
-    [may("operate", stack) && hasSchedule, `Back up ${name} now`, "volume backup now"],
-    [may("own"), `Schedule backups of ${name}`, "volume backup schedule"],
-    [may("own", stack) && standby, `Fail over ${name}`, "volume failover"],
-  ];
+  const isLost = clusterStore.value.nodes.get(copy?.nodeId ?? "")?.status !== "NODE_READY";
   return [
-    { kind: "volume", title: name, detail: hostname, link: link() },
-    ...offers.flatMap(([isOffered, title, words]) => jump(isOffered, title, link(words), hostname)),
-    ...jump(may("own", stack) && (hasSchedule || standby), `Restore ${name}`, link(), hostname),
+    own,
+    ...jump(
+      may("own", stack) && (hasSchedule || standby),
+      `Restore ${name}`,
+      linkTo(page),
+      "from a backup or snapshot",
+    ),
+    ...actions(
+      page,
+      [may("operate", stack) && hasSchedule, `Back up ${name} now`, "volume backup now"],
+      [may("own"), `Schedule backups of ${name}`, "volume backup schedule"],
+      [may("own", stack) && standby && isLost, `Fail over ${name}`, "volume failover"],
+      [may("operate", stack) && !isLost, `Move ${name}`, "volume move"],
+      [may("own", stack), `Remove volume ${name}`, "volume rm"],
+    ),
   ];
 }
 
-function ofSecret(kind: Message<"SecretKind">, title: string): Entry[] {
-  return kind === "PROJECT_FILES" ? [] : [{ kind: formatEnum(kind).toLowerCase(), title, link: linkTo("secrets") }];
+function ofSharedSecret(name: string): Entry[] {
+  return [
+    { kind: "secret", title: name, link: linkTo("secrets") },
+    ...actions(
+      "secrets",
+      [true, `Replace secret ${name}`, `secret create ${name} FILE --replace`],
+      [true, `Remove secret ${name}`, `secret rm ${name}`],
+    ),
+  ];
+}
+
+function ofOwnSecret(stack: string, { kind, name }: Message<"SecretSpec">): Entry {
+  const page = kind === "SECRET" && may("secrets", stack) ? "secrets" : `stacks/${stack}`;
+  return { kind: formatEnum(kind).toLowerCase(), title: `${stack}/${name}`, link: linkTo(page) };
 }
 
 function ofSource(source: Message<"GitSource">): Entry[] {
   const { name, paused, settings } = source;
-  const operates = mayOnSource("operate", source);
+  const [operates, deploys] = [mayOnSource("operate", source), mayOnSource("deploy", source)];
   return [
     { kind: "source", title: name, detail: settings?.url, link: linkTo(`sources/${name}`) },
     ...actions(
@@ -159,6 +173,8 @@ function ofSource(source: Message<"GitSource">): Entry[] {
       [operates && !paused, `Sync source ${name}`, `git sync ${name}`],
       [operates && !paused, `Pause source ${name}`, `git pause ${name}`],
       [operates && paused, `Resume source ${name}`, `git resume ${name}`],
+      [deploys, `Change source ${name}`, `git set ${name}`],
+      [deploys, `Remove source ${name}`, `git rm ${name}`],
     ),
   ];
 }
@@ -178,7 +194,11 @@ function ofUser({ name }: Message<"User">): Entry[] {
 function ofChannel({ name }: Message<"AlertChannel">): Entry[] {
   return [
     { kind: "channel", title: name, link: linkTo("channels") },
-    ...actions("channels", [true, `Test channel ${name}`, `alert test ${name}`]),
+    ...actions(
+      "channels",
+      [true, `Test channel ${name}`, `alert test ${name}`],
+      [true, `Remove channel ${name}`, `alert channel rm ${name}`],
+    ),
   ];
 }
 

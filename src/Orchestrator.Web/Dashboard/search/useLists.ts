@@ -2,7 +2,7 @@ import { callApi } from "../api/client";
 import { may } from "../api/session";
 import type { AnswerOf, Method, RequestOf } from "../api/types";
 import { type Result, usePoll } from "../api/useCall";
-import { type Lists, mayStoreSecrets } from "./entries";
+import type { Lists } from "./entries";
 
 /** Reads the objects that the watch does not deliver. Each list is searched as soon as it has come. */
 export function useLists(): { lists: Lists; isLoading: boolean; failed: string[] } {
@@ -11,7 +11,7 @@ export function useLists(): { lists: Lists; isLoading: boolean; failed: string[]
     stacks: useList("Api/ListStacks", {}, true),
     volumes: useList("Api/ListVolumes", {}, true),
     backups: useList("Api/ListVolumeBackups", {}, true),
-    secrets: useList("Api/ListSecrets", {}, mayStoreSecrets()),
+    secrets: useList("Api/ListSecrets", {}, may("secrets")),
     sources: useList("GitSources/ListSources", {}, true),
     users: useList("Accounts/ListUsers", {}, owns),
     channels: useList("Alerting/ListAlerts", {}, owns),

@@ -10,14 +10,16 @@ import { linkTo } from "../ui/route";
 export function StackActions({ stack: name }: { stack: string }) {
   clusterStore.use();
   const services = listServices().filter((service) => service.stack === name && !service.removing);
-  if (!may("operate", name) || services.length === 0) return null;
+  if (!may("operate", name)) return null;
+  const isStopped = services.some((service) => service.stopped);
+  const names = services.map((service) => service.name).join(", ");
   const remove = async () => {
     await callApi("Api/RemoveStack", { name });
     location.hash = linkTo("");
   };
   return (
     <>
-      {services.some((service) => service.stopped) ? (
+      {isStopped && (
         <Action
           label="Start"
           tone="primary"
@@ -27,7 +29,8 @@ export function StackActions({ stack: name }: { stack: string }) {
         >
           <p>Each service gets the number of replicas that it had, and scheduled jobs run again.</p>
         </Action>
-      ) : (
+      )}
+      {!isStopped && services.length > 0 && (
         <Action
           label="Stop"
           title={`Stop ${name}?`}
@@ -48,7 +51,7 @@ export function StackActions({ stack: name }: { stack: string }) {
           run={remove}
         >
           <p>
-            This ends {formatCount(services.length, "service")}: {services.map((service) => service.name).join(", ")}.
+            {names && `This ends ${formatCount(services.length, "service")}: ${names}. `}
             The stack's settings, secrets and history of applies are lost. Named volumes stay on the machines.
           </p>
           <FromSource stack={name} effect="A commit that changes the stack brings it back." />
