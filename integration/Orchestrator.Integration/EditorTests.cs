@@ -1,0 +1,38 @@
+using Xunit;
+
+namespace Orchestrator.Integration;
+
+/// <summary>Chromium edits stacks, and takes the first steps. The steps are in <c>integration/web</c>.</summary>
+public sealed class EditorTests(Lab lab) : LabTest
+{
+    [Fact]
+    [Slow(Part.Shipped)]
+    public async Task An_edit_survives_a_lost_session_and_a_lost_race()
+    {
+        (await lab.PushAsync("apps/edited:1")).Succeeded();
+        (await lab.PushAsync("apps/edited:2", "--env", "VERSION=2")).Succeeded();
+        await using var web = await WebPrograms.EnableAsync(lab);
+
+        await web.RunAsync("editing", [Name, $"{Lab.Registry}/apps/edited", $"{Port}"]);
+
+        Assert.Contains($"roll back stack {Name}", (await lab.OrcAsync("audit", "--stack", Name)).Succeeded());
+    }
+
+    [Fact]
+    [Slow(Part.Shipped)]
+    public async Task An_empty_cluster_offers_templates_that_apply_and_a_search_that_only_asks()
+    {
+        string[] images =
+        [
+            "busybox:1", "postgres:17", "wordpress:6-apache", "mariadb:11", "prom/node-exporter:v1.9.1",
+            "prom/prometheus:v3.5.0", "grafana/grafana:12.1.1",
+        ];
+        foreach (var image in images)
+            (await lab.PushAsync($"templates/{image}", "--cmd", "false")).Succeeded();
+        await using var web = await WebPrograms.EnableAsync(lab);
+
+        await web.RunAsync("beginning", [$"{Lab.Registry}/templates"]);
+
+        Assert.Contains("apply stack monitoring", (await lab.OrcAsync("audit", "--stack", "monitoring")).Succeeded());
+    }
+}
