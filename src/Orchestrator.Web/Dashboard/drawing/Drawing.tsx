@@ -26,14 +26,23 @@ export function Drawing({ stack, services }: { stack: string; services: Service[
       <div ref={frame} class="drawing">
         <div style={{ width: `${width}px`, height: `${height}px` }}>
           <svg width={width} height={height} aria-hidden="true">
-            <marker id="arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="5" markerHeight="5" orient="auto">
+            <marker
+              id="arrow"
+              viewBox="0 0 8 8"
+              refX="8"
+              refY="4"
+              markerWidth="5"
+              markerHeight="5"
+              orient="auto-start-reverse"
+            >
               <path d="M0 0l8 4l-8 4z" />
             </marker>
+            {/* Lines begin at their arrows, so that the dashes of those in one lane coincide. */}
             {[...lines.filter((line) => !isChosen(line)), ...lines.filter(isChosen)].map((line) => (
               <path
                 key={`${line.from.id} ${line.to.id}`}
                 class={`line ${line.kind} ${line.to.state[0]} ${isChosen(line) ? "chosen" : ""}`}
-                d={pathOf(line.points)}
+                d={pathOf(line.points.toReversed())}
               />
             ))}
           </svg>

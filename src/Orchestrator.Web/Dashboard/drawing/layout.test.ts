@@ -44,6 +44,11 @@ test("requests lead from the top downwards, and a service follows its callers", 
   );
 });
 
+test("callers of one service stay together", () => {
+  const { boxes } = layOut([row("a", ["db"]), row("b"), row("c", ["db"]), row("db")], 1000);
+  assert.equal(boxes.map((box) => box.part).join(" "), "a c db b");
+});
+
 test("30 services fit into each width, and nothing covers a box", () => {
   for (const room of [300, 340, 639, 640, 1100])
     for (const seed of [1, 2, 3]) {

@@ -73,9 +73,12 @@ function callersFirst<Part>(rows: Row<Part>[]): Row<Part>[] {
   const isFree = (row: Row<Part>) => !waiting.some((other) => other !== row && other.needs.includes(row.name));
   while (waiting.length > 0) {
     const free = waiting.filter(isFree);
-    const called = free.find((row) => ordered.some((placed) => placed.needs.includes(row.name)));
+    const awaited = new Set(ordered.flatMap((placed) => placed.needs));
+    const called = free.find((row) => awaited.has(row.name));
+    const related = free.find((row) => row.needs.some((name) => awaited.has(name)));
+    const next = called ?? related ?? free[0];
     // In a circle, no service is free.
-    ordered.push(...waiting.splice(Math.max(0, waiting.indexOf(called ?? (free[0] as Row<Part>))), 1));
+    ordered.push(...waiting.splice(next ? waiting.indexOf(next) : 0, 1));
   }
   return ordered;
 }

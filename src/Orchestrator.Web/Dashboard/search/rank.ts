@@ -14,8 +14,12 @@ export function rank(entries: Entry[], query: string): Entry[] {
   return entries
     .map((entry) => ({ entry, cost: costOf(entry, words) }))
     .filter(({ cost }) => cost < Infinity)
-    .sort((a, b) => a.cost - b.cost || a.entry.title.length - b.entry.title.length)
+    .sort((a, b) => a.cost - b.cost || compareTitles(a.entry.title, b.entry.title))
     .map(({ entry }) => entry);
+}
+
+function compareTitles(a: string, b: string): number {
+  return a.length - b.length || a.localeCompare(b);
 }
 
 function costOf({ kind, title, detail = "" }: Entry, words: string[]): number {
