@@ -7,7 +7,7 @@ import { Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { RareWork } from "../ui/RareWork";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
-import { readPlan, showPlan, toPlanWords } from "../volumes/plans";
+import { deletesBackups, readPlan, showPlan, toPlanWords } from "../volumes/plans";
 
 const schedule = ["cluster", "backup", "schedule"];
 const oldAuthority =
@@ -54,6 +54,7 @@ function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
       <Action
         label="Schedule"
         tone={plan ? undefined : "primary"}
+        confirmName={(values) => (deletesBackups(values, plan) ? "cluster" : undefined)}
         title="Back up the cluster regularly"
         command={(values) => [...schedule, ...toPlanWords(values)]}
         run={async (values) => callApi("Api/ScheduleBackups", readPlan(values))}

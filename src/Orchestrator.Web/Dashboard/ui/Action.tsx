@@ -20,7 +20,7 @@ interface Props {
   run: (values: Values, report: (progress: string) => void) => Promise<unknown>;
   tone?: "primary" | "danger" | "quiet";
   /** The user must type this name first. */
-  confirmName?: string | ((values: Values) => string);
+  confirmName?: string | ((values: Values) => string | undefined);
   children?: ComponentChildren | ((values: Values) => ComponentChildren);
 }
 

@@ -9,7 +9,7 @@ import { Loaded } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
 import { BackupFacts, PlanFields } from "./PlanFields";
-import { readSchedule, toPlanWords, usualHours } from "./plans";
+import { deletesBackups, readSchedule, toPlanWords, usualHours } from "./plans";
 import { Overwrite, transfer } from "./transfer";
 
 type Schedule = Message<"VolumeSchedule">;
@@ -61,6 +61,7 @@ function SetSchedule({ subject, known }: { subject: Subject; known?: Schedule })
     <Action
       label="Schedule"
       tone={known ? undefined : "primary"}
+      confirmName={(values) => (deletesBackups(values, known?.record?.plan) ? subject.volume : undefined)}
       title={`Back up ${subject.volume} regularly`}
       command={(values) => ["volume", "backup", "schedule", nameOf(subject), ...toPlanWords(values)]}
       run={async (values) => callApi("Api/ScheduleVolumeBackups", readSchedule(subject.volume, subject.node, values))}

@@ -4,7 +4,7 @@ import { NumberField, SecretField, TextField } from "../ui/fields";
 import { formatBytes } from "../ui/format";
 import { Notice } from "../ui/Loaded";
 import { Ago, Badge, Prose } from "../ui/marks";
-import { showPlan } from "./plans";
+import { deletesBackups, showPlan } from "./plans";
 
 export function PlanFields({ plan, values }: { plan?: Message<"BackupPlan">; values: Values }) {
   const known = showPlan(plan);
@@ -27,8 +27,8 @@ export function PlanFields({ plan, values }: { plan?: Message<"BackupPlan">; val
         <SecretField label="Password" name="password" hint={hint} required={!plan} />
         <SecretField label="The same again" name="again" hint={hint} required={!plan} />
       </div>
-      {plan && Number(values.keep) < plan.keep && (
-        <Notice tone="warn">All but the newest {values.keep || 0} backups are deleted.</Notice>
+      {deletesBackups(values, plan) && (
+        <Notice tone="warn">All but the newest {values.keep} backups are deleted.</Notice>
       )}
       <small>
         Times are hourly, daily, weekly, "every 6h" or the five fields of crontab. The first backup is made now. Keep

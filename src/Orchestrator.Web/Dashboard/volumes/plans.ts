@@ -34,6 +34,10 @@ export function readSchedule(volume: string, node: string, values: Values): Requ
   };
 }
 
+export function deletesBackups(values: Values, plan?: Message<"BackupPlan">): boolean {
+  return !!plan && !!values.keep && Number(values.keep) < plan.keep;
+}
+
 export function showPlan(plan?: Message<"BackupPlan">): Values {
   const { place = "", schedule = "daily", keep = 14, endpoint = "", region = "" } = plan ?? {};
   return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, endpoint, region };
