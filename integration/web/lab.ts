@@ -11,6 +11,11 @@ export async function orc(...words: string[]): Promise<string> {
   return (await promisify(execFile)(script, ["orc", directory, ...words])).stdout.trim();
 }
 
+/** Runs a command of lab.sh. */
+export async function lab(verb: string, ...words: string[]): Promise<void> {
+  await promisify(execFile)(script, [verb, directory, ...words]);
+}
+
 /** Starts orc for a person who has no context file. */
 export function startOrcAs(person: string, ...words: string[]) {
   const user = ["env", "-u", "ORC_CONTEXT", `XDG_CONFIG_HOME=/tmp/${person}`, process.env.ORC ?? ""];
