@@ -16,6 +16,7 @@ import "./styles/work.css";
 import "./styles/stack.css";
 import "./styles/editor.css";
 import "./styles/search.css";
+import "./styles/services.css";
 import { Fragment, render } from "preact";
 
 function App() {

@@ -1,0 +1,89 @@
+import { clusterStore, type Service } from "../api/cluster";
+import { may } from "../api/session";
+import { linkTo } from "../ui/route";
+import type { Alert } from "./groups";
+
+export type Remedy = [label: string, address: string];
+type Ways = (Remedy | false | undefined)[];
+
+const machines: Remedy = ["See the machines", linkTo("machines")];
+const cluster: Remedy = ["See the cluster", linkTo("cluster")];
+
+/** Lists the places where the user can mend a problem, the best one first. Each role gets at least one. */
+export function remediesOf(alert: Alert): Remedy[] {
+  const service = clusterStore.value.services.get(alert.finding.about);
+  const ways = [...waysOutside(alert), ...(service ? waysAt(service, alert) : [])].filter((way) => !!way);
+  if (ways.length > 0) return ways;
+  return [service ? ["See the service", linkTo(`services/${service.id}`)] : cluster];
+}
+
+export function linkToMachine(hostname: string): string {
+  const isWorker = [...clusterStore.value.nodes.values()].some((node) => node.hostname === hostname);
+  return linkTo(isWorker ? `machine/${hostname}` : "machines");
+}
+
+function waysOutside({ finding, causedBy }: Alert): Ways {
+  const machine = finding.machine || causedBy;
+  switch (finding.remedyKind) {
+    case "REMEDY_KIND_FIND_PLACE":
+      return [
+        clusterStore.value.replicas.has(finding.replicaId)
+          ? ["See why", linkTo(`replicas/${finding.replicaId}`)]
+          : machines,
+      ];
+    case "REMEDY_KIND_CHECK_MACHINE":
+      return [machine ? [`Check ${machine}`, linkToMachine(machine)] : machines];
+    case "REMEDY_KIND_CHECK_CLUSTER":
+      return [["workers", "servers", "image"].includes(finding.subject) ? machines : cluster];
+    case "REMEDY_KIND_CHECK_VOLUME":
+      return [["See the volume", linkTo("volumes", { volume: finding.about })]];
+    case "REMEDY_KIND_CHECK_BACKUPS":
+      return [["See the backups", linkTo("cluster")]];
+    case "REMEDY_KIND_CHECK_ROUTE":
+      return [["See the routes", linkTo("routes")]];
+    case "REMEDY_KIND_CHECK_SOURCE":
+      return [["See the sources", linkTo("sources")]];
+    case "REMEDY_KIND_CHECK_CHANNEL":
+      return [may("own") && ["See the channels", linkTo("channels")]];
+    case "REMEDY_KIND_CHECK_IMAGE":
+      return [["See new images", linkTo("images")]];
+    default:
+      return [];
+  }
+}
+
+function waysAt(service: Service, { finding }: Alert): Ways {
+  const { id, stack, name, rollout, history } = service;
+  const log: Ways[0] = may("logs", stack) && ["Read the log", linkTo("logs", { stack, source: id })];
+  const edit = (label: string): Ways[0] => may("deploy", stack) && [label, linkTo(`edit/${stack}`, { service: name })];
+  const act = (label: string): Ways[0] =>
+    may("operate", stack) && !service.spec?.job && [label, linkTo(`services/${id}`, { do: label })];
+  const isUpdating = rollout?.state !== "ROLLOUT_COMPLETE" && !rollout?.rolledBack;
+  const rollBack = isUpdating && history.some((version) => version.good) && act("Roll back");
+  switch (finding.remedyKind) {
+    case "REMEDY_KIND_READ_LOG":
+      return [log, rollBack];
+    case "REMEDY_KIND_RAISE_MEMORY":
+      return [edit("Raise the limit"), rollBack];
+    case "REMEDY_KIND_EDIT_STACK":
+    case "REMEDY_KIND_FIND_PLACE":
+      return [edit("Edit the service")];
+    case "REMEDY_KIND_ROLL_BACK":
+      return [rollBack, log];
+    case "REMEDY_KIND_RESTART":
+      return [act("Restart"), edit("Edit the service")];
+    case "REMEDY_KIND_CHECK_MACHINE":
+      return [linkToData(service)];
+    default:
+      return [];
+  }
+}
+
+// Data on a lost machine comes back by a failover or from a backup.
+function linkToData({ spec, stack }: Service): Ways[0] {
+  const names = (spec?.container?.mounts ?? [])
+    .filter((mount) => mount.type === "VOLUME" && mount.source && !mount.ephemeral)
+    .map((mount) => mount.volumeId || (mount.external ? mount.source : `${stack}_${mount.source}`));
+  const volume = names.length === 1 && !spec?.stableIdentity ? names[0] : undefined;
+  return names.length > 0 && ["Recover its data", linkTo("volumes", { volume })];
+}
