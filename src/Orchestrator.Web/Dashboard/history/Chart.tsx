@@ -1,32 +1,29 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
-import type { Message } from "../api/types";
 import { type Metric, pickMetric } from "../api/usage";
-import { formatBytes, formatTime } from "../ui/format";
-
-export interface ChartKind {
-  title: string;
-  lines: [metric: Metric, label: string][];
-  format: (value?: number) => string;
-  /** The lowest top of the axis, so that noise does not fill the chart. */
-  least: number;
-  isCount?: boolean;
-}
-
-export type Period = Message<"MetricSeries"> & { sinceMs: number; untilMs: number };
+import { formatBytes, formatCount, formatTime } from "../ui/format";
+import { type ChartKind, type Limits, type Marks, marksOf, type Period } from "./plots";
 
 const colours = ["#5577ee", "#e0772c"];
+const [danger, neutral] = ["#e0484d", "#8891a5"];
 const height = 150;
 const byteSteps = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
-export function Chart({ kind, period }: { kind: ChartKind; period: Period }) {
+export function Chart({ kind, period, limits }: { kind: ChartKind; period: Period; limits?: Limits }) {
+  const marks = marksOf(kind, period, limits);
+  const drawn = useRef(marks);
+  drawn.current = marks;
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
   const [pointedMs, setPointedMs] = useState(0);
   useEffect(() => {
     const element = box.current;
     if (!element) return;
-    const created = new uPlot(optionsOf(kind, element, setPointedMs), [], element);
+    const created = new uPlot(
+      optionsOf(kind, element, setPointedMs, () => drawn.current),
+      [],
+      element,
+    );
     const sizes = new ResizeObserver(() => created.setSize({ width: element.clientWidth, height }));
     sizes.observe(element);
     plot.current = created;
@@ -35,7 +32,7 @@ export function Chart({ kind, period }: { kind: ChartKind; period: Period }) {
       created.destroy();
     };
   }, [kind]);
-  useEffect(() => plot.current?.setData(dataOf(kind, period)), [kind, period]);
+  useEffect(() => plot.current?.setData(dataOf(kind, period)), [kind, period, marks.limit]);
   const point = pointedMs ? period.points.find((known) => Number(known.atMs) === pointedMs) : period.points.at(-1);
   const shownValue = (metric: Metric) =>
     kind.isCount && !pointedMs
@@ -55,6 +52,16 @@ export function Chart({ kind, period }: { kind: ChartKind; period: Period }) {
               <i style={{ background: colours[index] }} /> {label} <b>{kind.format(shownValue(metric))}</b>
             </small>
           ))}
+          {marks.limit > 0 && (
+            <small>
+              <i class="limit" /> {limits?.label} <b>{kind.format(marks.limit)}</b>
+            </small>
+          )}
+          {marks.kills > 0 && (
+            <small>
+              <i class="kill" /> <b>{formatCount(marks.kills, "kill")}</b>
+            </small>
+          )}
         </div>
       </figcaption>
       <div ref={box} style={{ height: `${height}px` }} aria-hidden="true" />
@@ -80,7 +87,33 @@ function findSingles(plot: uPlot, series: number): number[] {
   return [...values.keys()].filter((at) => values[at] != null && values[at - 1] == null && values[at + 1] == null);
 }
 
-function optionsOf(kind: ChartKind, element: HTMLElement, onPoint: (ms: number) => void): uPlot.Options {
+function drawMarks(plot: uPlot, { limit, killsMs, appliesMs }: Marks): void {
+  const { ctx: canvas, bbox: box } = plot;
+  const unit = devicePixelRatio;
+  // The axis ends at the beginning of the last step, and an apply may be later.
+  const xOf = (ms: number) => Math.min(plot.valToPos(ms, "x", true), box.left + box.width);
+  const dash = (colour: string, [x1, y1]: [number, number], [x2, y2]: [number, number]) => {
+    canvas.strokeStyle = colour;
+    canvas.stroke(new Path2D(`M${x1} ${y1}L${x2} ${y2}`));
+  };
+  const limitY = limit ? plot.valToPos(limit, "y", true) : box.top + 4 * unit;
+  canvas.save();
+  canvas.lineWidth = unit;
+  canvas.setLineDash([4 * unit, 3 * unit]);
+  for (const x of appliesMs.map(xOf)) dash(neutral, [x, box.top], [x, box.top + box.height]);
+  if (limit) dash(danger, [box.left, limitY], [box.left + box.width, limitY]);
+  canvas.fillStyle = danger;
+  for (const x of killsMs.map(xOf))
+    canvas.fill(new Path2D(`M${x} ${limitY + 4 * unit}l${-4 * unit} ${-8 * unit}h${8 * unit}z`));
+  canvas.restore();
+}
+
+function optionsOf(
+  kind: ChartKind,
+  element: HTMLElement,
+  onPoint: (ms: number) => void,
+  marks: () => Marks,
+): uPlot.Options {
   const axis = {
     stroke: () => getComputedStyle(element).color,
     ticks: { show: false },
@@ -106,7 +139,7 @@ function optionsOf(kind: ChartKind, element: HTMLElement, onPoint: (ms: number) 
     series: [{}, ...series],
     padding: [8, 18, 0, 0],
     cursor: { y: false, drag: { x: false }, sync: { key: "page" }, points: { show: false } },
-    scales: { y: { range: (_, __, most) => [0, Math.max(kind.least, most * 1.1 || 0)] } },
+    scales: { y: { range: (_, __, most) => [0, Math.max(kind.least, most * 1.1 || 0, marks().limit * 1.1)] } },
     axes: [
       {
         ...axis,
@@ -123,6 +156,9 @@ function optionsOf(kind: ChartKind, element: HTMLElement, onPoint: (ms: number) 
         ...((kind.format === formatBytes || kind.isCount) && { incrs: byteSteps }),
       },
     ],
-    hooks: { setCursor: [({ cursor, data }) => onPoint(data[0]?.[cursor.idx ?? -1] ?? 0)] },
+    hooks: {
+      draw: [(plot) => drawMarks(plot, marks())],
+      setCursor: [({ cursor, data }) => onPoint(data[0]?.[cursor.idx ?? -1] ?? 0)],
+    },
   };
 }

@@ -11,8 +11,9 @@ import { Empty, Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge, Diff, Prose, type Tone } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
+import { foldRepeats, type Repeated } from "./repeats";
 
-const limit = 100;
+const limit = 500;
 const tones = new Map<Message<"EventKind">, Tone>([
   ["EVENT_KIND_APPLY", "info"],
   ["EVENT_KIND_ROLLOUT", "idle"],
@@ -35,7 +36,7 @@ export function TimelinePage() {
       untilMs: `${until}`,
       limit,
     },
-    3000,
+    5000,
   );
   const all = (names: string[]): [string, string][] => ["", ...names].map((name) => [name, name || "All"]);
   return (
@@ -53,7 +54,7 @@ export function TimelinePage() {
             {[...Map.groupBy(events, (event) => formatTime(Number(event.atMs)).slice(0, 10))].map(([day, ofDay]) => (
               <Card key={day} title={day}>
                 <ol>
-                  {ofDay.map((event) => (
+                  {foldRepeats(ofDay).map((event) => (
                     <Entry key={event.atMs + event.text} event={event} />
                   ))}
                 </ol>
@@ -77,7 +78,7 @@ export function TimelinePage() {
   );
 }
 
-function Entry({ event }: { event: Message<"ClusterEvent"> }) {
+function Entry({ event }: { event: Repeated }) {
   const { stack, service, replicaId, apply, details, origin } = event;
   const atMs = Number(event.atMs);
   const until = atMs + 300_000 < nowMs() ? atMs + 300_000 : 0;
@@ -90,6 +91,12 @@ function Entry({ event }: { event: Message<"ClusterEvent"> }) {
       <div>
         {/* Backticks in the subject of a commit must not make it look like a command of ours. */}
         {origin ? showControls(event.text) : <Prose text={event.text} />}
+        {event.count > 1 && (
+          <small class="repeats">
+            {" "}
+            <strong>{event.count} times</strong> since {formatTime(event.firstMs).slice(11)}
+          </small>
+        )}
         {apply > 0 ? (
           <Diff lines={details} />
         ) : (

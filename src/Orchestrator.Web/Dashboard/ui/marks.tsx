@@ -53,21 +53,23 @@ export function Command({ words }: { words: string[] }) {
 export function Diff({ lines }: { lines: string[] }) {
   return (
     <ul class="diff">
-      {lines.map(showControls).map((line) => {
-        const [, field, before, after] = /^((?:[\w. ]+: )+)(.*?) -> (.*)$/s.exec(line) ?? [];
-        return (
-          <li key={line}>
-            {field ? (
-              <>
-                {field}
-                <del class="bad">{before}</del> → <ins class="good">{after}</ins>
-              </>
-            ) : (
-              line
-            )}
-          </li>
-        );
-      })}
+      {lines
+        .map((line) => showControls(line).replace(/(@sha256:\w{12})\w{52}/g, "$1"))
+        .map((line) => {
+          const [, field, before, after] = /^((?:[\w./ -]+: )+)(.*?) -> (.*)$/s.exec(line) ?? [];
+          return (
+            <li key={line}>
+              {field ? (
+                <>
+                  {field}
+                  <del class="bad">{before}</del> → <ins class="good">{after}</ins>
+                </>
+              ) : (
+                line
+              )}
+            </li>
+          );
+        })}
     </ul>
   );
 }
