@@ -7,7 +7,15 @@ import type { Message } from "./types";
 type Update = Message<"ClusterUpdate">;
 
 const empty = clusterStore.value;
-const nothing = { services: [], replicas: [], nodes: [], removedServices: [], removedReplicas: [], removedNodes: [] };
+const nothing = {
+  services: [],
+  replicas: [],
+  replicaStatuses: [],
+  nodes: [],
+  removedServices: [],
+  removedReplicas: [],
+  removedNodes: [],
+};
 const update = (fields: Parameters<typeof partOf<Update>>[0]) => partOf<Update>({ ...nothing, ...fields });
 const first = update({
   services: [
@@ -20,6 +28,7 @@ const first = update({
     { id: "b", serviceId: "shop/web", createdRevision: "10" },
     { id: "c", serviceId: "shop/mail.1", createdRevision: "11" },
   ],
+  replicaStatuses: [{ id: "a" }, { id: "b" }],
   nodes: [{ id: "n", hostname: "agent1" }],
 });
 
@@ -31,6 +40,7 @@ test("an update replaces and removes only what it names", () => {
   );
   assert.equal(after.services.get("shop/web")?.status.running, 2);
   assert.deepEqual([after.services.size, after.nodes.size, [...after.replicas.keys()]], [3, 1, ["b"]]);
+  assert.deepEqual([...after.statuses.keys()], ["b"]);
   assert.deepEqual([...after.byService.keys()], ["shop/web"]);
   assert.deepEqual([before.services.get("shop/web")?.status.running, before.replicas.size], [1, 3]);
 });

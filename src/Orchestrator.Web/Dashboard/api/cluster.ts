@@ -7,6 +7,8 @@ export type Service = Message<"Service"> & { status: Message<"ServiceStatus"> };
 interface Cluster {
   services: Map<string, Service>;
   replicas: Map<string, Message<"Replica">>;
+  /** The judgement of the server about each replica. */
+  statuses: Map<string, Message<"ReplicaStatus">>;
   nodes: Map<string, Message<"Node">>;
   byService: Map<string, Message<"Replica">[]>;
   /** The last time at which the data was known to be current; 0 before the first answer. */
@@ -17,6 +19,7 @@ interface Cluster {
 const empty: Cluster = {
   services: new Map(),
   replicas: new Map(),
+  statuses: new Map(),
   nodes: new Map(),
   byService: new Map(),
   heardMs: 0,
@@ -79,6 +82,7 @@ export function merge(old: Cluster, update: Message<"ClusterUpdate">): Cluster {
     services: replace(old.services, services, update.removedServices),
     nodes: replace(old.nodes, update.nodes, update.removedNodes),
     replicas,
+    statuses: replace(old.statuses, update.replicaStatuses, update.removedReplicas),
     byService: Map.groupBy(replicas.values(), (replica) => replica.serviceId),
   };
 }

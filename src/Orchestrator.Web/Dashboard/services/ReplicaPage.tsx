@@ -1,4 +1,5 @@
 import { clusterStore } from "../api/cluster";
+import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { subjectOf } from "../api/usage";
 import { useCall } from "../api/useCall";
@@ -10,7 +11,8 @@ import { Badge, Command, Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { type Column, numberColumn, Table, textColumn } from "../ui/Table";
 import { nameOf, ReplicaLinks } from "./ReplicaTable";
-import { StateBadge, stateOfReplica } from "./states";
+import { limitsOf } from "./settings";
+import { detailOf, StateBadge, stateOfReplica } from "./states";
 
 const columns: Column<Message<"NodeVerdict">>[] = [
   textColumn(
@@ -26,6 +28,9 @@ const columns: Column<Message<"NodeVerdict">>[] = [
           {node.current ? "Placed here" : node.refusal ? "Refused" : "Possible"}
         </Badge>{" "}
         <Prose text={node.refusal || node.startFailure} />
+        <small class="detail">
+          <Prose text={node.remedy && `Remedy: ${node.remedy}`} />
+        </small>
       </>
     ),
   },
@@ -45,11 +50,17 @@ export function ReplicaPage({ id }: { id: string }) {
         </Empty>
       </Page>
     );
+  const service = clusterStore.value.services.get(replica.serviceId);
   const about = (
     <>
       <StateBadge state={stateOfReplica(replica)} />
-      <Prose text={replica.observed?.message || replica.message} />
+      <span>
+        <Prose text={detailOf(replica)} />
+      </span>
       <a href={linkTo(`services/${replica.serviceId}`)}>Service</a>
+      {may("deploy", replica.stack) && service && !service.run && (
+        <a href={linkTo(`edit/${replica.stack}`, { service: replica.service })}>Edit the service</a>
+      )}
       <ReplicaLinks replica={replica} />
     </>
   );
@@ -62,7 +73,12 @@ export function ReplicaPage({ id }: { id: string }) {
           )}
         </Loaded>
       </Card>
-      <Charts subject={subjectOf(replica)} shown={["cpu", "memory", "restarts", "network", "disk"]} />
+      <Charts
+        subject={subjectOf(replica)}
+        shown={["cpu", "memory", "restarts", "network", "disk"]}
+        limits={service && limitsOf(service, 1)}
+        stack={replica.stack}
+      />
     </Page>
   );
 }

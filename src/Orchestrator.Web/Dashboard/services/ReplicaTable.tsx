@@ -1,4 +1,4 @@
-import { hostOf } from "../api/cluster";
+import { clusterStore, hostOf } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type Metric, subjectOf, type UsageOf } from "../api/usage";
@@ -6,7 +6,7 @@ import { formatBytes, formatNumber } from "../ui/format";
 import { Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { actionColumn, type Column, numberColumn, Table, textColumn, timeColumn } from "../ui/Table";
-import { StateBadge, stateOfReplica } from "./states";
+import { detailOf, hasEnded, StateBadge, stateOfReplica, statusOf } from "./states";
 
 type Replica = Message<"Replica">;
 
@@ -16,7 +16,7 @@ export function nameOf(replica: Replica): string {
 
 export function ReplicaTable({ replicas, usage, sortBy }: { replicas: Replica[]; usage: UsageOf; sortBy?: string }) {
   const measured = (metric: Metric) => (replica: Replica) =>
-    replica.observed?.state === "RUNNING" ? usage(subjectOf(replica), metric) : undefined;
+    runsAloneInSlot(replica) ? usage(subjectOf(replica), metric) : undefined;
   const columns: Column<Replica>[] = [
     textColumn("Replica", nameOf, (replica) => linkTo(`replicas/${replica.id}`)),
     {
@@ -24,13 +24,15 @@ export function ReplicaTable({ replicas, usage, sortBy }: { replicas: Replica[];
       sort: (replica) => stateOfReplica(replica)[1],
       cell: (replica) => (
         <>
-          <StateBadge state={stateOfReplica(replica)} />{" "}
-          <small>
-            <Prose text={replica.observed?.message || replica.message} />
+          <StateBadge state={stateOfReplica(replica)} />
+          <small class="detail">
+            <Prose text={detailOf(replica)} />
           </small>
         </>
       ),
     },
+    textColumn("Version", describeVersion),
+    textColumn("Traffic", describeTraffic),
     textColumn("Machine", hostOf, (replica) => linkTo(`machine/${hostOf(replica)}`)),
     timeColumn("Created", (replica) => replica.createdMs),
     numberColumn("CPU", measured("cpu"), formatNumber),
@@ -47,6 +49,27 @@ export function ReplicaTable({ replicas, usage, sortBy }: { replicas: Replica[];
       empty="No replica runs here."
     />
   );
+}
+
+// Measurements are by slot, so those of an old and a new replica cannot be told apart.
+function runsAloneInSlot({ id, serviceId, slot }: Replica): boolean {
+  const all = clusterStore.value.byService.get(serviceId) ?? [];
+  const running = all.filter((other) => other.slot === slot && other.observed?.state === "RUNNING");
+  return running.length === 1 && running[0]?.id === id;
+}
+
+function describeVersion(replica: Replica): string {
+  const version = statusOf(replica)?.version;
+  const service = clusterStore.value.services.get(replica.serviceId);
+  if (!version || !service) return "";
+  const isRolling = service.rollout?.state !== "ROLLOUT_COMPLETE" && service.history.length > 0;
+  if (version !== service.version) return `${version} (old)`;
+  return isRolling ? `${version} (new)` : `${version}`;
+}
+
+function describeTraffic(replica: Replica): string {
+  if (hasEnded(replica) || clusterStore.value.services.get(replica.serviceId)?.spec?.job) return "";
+  return statusOf(replica)?.serving ? "Yes" : "No";
 }
 
 export function ReplicaLinks({ replica: { id, stack, nodeId, observed } }: { replica: Replica }) {

@@ -3,10 +3,13 @@ import { test } from "node:test";
 import { clusterStore, type Service } from "../api/cluster";
 import type { Message } from "../api/types";
 import { partOf } from "../test-browser";
-import { stateOfReplica, stateOfService } from "./states";
+import { detailOf, stateOfReplica, stateOfService } from "./states";
 
-const judge = (fields: Parameters<typeof partOf<Message<"Replica">>>[0]) =>
-  stateOfReplica(partOf<Message<"Replica">>(fields));
+function judge(condition: Message<"ReplicaCondition">, observed: Partial<Message<"Observed">>) {
+  const statuses = new Map([["r", partOf<Message<"ReplicaStatus">>({ condition })]]);
+  clusterStore.set({ ...clusterStore.value, statuses });
+  return partOf<Message<"Replica">>({ id: "r", message: "", observed });
+}
 
 test("a service has the condition that the server sends", () => {
   assert.deepEqual(stateOfService(partOf<Service>({ status: { condition: "CONDITION_DOWN" } })), ["bad", "Down"]);
@@ -16,17 +19,14 @@ test("a service of a server that sends no condition is not shown as healthy", ()
   assert.deepEqual(stateOfService(partOf<Service>({ status: {} })), ["idle", "Unknown"]);
 });
 
-test("a replica is good only while it runs, is healthy and is wanted", () => {
-  assert.deepEqual(judge({ observed: { state: "RUNNING" } }), ["good", "Running"]);
-  assert.deepEqual(judge({}), ["info", "Waiting"]);
-  assert.deepEqual(judge({ observed: { state: "RUNNING", notReady: true } }), ["warn", "Not ready"]);
-  assert.deepEqual(judge({ observed: { state: "RUNNING", health: "HEALTH_UNHEALTHY" } }), ["bad", "Unhealthy"]);
-  assert.deepEqual(judge({ observed: { state: "RUNNING" }, desired: "DESIRED_SHUTDOWN" }), ["idle", "Stopping"]);
-  assert.deepEqual(judge({ observed: { state: "FAILED", oomKilled: true } }), ["bad", "Out of memory"]);
+test("a replica has the condition that the server sends, whatever it has reported", () => {
+  const replica = judge("REPLICA_CONDITION_NODE_DOWN", { state: "RUNNING" });
+  assert.deepEqual(stateOfReplica(replica), ["warn", "Machine is down"]);
+  assert.deepEqual(stateOfReplica({ ...replica, id: "other" }), ["idle", "Unknown"]);
 });
 
-test("the last report of a node that is down is not believed", () => {
-  const nodes = new Map([["n", partOf<Message<"Node">>({ status: "NODE_DOWN" })]]);
-  clusterStore.set({ ...clusterStore.value, nodes });
-  assert.deepEqual(judge({ nodeId: "n", observed: { state: "RUNNING" } }), ["warn", "Machine is down"]);
+test("the words beside a state do not repeat it", () => {
+  const killed = judge("REPLICA_CONDITION_OUT_OF_MEMORY", { exitCode: 137, message: "out of memory (exit code 137)" });
+  assert.equal(`${stateOfReplica(killed)[1]} ${detailOf(killed)}`, "Out of memory killed with exit code 137");
+  assert.equal(detailOf(judge("REPLICA_CONDITION_FAILED", { message: "exit code 3" })), "exit code 3");
 });

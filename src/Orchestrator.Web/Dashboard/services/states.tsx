@@ -22,6 +22,24 @@ const conditions: Record<Message<"ServiceStatus">["condition"], State> = {
   CONDITION_SCHEDULED: ["idle", "Scheduled"],
   CONDITION_COMPLETED: ["good", "Completed"],
   CONDITION_FAILED: ["bad", "Failed"],
+  CONDITION_UNPLACED: ["bad", "No machine"],
+};
+
+const replicaConditions: Record<Message<"ReplicaCondition">, State> = {
+  REPLICA_CONDITION_UNKNOWN: ["idle", "Unknown"],
+  REPLICA_CONDITION_WAITING: ["info", "Waiting"],
+  REPLICA_CONDITION_UNPLACED: ["bad", "Not placed"],
+  REPLICA_CONDITION_STARTING: ["info", "Starting"],
+  REPLICA_CONDITION_RUNNING: ["good", "Running"],
+  REPLICA_CONDITION_NOT_READY: ["warn", "Not ready"],
+  REPLICA_CONDITION_UNHEALTHY: ["bad", "Unhealthy"],
+  REPLICA_CONDITION_NODE_DOWN: ["warn", "Machine is down"],
+  REPLICA_CONDITION_STOPPING: ["idle", "Stopping"],
+  REPLICA_CONDITION_STOPPED: ["idle", "Stopped"],
+  REPLICA_CONDITION_COMPLETED: ["idle", "Completed"],
+  REPLICA_CONDITION_LOST: ["idle", "Lost"],
+  REPLICA_CONDITION_FAILED: ["bad", "Failed"],
+  REPLICA_CONDITION_OUT_OF_MEMORY: ["bad", "Out of memory"],
 };
 
 export function StateBadge({ state: [tone, label] }: { state: State }) {
@@ -40,15 +58,21 @@ export function stateOfService({ status }: Service): State {
   return conditions[status.condition] ?? conditions.CONDITION_UNKNOWN;
 }
 
+export function statusOf(replica: Message<"Replica">): Message<"ReplicaStatus"> | undefined {
+  return clusterStore.value.statuses.get(replica.id);
+}
+
 export function stateOfReplica(replica: Message<"Replica">): State {
-  const { state = "NEW", health, oomKilled, notReady } = replica.observed ?? {};
-  if (hasFailed(replica)) return ["bad", oomKilled ? "Out of memory" : "Failed"];
-  if (hasEnded(replica)) return ["idle", state === "SHUTDOWN" ? "Stopped" : formatEnum(state)];
-  if (clusterStore.value.nodes.get(replica.nodeId)?.status === "NODE_DOWN") return ["warn", "Machine is down"];
-  if (replica.desired === "DESIRED_SHUTDOWN") return ["idle", "Stopping"];
-  if (health === "HEALTH_UNHEALTHY") return ["bad", "Unhealthy"];
-  if (state !== "RUNNING") return ["info", state === "NEW" ? "Waiting" : formatEnum(state)];
-  return notReady || health === "HEALTH_STARTING" ? ["warn", "Not ready"] : ["good", "Running"];
+  return replicaConditions[statusOf(replica)?.condition ?? "REPLICA_CONDITION_UNKNOWN"];
+}
+
+/** Returns the words about a replica that its state does not say already. */
+export function detailOf(replica: Message<"Replica">): string {
+  if (statusOf(replica)?.condition === "REPLICA_CONDITION_OUT_OF_MEMORY")
+    return `killed with exit code ${replica.observed?.exitCode}`;
+  return statusOf(replica)?.condition === "REPLICA_CONDITION_NODE_DOWN"
+    ? replica.message
+    : replica.observed?.message || replica.message;
 }
 
 export function stateOfNode(node: Message<"Node">): State {
