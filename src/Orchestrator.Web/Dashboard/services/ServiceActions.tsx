@@ -2,35 +2,63 @@ import { callApi } from "../api/client";
 import type { Service } from "../api/cluster";
 import { may } from "../api/session";
 import { Action } from "../ui/Action";
-import { Field } from "../ui/Form";
-import { formatEnum } from "../ui/format";
+import { Field, type Values } from "../ui/Form";
+import { formatTime } from "../ui/format";
+import { Diff } from "../ui/marks";
+import { linkTo } from "../ui/route";
+import type { Report } from "./rollouts";
 
 const verbs = {
-  promote: ["ROLLOUT_PROMOTE", "The new version replaces all remaining replicas."],
-  pause: ["ROLLOUT_PAUSE", "No further replica is replaced until you resume the rollout."],
-  resume: ["ROLLOUT_RESUME", "The rollout goes on to replace replicas."],
-  restart: ["ROLLOUT_RESTART", "A rollout replaces every replica, and keeps the settings."],
-  undo: ["ROLLOUT_UNDO", "The service returns to the last earlier version whose rollout was completed."],
+  Pause: ["ROLLOUT_PAUSE", "No further replica is replaced until you resume the rollout."],
+  Resume: ["ROLLOUT_RESUME", "The rollout goes on to replace replicas."],
+  Restart: ["ROLLOUT_RESTART", "A rollout replaces every replica, and keeps the settings."],
 } as const;
 
-export function ServiceActions({ service }: { service: Service }) {
+export function ServiceActions({ service, report }: { service: Service; report?: Report }) {
+  const { id, stack, name, spec } = service;
+  if (!may("operate", stack) || service.removing || service.run) return null;
+  return (
+    <>
+      {spec?.job && !service.stopped && (
+        <Action
+          label="Run now"
+          title={`Run ${id} now?`}
+          command={() => ["service", "run", id]}
+          run={() => callApi("Api/StartRun", { service: id })}
+        />
+      )}
+      {!spec?.job && !service.stopped && <Steering service={service} report={report} />}
+      {may("deploy", stack) && (
+        <>
+          <a class="step" href={linkTo(`edit/${stack}`, { service: name })}>
+            Edit
+          </a>
+          <Action
+            label="Remove"
+            tone="danger"
+            title={`Remove the service ${id}?`}
+            confirmName={id}
+            command={() => ["service", "rm", id]}
+            run={() => callApi("Api/RemoveService", { service: id })}
+          >
+            <p>
+              Its replicas stop, and its ports, routes and earlier versions are removed. Named volumes keep their data.
+              The next apply of a file with this service starts it again.
+            </p>
+          </Action>
+        </>
+      )}
+    </>
+  );
+}
+
+function Steering({ service, report }: { service: Service; report?: Report }) {
   const { id, rollout, spec } = service;
-  if (!may("operate", service.stack) || service.removing || service.run) return null;
-  if (spec?.job)
-    return (
-      <Action
-        label="Run now"
-        title={`Run ${id} now?`}
-        command={() => ["service", "run", id]}
-        run={() => callApi("Api/StartRun", { service: id })}
-      />
-    );
   const isPaused = rollout?.state === "ROLLOUT_PAUSED" || rollout?.held;
   return (
     <>
-      {rollout?.state === "ROLLOUT_CANARY" && <Steer id={id} word="promote" />}
-      {rollout?.state === "ROLLOUT_RUNNING" && !isPaused && <Steer id={id} word="pause" />}
-      {isPaused && <Steer id={id} word="resume" />}
+      {rollout?.state === "ROLLOUT_RUNNING" && !isPaused && <Steer id={id} label="Pause" />}
+      {isPaused && <Steer id={id} label="Resume" />}
       {spec?.mode === "REPLICATED" && (
         <Action
           label="Scale"
@@ -43,23 +71,62 @@ export function ServiceActions({ service }: { service: Service }) {
           </Field>
         </Action>
       )}
-      <Steer id={id} word="restart" />
-      {service.history.some((version) => version.good) && <Steer id={id} word="undo" />}
+      <Steer id={id} label="Restart" />
+      {!!report?.earlier.length && <RollBack id={id} report={report} />}
     </>
   );
 }
 
-function Steer({ id, word }: { id: string; word: keyof typeof verbs }) {
-  const [verb, effect] = verbs[word];
-  const label = word === "undo" ? "Roll back" : formatEnum(verb);
+function Steer({ id, label }: { id: string; label: keyof typeof verbs }) {
+  const [verb, effect] = verbs[label];
   return (
     <Action
       label={label}
       title={`${label} ${id}?`}
-      command={() => ["rollout", word, id]}
+      command={() => ["rollout", label.toLowerCase(), id]}
       run={() => callApi("Api/SteerRollout", { service: id, verb })}
     >
       <p>{effect}</p>
+    </Action>
+  );
+}
+
+function RollBack({ id, report: { earlier, specRevision } }: { id: string; report: Report }) {
+  const chosen = ({ version }: Values) => earlier.find((old) => (version ? `${old.version}` === version : old.usual));
+  return (
+    <Action
+      label="Roll back"
+      title={`Roll back ${id}?`}
+      command={(values) => ["rollout", "undo", id, ...(chosen(values)?.usual ? [] : ["--to", `${values.version}`])]}
+      run={(values) =>
+        callApi("Api/SteerRollout", {
+          service: id,
+          verb: "ROLLOUT_UNDO",
+          toVersion: chosen(values)?.version,
+          expectedSpecRevision: specRevision,
+        })
+      }
+    >
+      {(values) => (
+        <>
+          <Field label="Version">
+            <select name="version" value={`${chosen(values)?.version}`}>
+              {earlier.map(({ version, image, replacedMs, good }) => (
+                <option key={version} value={version}>
+                  {version}: {image.split("/").at(-1)}, {good ? "until" : "not completed, left"}{" "}
+                  {formatTime(Number(replacedMs)).slice(0, 16)}
+                </option>
+              ))}
+            </select>
+          </Field>
+          {chosen(values)?.changes.length ? (
+            <Diff lines={chosen(values)?.changes ?? []} />
+          ) : (
+            <p>This version has the same settings as the present one.</p>
+          )}
+          <p>Volumes keep their present data.</p>
+        </>
+      )}
     </Action>
   );
 }

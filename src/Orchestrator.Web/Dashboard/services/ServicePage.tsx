@@ -1,9 +1,10 @@
 import { Problems } from "../alerts/Problems";
+import { callApi } from "../api/client";
 import { clusterStore, replicasOf, type Service } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type UsageOf, useUsage } from "../api/usage";
-import { useCall } from "../api/useCall";
+import { type Result, useCall, usePoll } from "../api/useCall";
 import { Charts } from "../history/Charts";
 import { LogView } from "../history/LogView";
 import { useQueryTime } from "../ui/filters";
@@ -13,7 +14,11 @@ import { Card, Page, Tile } from "../ui/layout";
 import { Ago } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { ReplicaTable } from "./ReplicaTable";
+import { RolloutBanner } from "./RolloutBanner";
+import type { Report } from "./rollouts";
 import { ServiceActions } from "./ServiceActions";
+import { SettingsCard } from "./SettingsCard";
+import { limitsOf } from "./settings";
 import { hasEnded, hasFailed, StateBadge, stateOfService } from "./states";
 
 const failuresShown = 3;
@@ -22,29 +27,28 @@ export function ServicePage({ id }: { id: string }) {
   const service = clusterStore.use().services.get(id);
   const [stack = ""] = id.split("/");
   const usage = useUsage();
-  const until = useQueryTime("until");
-  const alerts = useCall("Alerting/ListAlerts", {}).data?.alerts ?? [];
-  const about = service ? (
+  const alerts = useCall("Alerting/ListAlerts", {}).data?.alerts.filter((alert) => alert.finding?.about === id) ?? [];
+  const report = useReport(service);
+  const about = (
     <>
-      <StateBadge state={stateOfService(service)} />
-      <span>{service.spec?.container?.image}</span>
+      {service ? <StateBadge state={stateOfService(service)} /> : "The cluster has no such service now."}
+      <span>{service?.spec?.container?.image}</span>
+      <a href={linkTo(`stacks/${stack}`)}>Stack</a>
+      <a href={linkTo("timeline", { stack })}>Timeline</a>
     </>
-  ) : (
-    "The cluster has no such service now."
   );
   const http = service?.spec?.http.length ? (["requests", "latency"] as const) : [];
+  const log = may("logs", stack) && <ServiceLog key="log" id={id} />;
+  // An alert outlasts the moments in which a crashing replica runs, so the log does not jump back and forth.
+  const isLogFirst =
+    ["CONDITION_FAILING", "CONDITION_FAILED"].includes(service?.status.condition ?? "") ||
+    alerts.some((alert) => alert.finding?.subject === "service" && alert.finding.remedyKind === "REMEDY_KIND_READ_LOG");
   return (
-    <Page
-      title={id}
-      about={
-        <>
-          {about}
-          <a href={linkTo("timeline", { stack })}>Timeline</a>
-        </>
-      }
-      actions={service && <ServiceActions service={service} />}
-    >
-      <Problems alerts={alerts.filter((alert) => alert.finding?.about === id)} />
+    <Page title={id} about={about} actions={service && <ServiceActions service={service} report={report.data} />}>
+      <Problems alerts={alerts} />
+      {isLogFirst && log}
+      <Warnings texts={report.error && service ? [`The versions cannot be read. ${report.error}`] : []} />
+      {service && report.data && <RolloutBanner service={service} report={report.data} />}
       {service && <Summary service={service} usage={usage} />}
       {service && (
         <Card title="Replicas">
@@ -54,19 +58,37 @@ export function ServicePage({ id }: { id: string }) {
       <Charts
         subject={`service:${id.split("@")[0]}`}
         shown={["cpu", "memory", ...http, "restarts", "network", "disk"]}
+        limits={service && limitsOf(service, service.status.asked)}
+        stack={stack}
       />
-      {may("logs", stack) && (
-        <Card title="Log" actions={<a href={linkTo("logs", { source: id, until })}>Search</a>}>
-          <LogView search={{ source: id, untilMs: `${until}` }} limit={100} />
-        </Card>
-      )}
+      {service && <SettingsCard service={service} />}
+      {!isLogFirst && log}
     </Page>
+  );
+}
+
+// The watch may know of a new version first. The report on the one before must not appear under its number.
+function useReport(service?: Service): Result<Report | undefined> {
+  const { id = "", specRevision, rollout } = service ?? {};
+  const everyMs = rollout?.state === "ROLLOUT_COMPLETE" ? 10_000 : 2000;
+  const result = usePoll(`${id} ${specRevision}`, everyMs, async (signal) =>
+    id ? callApi("Histories/ReadRollout", { service: id }, signal) : undefined,
+  );
+  return result.data?.specRevision === specRevision ? result : { error: result.error };
+}
+
+function ServiceLog({ id }: { id: string }) {
+  const until = useQueryTime("until");
+  return (
+    <Card title="Log" actions={<a href={linkTo("logs", { source: id, until })}>Search</a>}>
+      <LogView search={{ source: id, untilMs: `${until}` }} limit={100} />
+    </Card>
   );
 }
 
 function Summary({ service, usage }: { service: Service; usage: UsageOf }) {
   const { rollout, spec, status, cron } = service;
-  const done = spec?.job ? status.completed : status.running;
+  const done = spec?.job ? status.completed : status.serving;
   const [cores, bytes] = [Number(spec?.limits?.nanoCpus) / 1e9, Number(spec?.limits?.memoryBytes)];
   return (
     <>
@@ -89,7 +111,7 @@ function Summary({ service, usage }: { service: Service; usage: UsageOf }) {
           </Tile>
         ) : (
           <Tile label="Replicas" value={`${done} of ${status.asked}`}>
-            {spec?.job ? "completed" : "ready in this version"}
+            {spec?.job ? "completed" : "get traffic"}
           </Tile>
         )}
         <Tile label="CPU in cores" value={formatNumber(usage(`service:${service.id}`, "cpu"))}>
@@ -100,7 +122,11 @@ function Summary({ service, usage }: { service: Service; usage: UsageOf }) {
         </Tile>
       </div>
       <Warnings
-        texts={rollout?.message && rollout.rolledBack ? [`The rollback had this reason: ${rollout.message}`] : []}
+        texts={
+          rollout?.message && rollout.rolledBack
+            ? [`Version ${rollout.rolledBack} was rolled back: ${rollout.message}`]
+            : []
+        }
       />
     </>
   );
