@@ -58,7 +58,8 @@ internal static class JobReader
 
     private static JobSpec OfJob(Field field, ServiceDraft service)
     {
-        service.Stack.Afterwards(() =>
+        // The mode makes the service a job only after all keys were read, and it may stand below this key.
+        service.Stack.AtLast(() =>
             field.RefuseIf(!service.Spec.IsJob(),
             "works only for jobs, and this service is not a job; add `deploy.mode: replicated-job`, or leave this key "
             + "out"));
