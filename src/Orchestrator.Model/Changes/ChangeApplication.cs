@@ -58,7 +58,10 @@ public static class ChangeApplication
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
         foreach (var operation in change.Operations)
+        {
             PolicyChanges.NoteConfined(draft, change, operation);
+            StackEdits.Note(draft, change.Actor, operation);
+        }
         foreach (var id in draft.UpdatedServices)
             DependencyRestart.Follow(draft, id);
         foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))

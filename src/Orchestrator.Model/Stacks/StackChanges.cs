@@ -19,6 +19,8 @@ internal static class StackChanges
             return Refuse.Invalid("stack: spec is missing");
         if (SpecRules.Check(spec) is { Count: > 0 } errors)
             return Refuse.Invalid(string.Join("; ", errors));
+        if (StackEdits.Check(draft, put) is { } outdated)
+            return outdated;
         var known = draft.Stack(spec.Name);
         if (put.ExpectedRevision != 0 && !IsUnchangedSince(known, put.ExpectedRevision))
             return Refuse.Conflict($"stack {spec.Name}: it is at revision {known?.Revision ?? 0}, not {put.ExpectedRevision}: somebody changed it meanwhile; "
@@ -35,12 +37,13 @@ internal static class StackChanges
             Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone(),
             MadeOfParts = put.Parts.Count > 0 ? known?.MadeOfParts != false : put.Reverts && known?.MadeOfParts == true,
             Series = StackHistories.ContinueSeries(known, put, draft.NowMs),
+            Origins = { ApplyOrigins.After(draft, known, put) },
             DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
         });
         if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
         RemoveUnlisted(draft, spec);
-        if ((PutNetworks(draft, spec) ?? PutServices(draft, spec)) is { } obstacle)
+        if ((PutNetworks(draft, spec) ?? PutServices(draft, spec, starts: !put.IsEdit)) is { } obstacle)
             return obstacle;
         UpdateRecords.NoteRevert(draft, reverted);
         Adoption.Claim(draft, spec.Name);
@@ -89,10 +92,10 @@ internal static class StackChanges
         return null;
     }
 
-    private static Refusal? PutServices(Draft draft, StackSpec spec)
+    private static Refusal? PutServices(Draft draft, StackSpec spec, bool starts)
     {
         foreach (var service in spec.Services.OrderBy(s => s.Name, StringComparer.Ordinal))
-            if (ServiceChanges.Put(draft, spec.Name, service, starts: true) is { } refusal)
+            if (ServiceChanges.Put(draft, spec.Name, service, starts) is { } refusal)
                 return refusal;
         return spec.Services.Select(s => PublishedPorts.Conflict(draft, spec.Name, s) ?? PublishedPorts.RouteConflict(draft.Services, spec.Name, s))
             .FirstOrDefault(r => r is not null);

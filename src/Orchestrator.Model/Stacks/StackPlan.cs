@@ -8,14 +8,20 @@ namespace Orchestrator.Model.Stacks;
 /// sorted by name.</summary>
 public static class StackPlan
 {
-    public static IReadOnlyList<PlannedAction> Compute(ClusterState state, StackSpec spec) =>
-        [.. Services(state, spec), .. Networks(state, spec), .. Volumes(state, spec), .. SecretFields.Actions(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec)];
+    /// <param name="starts">False if stopped services stay stopped.</param>
+    public static IReadOnlyList<PlannedAction> Compute(ClusterState state, StackSpec spec, bool starts = true) =>
+    [
+        .. Services(state, spec, starts), .. Networks(state, spec), .. Volumes(state, spec),
+        .. SecretFields.Actions(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec),
+    ];
 
-    private static IEnumerable<PlannedAction> Services(ClusterState state, StackSpec spec)
+    private static IEnumerable<PlannedAction> Services(ClusterState state, StackSpec spec, bool starts)
     {
         var known = state.Services.Values.Where(s => s.Stack == spec.Name && s is { Removing: false, Run: null }).ToDictionary(s => s.Name, StringComparer.Ordinal);
         var planned = spec.Services.Select(s =>
-            WithStart(ServiceAction(state, known.GetValueOrDefault(s.Name), s), known.GetValueOrDefault(s.Name)));
+            WithStart(
+                ServiceAction(state, known.GetValueOrDefault(s.Name), s),
+                starts ? known.GetValueOrDefault(s.Name) : null));
         return InOrder(planned.Concat(Removed("service", known.Keys, spec.Services.Select(s => s.Name))));
     }
 

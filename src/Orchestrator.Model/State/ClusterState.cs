@@ -87,6 +87,9 @@ public sealed class ClusterState
 
     internal Answers Answered { get; init; } = Answers.None;
 
+    /// <summary>Returns whether a change with this id would only get the result of its first attempt.</summary>
+    public bool HasAnswered(string requestId) => Answered.Find(requestId) is not null;
+
     /// <summary>The invariants of the state that the last change violated. Only a bug can cause this. This list is not
     /// stored.</summary>
     public IReadOnlyList<BrokenLaw> BrokenLaws { get; internal init; } = [];

@@ -117,6 +117,9 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         _sweepsNetworks = true;
     }
 
+    /// <summary>Replaces the record of a stack whose spec stays. The stack keeps its revision.</summary>
+    public void Amend(Stack stack) => _stacks[stack.Name] = stack;
+
     public void RemoveStack(string name)
     {
         Secrets.Release(Stack(name));
