@@ -20,6 +20,16 @@ internal static class HiddenFields
     public static IEnumerable<string> Differences(string name, MapField<string, string> before, MapField<string, string> after) =>
         Differences(Named(name, before), Named(name, after));
 
+    /// <summary>Returns the names of the fields that have a placeholder in place of their value.</summary>
+    public static IEnumerable<string> WithPlaceholder(ServiceSpec spec) =>
+        Of(spec).Where(field => IsPlaceholder(field.Value)).Select(field => field.Name);
+
+    public static bool HasValue(ServiceSpec spec, string name) =>
+        Of(spec).Any(field => field.Name == name && !IsPlaceholder(field.Value));
+
+    private static bool IsPlaceholder(string value) =>
+        value.Split('\0') is [PrivateText.Hidden] or [_, PrivateText.Hidden];
+
     private static IEnumerable<string> Differences(IEnumerable<(string Name, string Value)> before, IEnumerable<(string Name, string Value)> after)
     {
         var (old, now) = (before.ToDictionary(StringComparer.Ordinal), after.ToDictionary(StringComparer.Ordinal));

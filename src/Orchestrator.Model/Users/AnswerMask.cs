@@ -21,6 +21,9 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
         if (answer is LogLine or FoundLines or ExecOutput or CopyChunk or VolumeData or PortData
             or RunLogPart { Run: null })
             return answer;
+        // An export has hidden its values itself, and any other change of its text would change the stack.
+        if (answer is ExportStackResponse)
+            return answer;
         var bytes = ((IMessage)answer).ToByteString();
         if (rights.OwnsCluster && !PrivateText.IsIn(bytes.Span))
             return answer;
@@ -62,7 +65,7 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
             texts[i] = Treat(texts[i], stack);
     }
 
-    private static IEnumerable<IMessage> MessagesIn(object? value) => value switch
+    internal static IEnumerable<IMessage> MessagesIn(object? value) => value switch
     {
         IMessage message => [message],
         IDictionary map => map.Values.OfType<IMessage>(),

@@ -25,6 +25,18 @@ public static class SpecValues
             auth.Url = Hidden;
     }
 
+    /// <summary>Changes a message and all messages in it. Unlike <see cref="Hide"/>, it leaves a placeholder for each
+    /// value, because the result may be applied again.</summary>
+    public static void HideAll(IMessage message)
+    {
+        if (message is HttpProbe probe && probe.Path.Contains('?'))
+            probe.Path = Hidden;
+        Hide(message);
+        var values = message.Descriptor.Fields.InDeclarationOrder().Select(field => field.Accessor.GetValue(message));
+        foreach (var inner in values.SelectMany(AnswerMask.MessagesIn))
+            HideAll(inner);
+    }
+
     private static MapField<string, string>[] MapsOf(IMessage message) => message switch
     {
         Stack stack => [stack.DockerSpecs],

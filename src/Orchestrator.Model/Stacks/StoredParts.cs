@@ -1,0 +1,123 @@
+using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>Gives a sent spec the parts that no exported file contains: the contents of secrets, the files of the
+/// project, and the digests of images. They come only from the same stack.</summary>
+/// <param name="keepsAll">True if the file has <c>x-orc-keep</c> at its top level.</param>
+public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
+{
+    public const string Key = "x-orc-keep";
+
+    /// <summary>The version of a sent secret whose content is kept. One of the stack also has it as its external name.
+    /// So a server of an earlier release refuses the secret, and does not empty it.</summary>
+    public const string Mark = "(stored)";
+
+    private readonly HashSet<(SecretKind Kind, string Name)> _secrets = [];
+
+    private StackSpec Present => field ??= PresentStacks.Of(state, stack);
+
+    private ILookup<string, ServiceSpec> Services => field ??= Present.Services.ToLookup(service => service.Name);
+
+    public static bool IsOwn(SecretSpec secret) => secret.ExternalName is "" or Mark;
+
+    public bool Keeps(SecretSpec secret) => _secrets.Contains((secret.Kind, secret.Name));
+
+    /// <summary>Fills in what the checks of a spec need.</summary>
+    /// <returns>The errors.</returns>
+    public IReadOnlyList<string> Prepare(StackSpec spec, ProjectOffer? offer)
+    {
+        if (spec.Services.Any(service => service.Container is null))
+            return [];
+        if (keepsAll)
+            StoredOrder.Keep(Present, spec);
+        KeepFiles(spec, offer);
+        return
+        [
+            .. spec.Secrets.Where(secret => secret.Version == Mark).Select(KeepContent).OfType<string>(),
+            .. spec.Services.SelectMany(FindPlaceholders),
+        ];
+    }
+
+    /// <summary>Returns the stored specs whose digests stay, by the names of the services.</summary>
+    public IReadOnlyDictionary<string, ServiceSpec> FindImages(StackSpec spec)
+    {
+        var kept = new Dictionary<string, ServiceSpec>(StringComparer.Ordinal);
+        foreach (var service in spec.Services.Where(_ => keepsAll))
+        {
+            // A new step must run the image that its service runs.
+            var owners = spec.Services.Where(owner => StartSteps.Of(owner).Contains(service.Name));
+            if (owners.Prepend(service).SelectMany(each => Services[each.Name]).FirstOrDefault(known =>
+                    (known.Container.Image, known.Platform) == (service.Container.Image, service.Platform)
+                    && known.Container.ImageDigest.Length > 0) is { } stored)
+                kept[service.Name] = stored;
+        }
+        return kept;
+    }
+
+    /// <summary>Lets each service keep its own versions of the kept secrets, because a rollback may have returned to
+    /// earlier ones.</summary>
+    /// <param name="now">The state after the images were looked up, which may have lost a content.</param>
+    /// <returns>The errors.</returns>
+    public IReadOnlyList<string> KeepVersions(StackSpec spec, ClusterState now)
+    {
+        foreach (var service in spec.Services.Where(_ => _secrets.Count > 0))
+        {
+            var own = Services[service.Name].SelectMany(PresentStacks.SecretsIn)
+                .Where(used => _secrets.Contains((used.Kind, used.Name)))
+                .ToLookup(used => (used.Kind, used.Name), used => used.Version);
+            foreach (var mount in service.Container.Secrets)
+                mount.Version = own[(mount.Kind, mount.Source)].FirstOrDefault(mount.Version);
+            foreach (var route in service.Http)
+                route.CertificateVersion =
+                    own[(SecretKind.Secret, route.Certificate)].FirstOrDefault(route.CertificateVersion);
+            foreach (var secret in service.Http.SelectMany(route => route.OptionSecrets()))
+                secret.Version = own[(SecretKind.Secret, secret.Name)].FirstOrDefault(secret.Version);
+        }
+        return
+        [
+            .. spec.Services.SelectMany(PresentStacks.SecretsIn)
+                .Where(used => _secrets.Contains((used.Kind, used.Name)) && !now.Secrets.ContainsKey(used.Version))
+                .Select(used => $"{SecretRules.Name(used.Kind)} {used.Name}: its content was not stored, because no "
+                    + $"service used it; write `file:` in place of {Key}").Distinct(),
+        ];
+    }
+
+    /// <summary>Gives the mounts whose paths are not offered the files that they have now.</summary>
+    public void KeepFiles(StackSpec spec, ProjectOffer? offer)
+    {
+        if (!keepsAll)
+            return;
+        var offered = (offer?.Paths ?? []).SelectMany(path => path.Sources).ToHashSet(StringComparer.Ordinal);
+        var ofStack = Present.Services.SelectMany(service => service.Container.Mounts).ToLookup(DataPaths.Of);
+        foreach (var service in spec.Services)
+            foreach (var mount in service.Container.Mounts)
+                if (DataPaths.Of(mount) is { } path && !offered.Contains(path) && ofStack.Contains(path))
+                    mount.Files = Services[service.Name].SelectMany(known => known.Container.Mounts)
+                        .Where(known => DataPaths.Of(known) == path).OrderBy(known => known.Target != mount.Target)
+                        .Concat(ofStack[path]).First().Files?.Clone();
+    }
+
+    private string? KeepContent(SecretSpec secret)
+    {
+        (secret.Version, secret.ExternalName) = ("", IsOwn(secret) ? "" : secret.ExternalName);
+        var stored = Present.Secrets.FirstOrDefault(known => known.Version.Length > 0
+            && (known.Kind, known.Name, known.ExternalName) == (secret.Kind, secret.Name, secret.ExternalName));
+        var name = $"{SecretRules.Name(secret.Kind)} {secret.Name}";
+        if (stored is null)
+            return IsOwn(secret) ? $"{name}: stack {stack} has no stored content of this name; write `file:`" : null;
+        if (stored.Template != secret.Template)
+            return $"{name}: template_driver can change only with the content; write `file:` in place of {Key}";
+        secret.Version = stored.Version;
+        _secrets.Add((secret.Kind, secret.Name));
+        return null;
+    }
+
+    // The loader replaces the placeholders of compose files, but one can also come from an env_file or a program.
+    private IEnumerable<string> FindPlaceholders(ServiceSpec service) =>
+        from name in HiddenFields.WithPlaceholder(service)
+        where Services[service.Name].Any(known => HiddenFields.HasValue(known, name))
+        select $"service {service.Name}: {name}: {PrivateText.Hidden} would replace the stored value; write a value";
+}
