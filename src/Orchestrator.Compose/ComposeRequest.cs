@@ -49,4 +49,8 @@ public sealed record ComposeRequest(string Directory, Func<string, Stream?> Open
     /// <summary>Returns the cluster's default for <c>x-orc-traefik</c>, or an empty text. It is called only for files
     /// that need it.</summary>
     public Func<string> TraefikLabels { get; init; } = () => "";
+
+    /// <summary>Returns the caller's export of a stack, or null if there is no such stack. It is called only for files
+    /// that refer to stored values. It is null if there is no cluster to ask.</summary>
+    public Func<string, string?>? Export { get; init; }
 }

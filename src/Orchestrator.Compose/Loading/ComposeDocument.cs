@@ -1,3 +1,4 @@
+using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
@@ -22,6 +23,15 @@ public sealed class ComposeDocument
 
     /// <summary>The names of all profiles in the files, including those that the user has not requested.</summary>
     public IReadOnlyList<string> Profiles { get; }
+
+    /// <summary>Returns a message about a key, or about the nearest one above it that the files have.</summary>
+    /// <param name="keys">Such as "services/web/volumes".</param>
+    public Diagnostic Locate(string keys, string message)
+    {
+        var field = new Field("", "", new Position(0, 0, _root.At.Origin), _root, new Report("")).Nearest(keys);
+        var at = field.KeyAt;
+        return new Diagnostic(at.Origin?.File ?? "", at.Line, at.Column, field.Path, message);
+    }
 
     /// <summary>
     /// Writes the document as one compose file that needs neither the other files nor the environment (<c>orc compose

@@ -64,13 +64,16 @@ public static class ComposeLoader
         var readable = !report.HasErrors;
         var root = readable ? Profiles.Apply(merged, asked, draft.Inactive, report) : merged;
         if (readable)
+            root = new StoredValues(request.Export is { } export ? () => export(name) : null, report).Apply(root);
+        if (readable)
             StackReader.Read(new Field("", "", root.At, root, report), draft);
         return report.HasErrors ? new ComposeResult(null, report.Errors, report.Warnings)
             : new ComposeResult(draft.Spec, [], report.Warnings)
             {
                 Document = new ComposeDocument(draft.Spec, root, [.. Profiles.Names(merged)]),
                 Builds = draft.Builds,
-                ProjectPaths = draft.BindSources.Sent,
+                ProjectPaths = draft.BindSources.FindSent(draft.KeepsStored),
+                KeepsStored = draft.KeepsStored,
                 FromRegistry = draft.FromRegistry,
             };
     }

@@ -65,6 +65,7 @@ internal static class SelfContained
 
     private static YamlScalar Option(YamlScalar scalar) =>
         scalar.Value.StartsWith("seccomp", StringComparison.Ordinal) && scalar.Value.Length > 8 && scalar.Value[8..] != "unconfined"
+            && scalar.Value[8] != '{'
             ? With(scalar, scalar.Value[..8] + Absolute(scalar.Value[8..], scalar.At.Origin!)) : scalar;
 
     private static YamlScalar With(YamlScalar scalar, string value) => new(scalar.At, value, plain: false);

@@ -13,9 +13,14 @@ internal sealed class BindSources
 
     private readonly List<ProjectPath> _sent = [];
     private readonly HashSet<string> _ofNodes = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _relative = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<ProjectPath> Sent =>
-        [.. _sent.Where(p => !_ofNodes.Contains(p.Source)).DistinctBy(p => p.Source)];
+    /// <param name="keepsStored">An exported file has absolute paths, whose files the cluster has already.</param>
+    public IReadOnlyList<ProjectPath> FindSent(bool keepsStored) =>
+    [
+        .. _sent.Where(p => !_ofNodes.Contains(p.Source) && (!keepsStored || _relative.Contains(p.Source)))
+            .DistinctBy(p => p.Source),
+    ];
 
     public void Resolve(Field item, MountSpec mount)
     {
@@ -23,6 +28,8 @@ internal sealed class BindSources
         var local = Path.GetFullPath(item.PathOf(written));
         mount.Source = NodePaths.Of(written, local);
         var source = DataPaths.Of(mount);
+        if (source is not null && !written.StartsWith('/'))
+            _relative.Add(source);
         var isOfProject = written.StartsWith('/') ? project != "/" && DataPaths.IsWithin(local, project)
             : !written.StartsWith('~');
         if (item.IsMapping && item.Entries().Any(e => e.Key == Key && e.Flag() == false))

@@ -34,6 +34,8 @@ internal static class SecurityReader
                 return "no-new-privileges:false";
             case ("seccomp", "unconfined"):
                 return "seccomp=unconfined";
+            case ("seccomp", ['{', ..]) when IsJsonObject(value):
+                return "seccomp=" + value;
             case ("seccomp", { Length: > 0 }):
                 return Profile(item, value, service);
             case ("apparmor", "unconfined"):

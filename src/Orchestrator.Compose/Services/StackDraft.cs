@@ -31,6 +31,9 @@ internal sealed class StackDraft(Func<string, Stream?> open)
 
     public BindSources BindSources { get; } = new();
 
+    /// <summary>The value of <c>x-orc-keep</c> at the top level.</summary>
+    public bool KeepsStored { get; set; }
+
     public List<ServiceBuild> Builds { get; } = [];
 
     /// <summary>The services with `pull_policy: always`.</summary>

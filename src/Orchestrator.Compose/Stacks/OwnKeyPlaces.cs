@@ -20,6 +20,8 @@ internal static class OwnKeyPlaces
             ("services.NAME.deploy.rollback_config", RolloutReader.RollbackKeys),
             ("services.NAME.volumes[N]", MountReader.Keys),
             ("volumes.NAME", VolumeReader.Keys),
+            ("secrets.NAME", SecretReader.Keys),
+            ("configs.NAME", SecretReader.Keys),
         }.SelectMany(p => p.Keys.Where(OwnKeys.IsOwn), (p, key) => (p.Place, Key: key))
             .ToLookup(p => p.Key, p => p.Place, StringComparer.Ordinal));
 

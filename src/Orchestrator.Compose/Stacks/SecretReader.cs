@@ -3,6 +3,7 @@ using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Model;
 using Orchestrator.Model.Secrets;
+using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Compose.Stacks;
 
@@ -35,9 +36,12 @@ internal static class SecretReader
         ["external"] = ReadExternal,
         ["file"] = (f, d) => d.SetContent(f, ReadFile(f, d)),
         ["environment"] = (f, d) => d.SetContent(f, ReadVariable(f)),
+        ["x-orc-keep"] = (f, d) => d.Keeps = f.Flag() ?? false,
         ["labels"] = (f, d) => KeyValues.ReadLabels(f, d.Spec.Labels),
         ["template_driver"] = (f, d) => d.Spec.Template = f.OneOf("golang") is not null,
     };
+
+    public static IEnumerable<string> Keys => s_configKeys;
 
     public static void Read(Field all, StackDraft stack, SecretKind kind)
     {
@@ -47,10 +51,18 @@ internal static class SecretReader
                 field.RefuseKey($"\"{field.Key}\" cannot be the name of a {SecretRules.Name(kind)}; expected {SecretRules.NameAccepted}");
             var draft = new Draft(stack, new SecretSpec { Name = field.Key, Kind = kind });
             (kind == SecretKind.Config ? s_configKeys : s_secretKeys).Read(field, draft);
+            if (draft is { Keeps: true, External: false })
+                draft.Sources.Add(StoredParts.Key);
             Finish(field, draft);
+            if (draft.Keeps)
+                MarkAsKept(draft.Spec);
             stack.Spec.Secrets.Add(draft.Spec);
         }
     }
+
+    private static void MarkAsKept(SecretSpec spec) =>
+        (spec.Version, spec.ExternalName) =
+            (StoredParts.Mark, spec.ExternalName.Length > 0 ? spec.ExternalName : StoredParts.Mark);
 
     private static void ReadExternal(Field field, Draft draft)
     {
@@ -75,7 +87,8 @@ internal static class SecretReader
             draft.Name?.Warn(
                 "has no effect, because the cluster chooses the name of a secret or config that is not external; leave "
                 + "it out");
-        if (sources.Count == 1 && SecretRules.ContentError(spec.Kind, spec.Content.Span, spec.Template) is { } error)
+        if (sources.Count == 1 && !draft.Keeps
+            && SecretRules.ContentError(spec.Kind, spec.Content.Span, spec.Template) is { } error)
             field.RefuseKey(error);
     }
 
@@ -128,6 +141,8 @@ internal static class SecretReader
         public SecretSpec Spec => spec;
 
         public bool External { get; set; }
+
+        public bool Keeps { get; set; }
 
         public Field? Name { get; set; }
 

@@ -18,6 +18,7 @@ internal static class StackReader
         { "secrets", (f, s) => SecretReader.Read(f, s, SecretKind.Secret) },
         { "configs", (f, s) => SecretReader.Read(f, s, SecretKind.Config) },
         { "x-orc-traefik", ReadTraefikMode },
+        { "x-orc-keep", (f, s) => s.KeepsStored = f.Flag() ?? false },
     };
 
     public static IEnumerable<string> Keys => s_keys;

@@ -80,6 +80,9 @@ internal sealed class YamlSequence(Position at, IReadOnlyList<YamlNode> items)
 {
     public IReadOnlyList<YamlNode> Items => items;
 
+    /// <summary>True if the list is written in one line.</summary>
+    public bool IsInline { get; init; }
+
     public override string Kind => "a list";
 }
 

@@ -29,7 +29,8 @@ internal static class YamlWriter
                 Write(scalar, scalar.IsNull ? "null" : scalar.Value.Replace("$", "$$", StringComparison.Ordinal), emitter);
                 break;
             case YamlSequence list:
-                emitter.Emit(new SequenceStart(null, null, isImplicit: true, list.Items.Count == 0 ? SequenceStyle.Flow : SequenceStyle.Block));
+                var style = list.IsInline || list.Items.Count == 0 ? SequenceStyle.Flow : SequenceStyle.Block;
+                emitter.Emit(new SequenceStart(null, null, isImplicit: true, style));
                 foreach (var item in list.Items)
                     Write(item, emitter);
                 emitter.Emit(new SequenceEnd());
@@ -55,6 +56,7 @@ internal static class YamlWriter
         // The emitter would write a text that begins with a tab without quotes.
         var style = scalar.Plain ? ScalarStyle.Plain
             : value.Contains('\t', StringComparison.Ordinal) ? ScalarStyle.DoubleQuoted
+            : RewrittenValues.Describe(bare) is not null ? ScalarStyle.DoubleQuoted
             : breaks || bare.IsNull || bare.IsBoolean || bare.IsNumber || IsOldBoolean(value) || value.Contains(':', StringComparison.Ordinal) || value == "<<" ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
         emitter.Emit(new Scalar(null, null, value, style, isPlainImplicit: true, isQuotedImplicit: true));
     }
