@@ -57,6 +57,7 @@ internal sealed class DashboardFiles
         ".html" => "text/html",
         ".js" => "text/javascript",
         ".css" => "text/css",
+        ".json" => "application/json",
         ".svg" => "image/svg+xml",
         _ => "text/plain",
     } + "; charset=utf-8";
