@@ -31,10 +31,7 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
     public async Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation)
     {
         change.Actor = actor.Call is null ? actor : new(actor) { Call = AuditTrail.Shorten(actor.Call) };
-        // Each user has request ids of their own, so that nobody gets or takes the answer to another one's request.
-        if (actor.Login.Length > 0 && change.RequestId.Length > 0)
-            change.RequestId = Convert.ToBase64String(
-                SHA256.HashData(Encoding.UTF8.GetBytes($"{actor.Login} {change.RequestId}")));
+        change.RequestId = IdOf(change.RequestId, actor);
         Clock.Stamp(change);
         change.DistantNetworks = Level >= FormatLevel.Second;
         if (EarlyRefusal(change) is { } refused)
@@ -47,6 +44,11 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         actor.Call = null;
         return result;
     }
+
+    /// <summary>Returns the id under which the state knows a request. Each user has ids of their own, so that nobody
+    /// gets or takes the answer to another one's request.</summary>
+    public static string IdOf(string requestId, Actor actor) => actor.Login.Length > 0 && requestId.Length > 0
+        ? Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{actor.Login} {requestId}"))) : requestId;
 
     /// <summary>Applies operations together, and returns the revision.</summary>
     /// <exception cref="Grpc.Core.RpcException">The change is refused.</exception>

@@ -1,3 +1,5 @@
+using Orchestrator.Model;
+
 namespace Orchestrator.Control.Images;
 
 /// <summary>The facts about the images of a stack that are in the user's compose file, but not in its spec.</summary>
@@ -12,6 +14,12 @@ internal sealed record ImageHints(
 {
     /// <summary>The digests that take the place of a registry's answer, by the names of their images.</summary>
     public IReadOnlyDictionary<string, string> Held { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>True if the file keeps what the cluster has stored (<c>x-orc-keep</c>).</summary>
+    public bool KeepsStored { get; init; }
+
+    /// <summary>The stored specs whose images stay without a question to a registry, by service.</summary>
+    public IReadOnlyDictionary<string, ServiceSpec> Kept { get; init; } = new Dictionary<string, ServiceSpec>();
 
     public static ImageHints None { get; } = new([], [], []);
 }

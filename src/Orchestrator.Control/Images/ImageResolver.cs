@@ -104,8 +104,13 @@ internal sealed class ImageResolver(RegistryClient registry)
             return new ImageAnswer("", []) { Error = error };
         if (hints.Built.Contains(service.Container.ImageDigest))
             return nodes.FindBuilt(service, known);
+        var kept = hints.FromRegistry.Contains(service.Name) || hints.Unbuilt.Contains(service.Name)
+            ? null : hints.Kept.GetValueOrDefault(service.Name);
+        if (kept is not null && AnswerWithKept(service, kept, reference, nodes) is { } stored)
+            return stored;
         // With x-orc-update, only the cluster chooses a new digest, so that an apply cannot bypass the minimum age.
-        var held = holder?.Spec.Container.ImageDigest ?? hints.Held.GetValueOrDefault(service.Container.Image, "");
+        var held = (holder?.Spec ?? kept)?.Container.ImageDigest
+            ?? hints.Held.GetValueOrDefault(service.Container.Image, "");
         if (Oci.Digest.TryParse(held, out var running))
             reference = reference.WithDigest(running);
         if (nodes.FindInRegistry(reference, service) is { } registered)
@@ -143,6 +148,23 @@ internal sealed class ImageResolver(RegistryClient registry)
             return known is not null ? KeepKnownDigest(service, known, reason)
                 : nodes.AnswerWith(copy!, service, nodes.ReasonFor(copy!, reason));
         }
+    }
+
+    /// <summary>Returns null if the image must be read again, because a removed mount may have hidden one of its
+    /// volumes, and no node can tell.</summary>
+    private static ImageAnswer? AnswerWithKept(
+        ServiceSpec service, ServiceSpec kept, ImageReference reference, ImagesOfNodes nodes)
+    {
+        if (service.Job is not null
+            || (kept.Job is null && !UnnamedVolumes.Targets(kept).Except(UnnamedVolumes.Targets(service)).Any()))
+            return KeepKnownDigest(service, kept);
+        return Oci.Digest.TryParse(kept.Container.ImageDigest, out var digest)
+            && nodes.FindCopy(reference.WithDigest(digest), service.Platform) is { } copy
+            ? nodes.AnswerWith(copy, service, null) with
+            {
+                Digest = kept.Container.ImageDigest, Platforms = kept.ImagePlatforms,
+            }
+            : null;
     }
 
     private static async Task<ImageAnswer> AskAsync(ServiceSpec service, ImageReference reference, ServiceSpec? known,

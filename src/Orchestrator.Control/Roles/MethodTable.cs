@@ -32,6 +32,8 @@ internal static class MethodTable
         OnStack<WatchStackRequest>("Api/WatchStack", View, (r, _) => r.Stack),
         OnStack<AwaitStackRequest>("Api/AwaitStack", View, (r, _) => r.Stack),
         OnStack<ListAppliesRequest>("Api/ListApplies", View, (r, _) => r.Stack),
+        OnStack<ExportStackRequest>("Api/ExportStack", View, (r, _) => r.Stack),
+        OnStack<ComposeProject>("Api/CheckCompose", Deploy, (r, _) => r.Stack),
         OnStack<PlanStackRequest>("Api/PlanStack", Deploy, (r, _) => r.Spec?.Name),
         OnStack<ComposeProject>("Api/PlanCompose", Deploy, (r, _) => r.Stack),
         OnStack<ApplyStackRequest>("Api/ApplyStack", Deploy, (r, _) => r.Spec?.Name, r =>

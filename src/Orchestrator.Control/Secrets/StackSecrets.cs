@@ -15,10 +15,12 @@ internal static class StackSecrets
 {
     /// <param name="isPart">The spec is only a part of its stack. Then a secret that has a version keeps it, and unused
     /// contents are stored, because their services may follow.</param>
+    /// <param name="isKept">Tells the secrets that have their stored version already.</param>
     /// <returns>The encrypted secrets that are not yet in the state.</returns>
     /// <exception cref="Grpc.Core.RpcException">An external secret does not exist in the cluster.</exception>
     public static IReadOnlyList<Secret> Seal(
-        StackSpec spec, ClusterState state, Func<DataKey> key, bool namesOthers = true, bool isPart = false)
+        StackSpec spec, ClusterState state, Func<DataKey> key, bool namesOthers = true, bool isPart = false,
+        Func<SecretSpec, bool>? isKept = null)
     {
         var contents = new List<Secret>();
         var routes = spec.Services.SelectMany(s => s.Http).Where(r => r.Certificate.Length > 0).ToList();
@@ -28,6 +30,11 @@ internal static class StackSecrets
             .Concat(routes.Select(r => (SecretKind.Secret, r.Certificate))).ToHashSet();
         foreach (var secret in spec.Secrets)
         {
+            if (isKept?.Invoke(secret) == true)
+            {
+                secret.Content = ByteString.Empty;
+                continue;
+            }
             if (secret.ExternalName.Length > 0)
                 secret.Version = Existing(secret, state, namesOthers).Version;
             else if (isPart && secret.Version.Length > 0)

@@ -1,20 +1,24 @@
 using System.Text;
 using Orchestrator.Compose;
+using Orchestrator.Compose.Exporting;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
 
 namespace Orchestrator.Control.Stacks;
 
-/// <summary>Plans and applies compose files that come as text. The loader gets only the files and variables of the
-/// request.</summary>
+/// <summary>Checks, plans, applies and exports compose files as text. The loader gets only the files and variables of
+/// the request.</summary>
 internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Watches watches)
 {
     private const string Root = "/project", First = "compose.yaml";
-    private const int FilesMost = 200, BytesMost = 4 << 20, ErrorsShown = 20;
+    private const int FilesMost = 200, BytesMost = 4 << 20, ErrorsShown = 20, RemarksMost = 100;
 
     // Files are read one at a time, so that large ones cannot take all threads of the leader.
     private readonly TaskFactory _turns = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
@@ -22,20 +26,32 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
     public async Task<PlanStackResponse> PlanAsync(
         ComposeProject project, Caller caller, CancellationToken cancellation)
     {
-        var loaded = await _turns.StartNew(() => Load(project), cancellation);
-        var request = new PlanStackRequest { Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry } };
+        var loaded = await AcceptAsync(project, caller, cancellation);
+        var request = new PlanStackRequest
+        {
+            Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, KeepsStored = loaded.KeepsStored,
+        };
         var plan = await stacks.PlanAsync(request, caller, cancellation);
-        return new() { Actions = { plan.Actions }, Warnings = { WarningsOf(loaded), plan.Warnings } };
+        return new PlanStackResponse
+        {
+            Actions = { plan.Actions }, Warnings = { WarningsOf(loaded), plan.Warnings }, Revision = plan.Revision,
+            Images = { plan.Images },
+        };
     }
 
     public async Task<ApplyStackResponse> ApplyAsync(
         ComposeProject project, Caller caller, CancellationToken cancellation)
     {
         Watches.LimitOf(project.TimeoutMs);
-        var loaded = await _turns.StartNew(() => Load(project), cancellation);
-        var done = await stacks.ApplyAsync(
-            new() { Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, RequestId = project.RequestId },
-            caller, cancellation);
+        var loaded = await AcceptAsync(project, caller, cancellation);
+        var request = new ApplyStackRequest
+        {
+            Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, RequestId = project.RequestId,
+            KeepsStored = loaded.KeepsStored, ExpectedImages = { project.ExpectedImages },
+        };
+        if (project.HasExpectedRevision)
+            request.ExpectedRevision = project.ExpectedRevision;
+        var done = await stacks.ApplyAsync(request, ApplyWay.Text, caller, cancellation);
         var wait =
             new AwaitStackRequest { Stack = project.Stack, Revision = done.Revision, TimeoutMs = project.TimeoutMs };
         // The spec is left out, because it has the values of variables, and answers often end up in logs.
@@ -46,18 +62,63 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         };
     }
 
-    private ComposeResult Load(ComposeProject project)
+    public async Task<CheckComposeResponse> CheckAsync(
+        ComposeProject project, Caller caller, CancellationToken cancellation)
+    {
+        var loaded = await LoadAsync(project, caller, cancellation);
+        var errors = ErrorsOf(loaded, project.Stack).Concat(
+            loaded.Spec is null ? [] : SpecRules.Check(loaded.Spec).Select(error => Locate(loaded, error)));
+        return new CheckComposeResponse
+        {
+            Errors = { errors.Take(RemarksMost).Select(RemarkOf) },
+            Warnings = { loaded.Warnings.Concat(BuildsOf(loaded)).Take(RemarksMost).Select(RemarkOf) },
+        };
+    }
+
+    public async Task<ExportStackResponse> ExportAsync(
+        ExportStackRequest request, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        var state = store.State;
+        var stack = state.Stacks.GetValueOrDefault(request.Stack)
+            ?? throw Refusals.NotFound($"stack {request.Stack}: there is no such stack");
+        var export = await _turns.StartNew(() => Export(state, stack.Name, caller), cancellation);
+        var edit = StackEdits.Of(state, stack);
+        return new ExportStackResponse
+        {
+            Compose = export.Text, Warnings = { export.Warnings }, Revision = edit.Revision, LastEdit = edit,
+            ValuesHidden = !caller.Rights.SeesValues(stack.Name), Origins = { ApplyOrigins.Of(state, stack) },
+            Source = FollowedStacks.FindSource(state, stack.Name)?.Name ?? "",
+        };
+    }
+
+    private static ComposeExport Export(ClusterState state, string stack, Caller caller) =>
+        ComposeExport.Of(PresentStacks.Of(state, stack), hidesValues: !caller.Rights.SeesValues(stack));
+
+    private async Task<ComposeResult> AcceptAsync(ComposeProject project, Caller caller, CancellationToken cancellation)
+    {
+        var loaded = await LoadAsync(project, caller, cancellation);
+        return ErrorsOf(loaded, project.Stack).Take(ErrorsShown).ToList() is [_, ..] errors
+            ? throw Refusals.Invalid(string.Join('\n', errors)) : loaded;
+    }
+
+    private async Task<ComposeResult> LoadAsync(ComposeProject project, Caller caller, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        return await _turns.StartNew(() => Load(project, store.State, caller), cancellation);
+    }
+
+    private static ComposeResult Load(ComposeProject project, ClusterState state, Caller caller)
     {
         var files = FilesOf(project);
         Stream? Open(string path) => files.TryGetValue(PathOf(path), out var text)
             ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
-        var loaded = ComposeLoader.Load(new ComposeRequest(Root, Open, project.Environment)
+        return ComposeLoader.Load(new ComposeRequest(Root, Open, project.Environment)
         {
             Files = [First, .. project.Overrides], Profiles = project.Profiles, StackName = project.Stack,
-            TraefikLabels = () => store.State.Cluster?.TraefikLabels ?? "",
+            TraefikLabels = () => state.Cluster?.TraefikLabels ?? "",
+            Export = _ => state.Stacks.ContainsKey(project.Stack) ? Export(state, project.Stack, caller).Text : null,
         });
-        return ErrorsOf(loaded, project.Stack).Take(ErrorsShown).ToList() is [_, ..] errors
-            ? throw Refusals.Invalid(string.Join('\n', errors)) : loaded;
     }
 
     private static Dictionary<string, string> FilesOf(ComposeProject project)
@@ -72,16 +133,39 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
 
     private static string PathOf(string path) => Path.GetFullPath(path.Replace('\0', ' '), Root);
 
-    // All projects have the same directory here, so relative paths of different stacks would be the same on the nodes.
-    private static IEnumerable<string> ErrorsOf(ComposeResult loaded, string stack) => loaded.Spec is not { } spec
-        ? loaded.Errors.Select(error => $"{error}")
-        : spec.Name != stack ? [$"stack is '{stack}', but compose files need it as '{spec.Name}'"]
-        : from service in spec.Services
-          from mount in service.Container.Mounts
-          where DataPaths.IsWithin(mount.DriverOptions.GetValueOrDefault("device", mount.Source), Root)
-          select $"{First}: services.{service.Name}.volumes: only `orc apply` can mount the project's files at "
-              + $"{mount.Target}; use configs, a named volume or an absolute path";
+    private IEnumerable<Diagnostic> ErrorsOf(ComposeResult loaded, string stack)
+    {
+        if (loaded.Spec is not { } spec)
+            return loaded.Errors;
+        if (spec.Name != stack)
+            return [loaded.Document!.Locate("name", $"stack is '{stack}', but compose files need it as '{spec.Name}'")];
+        // All projects have the same directory here, so relative paths of different stacks would be the same on the
+        // nodes. But `orc apply` may have run in a directory of this name.
+        var kept = SentMounts.Current(store.State, stack).Where(_ => loaded.KeepsStored).Select(SourceOf).ToHashSet();
+        return from service in spec.Services
+               from mount in service.Container.Mounts
+               where DataPaths.IsWithin(SourceOf(mount), Root) && !kept.Contains(SourceOf(mount))
+               select loaded.Document!.Locate($"services/{service.Name}/volumes", "only `orc apply` can mount the "
+                   + $"project's files at {mount.Target}; use configs, a named volume or an absolute path");
+    }
 
-    private static IEnumerable<string> WarningsOf(ComposeResult loaded) => loaded.Warnings.Select(w => $"{w}").Concat(
-        loaded.Builds.Select(b => $"service {b.Service}: only `orc apply` builds, so the present {b.Image} is used"));
+    private static string SourceOf(MountSpec mount) => mount.DriverOptions.GetValueOrDefault("device", mount.Source);
+
+    // The rules of specs know no lines, but each error begins with its object, such as "service web:".
+    private static Diagnostic Locate(ComposeResult loaded, string error) => loaded.Document!.Locate(
+        error.Split(' ', 3) is [var kind, var name, _] ? $"{kind}s/{name.Trim(':', '\'')}" : "", error);
+
+    private static ComposeRemark RemarkOf(Diagnostic found) => new ComposeRemark
+    {
+        File = found.File, Line = found.Line, Column = found.Column, Field = found.Field, Message = found.Message,
+    };
+
+    private static IEnumerable<Diagnostic> BuildsOf(ComposeResult loaded) =>
+        loaded.Builds.Select(build => loaded.Document!.Locate($"services/{build.Service}/build", Unbuilt(build)));
+
+    private static string Unbuilt(ServiceBuild build) =>
+        $"only `orc apply` builds, so the present {build.Image} is used";
+
+    private static IEnumerable<string> WarningsOf(ComposeResult loaded) => loaded.Warnings.Select(w => $"{w}")
+        .Concat(loaded.Builds.Select(build => $"service {build.Service}: {Unbuilt(build)}"));
 }

@@ -36,8 +36,7 @@ internal sealed class FollowedStacks(Proposals proposals)
     public static ResolvedStack Check(ResolvedStack stack, Caller caller)
     {
         var name = stack.Spec.Name;
-        if (stack.State.Sources.Values.FirstOrDefault(each => each.FindStack(name)?.IsDeployable() == true)
-            is not { } source)
+        if (FindSource(stack.State, name) is not { } source)
             return stack;
         if (FindRun(stack.State, caller) is { } run)
             return CheckHarm(stack, run);
@@ -45,6 +44,9 @@ internal sealed class FollowedStacks(Proposals proposals)
             + $"{(source.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
         return stack with { Warnings = [.. stack.Warnings, warning] };
     }
+
+    public static GitSource? FindSource(ClusterState state, string stack) =>
+        state.Sources.Values.FirstOrDefault(source => source.FindStack(stack)?.IsDeployable() == true);
 
     private static GitRun? FindRun(ClusterState state, Caller caller) =>
         caller.Login?.Run is { } origin ? state.Sources.GetValueOrDefault(origin.Source)?.FindRun(origin.Run) : null;

@@ -22,10 +22,18 @@ internal sealed record ResolvedStack(
     /// <summary>The specs that a client of Docker has sent for services of the part.</summary>
     public Dictionary<string, string> DockerSpecs { get; init; } = [];
 
+    public ApplyWay Way { get; init; }
+
+    /// <summary>True if the spec comes from an exported file.</summary>
+    public bool IsEdit { get; init; }
+
+    /// <summary>The revision that the client expects, or null if it accepts any.</summary>
+    public ulong? ExpectedEdit { get; init; }
+
     /// <summary>Returns the changes that an apply makes.</summary>
     public IReadOnlyList<PlannedAction> Plan() =>
     [
-        .. StackPlan.Compute(State, Spec),
+        .. StackPlan.Compute(State, Spec, starts: !IsEdit),
         .. Files.Edits.Select(edits => new PlannedAction
         {
             Verb = PlannedVerb.Update, Kind = "directory", Name = edits.Path, Fields = { edits.Lines },

@@ -13,11 +13,16 @@ namespace Orchestrator.Control.Stacks;
 internal sealed class StackCalls(
     ReplicatedStore store, Proposals proposals, ImageResolver images, StackResolver resolver)
 {
+    private readonly ExpectedApplies _expected = new(store);
+
     public async Task<PlanStackResponse> PlanAsync(
         PlanStackRequest request, Caller caller, CancellationToken cancellation)
     {
-        var hints = FollowedStacks.Hold(new ImageHints([], request.FromRegistry, request.Unbuilt), store.State, caller);
+        var hints = FollowedStacks.Hold(
+            new ImageHints([], request.FromRegistry, request.Unbuilt) { KeepsStored = request.KeepsStored },
+            store.State, caller);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        stack = stack with { IsEdit = request.KeepsStored };
         var actions = await new FollowedStacks(proposals).PlanAsync(stack, request.Unbuilt, caller, cancellation);
         var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
         foreach (var action in actions.Where(a => a.Kind == "service"))
@@ -25,18 +30,38 @@ internal sealed class StackCalls(
         return new()
         {
             Resolved = stack.Spec, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
+            Revision = StackEdits.RevisionOf(stack.State, stack.Spec.Name),
+            Images =
+            {
+                stack.Spec.Services.ExceptBy(request.Unbuilt, service => service.Name)
+                    .ToDictionary(service => service.Name, service => service.Container.ImageDigest),
+            },
         };
     }
 
+    public Task<ApplyStackResponse> ApplyAsync(
+        ApplyStackRequest request, Caller caller, CancellationToken cancellation) =>
+        ApplyAsync(request, ApplyWay.Cli, caller, cancellation);
+
     public async Task<ApplyStackResponse> ApplyAsync(
-        ApplyStackRequest request, Caller caller, CancellationToken cancellation)
+        ApplyStackRequest request, ApplyWay way, Caller caller, CancellationToken cancellation)
     {
+        await _expected.CheckAsync(request, caller, cancellation);
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
         var hints = FollowedStacks.Hold(
-            new ImageHints(request.BuiltImages, request.FromRegistry, []), store.State, caller);
+            new ImageHints(request.BuiltImages, request.FromRegistry, []) { KeepsStored = request.KeepsStored },
+            store.State, caller);
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        stack = stack with
+        {
+            Way = way, IsEdit = request.KeepsStored,
+            ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : null,
+        };
         if (stack.Files.Needed.Count == 0)
-            return await CommitAsync(FollowedStacks.Check(stack, caller), request.RequestId, caller, cancellation);
+            return await _expected.CommitAsync(
+                request, stack, caller,
+                () => CommitAsync(FollowedStacks.Check(stack, caller), request.RequestId, caller, cancellation),
+                cancellation);
         // Nothing was applied, so the call needs no audit record.
         caller.Actor.Call = null;
         return new() { Files = stack.Files };
@@ -102,6 +127,10 @@ internal sealed class StackCalls(
             Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
             DockerSpecs = { stack.DockerSpecs }, Origin = stack.Reverts ? stack.EarlierOrigin : caller.Login?.Run,
         };
+        if (stack.State.FormatLevel >= FormatLevel.Fourth)
+            (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);
+        if (stack is { State.FormatLevel: >= FormatLevel.Fourth, ExpectedEdit: { } expected })
+            put.ExpectedEdit = expected;
         var made = images.RecordMade(stack.Spec.Services, stack.State);
         return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };
     }

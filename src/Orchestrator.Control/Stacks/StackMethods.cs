@@ -41,6 +41,8 @@ internal static class StackMethods
         api.Unary<RevertStackRequest, ApplyStackResponse>("Api/RevertStack", stacks.RevertAsync);
         api.Unary<RemoveStackRequest, RemoveStackResponse>("Api/RemoveStack", stacks.RemoveAsync);
         api.Unary<ListAppliesRequest, StackHistory>("Api/ListApplies", stacks.ListAppliesAsync);
+        api.Unary<ExportStackRequest, ExportStackResponse>("Api/ExportStack", texts.ExportAsync);
+        api.Unary<ComposeProject, CheckComposeResponse>("Api/CheckCompose", texts.CheckAsync);
         api.Unary<ComposeProject, PlanStackResponse>("Api/PlanCompose", texts.PlanAsync);
         api.Unary<ComposeProject, ApplyStackResponse>("Api/ApplyCompose", texts.ApplyAsync);
         api.Stream<WatchStackRequest, WatchStackResponse>("Api/WatchStack", watches.WatchStackAsync);

@@ -26,20 +26,32 @@ internal sealed class StackResolver(
         StackSpec? sent, ProjectOffer? offer, ImageHints hints, Caller caller, CancellationToken cancellation,
         bool isPart = false)
     {
-        var spec = Accept(sent ?? throw Refusals.Invalid("stack: spec is missing"), offer, hints, caller);
+        if (sent is null)
+            throw Refusals.Invalid("stack: spec is missing");
+        await store.ReadBarrierAsync(cancellation);
+        var stored = new StoredParts(store.State, sent.Name, hints.KeepsStored);
+        // Without an offer, the mounts have their files during all checks.
+        offer = hints.KeepsStored && offer is { Paths.Count: 0 } ? null : offer;
+        var spec = Accept(sent, offer, hints, stored, caller);
         List<string> warnings = [.. FreePorts.Choose(spec, store.State)];
         Validate(spec, store.State);
+        hints = hints with { Kept = stored.FindImages(spec) };
         warnings.AddRange(await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
         await store.ReadBarrierAsync(cancellation);
         var state = store.State;
         LevelRules.Reduce(spec, state.FormatLevel);
         KeptVolumes.Resolve(state, spec);
         SecretOrder.Keep(state, spec);
-        var contents = StackSecrets.Seal(spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart);
+        var contents = StackSecrets.Seal(
+            spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart, stored.Keeps);
+        RefuseAny(stored.KeepVersions(spec, state));
         warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
+        if (hints.KeepsStored && state.Services.Values.Any(service => service.Stack == spec.Name && service.Stopped))
+            warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
         warnings.AddRange(StandbyRules.Warnings(spec, state));
         var confinement = Confine(caller, state);
         var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
+        stored.KeepFiles(spec, offer);
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
         warnings.AddRange(ImportWarnings.Of(state, spec));
@@ -58,7 +70,13 @@ internal sealed class StackResolver(
             ? Refusals.Denied(message) : Refusals.Invalid(message);
     }
 
-    private StackSpec Accept(StackSpec sent, ProjectOffer? offer, ImageHints hints, Caller caller)
+    private static void RefuseAny(IReadOnlyList<string> errors)
+    {
+        if (errors.Count > 0)
+            throw Refusals.Invalid(string.Join('\n', errors));
+    }
+
+    private StackSpec Accept(StackSpec sent, ProjectOffer? offer, ImageHints hints, StoredParts stored, Caller caller)
     {
         var confinement = Confine(caller, store.State);
         var spec = confinement.Copy(sent, StackSpec.Parser);
@@ -66,7 +84,10 @@ internal sealed class StackResolver(
         foreach (var service in spec.Services)
             SpecPlatforms.Clear(service);
         if (spec.Services.Count <= SpecRules.ServicesMax)
+        {
+            RefuseAny(stored.Prepare(spec, offer));
             confinement.CheckEarly(spec, offer);
+        }
         TimeZones.Resolve(spec);
         return spec;
     }
