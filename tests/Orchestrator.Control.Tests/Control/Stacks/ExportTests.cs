@@ -1,0 +1,266 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Orchestrator.Model;
+using Orchestrator.Tests.Compose;
+using Orchestrator.Tests.Control.Users;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Stacks;
+
+/// <summary>Exports stacks from a real server, and applies the files again.</summary>
+public sealed class ExportTests : IAsyncLifetime
+{
+    private const string Shop = """
+        services:
+          web:
+            image: $IMAGE
+            command: [serve, zqx]
+            environment: {MODE: zqx}
+            pre_start: [{command: migrate zqx, environment: {STEP: zqx}}]
+            x-orc-probes: {readiness: {http: ":80/?key=zqx"}}
+            secrets: [key]
+          db: {image: $IMAGE}
+        secrets: {key: {file: key}, unused: {file: key}}
+        """;
+
+    private TeamCluster _cluster = null!;
+
+    private List<(ServiceSpec, ulong, bool)> Services =>
+        [.. _cluster.State.Services.Values.Where(s => !s.Removing).Select(s => (s.Spec, s.SpecRevision, s.Stopped))];
+
+    private ContainerSpec Web => _cluster.State.Services["shop/web"].Spec.Container;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await TeamCluster.StartAsync();
+        _cluster.Registry.Architectures = ["amd64", "arm64"];
+        await Wait.UntilAsync(() => _cluster.State.FormatLevel == FormatLevel.Newest);
+    }
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task The_export_of_each_example_changes_nothing()
+    {
+        List<string> refused = [];
+        foreach (var (name, (_, written)) in ExampleFiles.All)
+        {
+            var spec = written.Clone();
+            foreach (var service in spec.Services)
+                service.Container.Image = _cluster.Image;
+            await ProvideAsync(spec);
+            var (status, text) = await _cluster.Owner.TryAsync("Api/ApplyStack", new ApplyStackRequest { Spec = spec });
+            if (status != StatusCode.OK)
+            {
+                refused.Add($"{name}: {text}");
+                continue;
+            }
+            await AssertNothingChangesAsync(spec.Name);
+            await _cluster.Owner.AskAsync("Api/RemoveStack", new RemoveStackRequest { Name = spec.Name });
+            await Wait.UntilAsync(() => _cluster.State.Services.IsEmpty);
+        }
+        // Some need nodes or real certificates. The tests of the writer cover those, too.
+        Assert.True(refused.Count * 5 < ExampleFiles.All.Count, string.Join('\n', refused));
+    }
+
+    [Fact]
+    public async Task The_export_follows_scaling_rollbacks_and_stops()
+    {
+        await ApplyAsync(Original("first"));
+        var first = Web.Secrets[0].Version;
+        await ApplyAsync(Original("second"));
+        await _cluster.Owner.AskAsync("Api/SteerRollout", "'service':'shop/web','verb':'ROLLOUT_UNDO'");
+        await _cluster.Owner.AskAsync("Api/ScaleService", "'service':'shop/db','replicas':0");
+        await _cluster.Owner.AskAsync("Api/StopStack", "'name':'shop'");
+
+        await AssertNothingChangesAsync("shop");
+
+        Assert.Equal(first, Web.Secrets[0].Version);
+        Assert.Contains("replicas: 0", (await ExportAsync()).Compose, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_edit_looks_up_only_the_changed_tag()
+    {
+        await ApplyAsync(Original());
+        _cluster.Registry.HasMovedTag = true;
+        _cluster.Registry.Requests.Clear();
+
+        await ApplyAsync(await EditAsync("MODE: zqx", "MODE: other"));
+
+        Assert.Empty(_cluster.Registry.Requests);
+        Assert.Equal(("other", _cluster.Registry.Digest), (Web.Environment["MODE"], Web.ImageDigest));
+        await ApplyAsync(await EditAsync("app:1", "app:index"));
+        Assert.Equal(
+            [_cluster.Registry.Digest, _cluster.Registry.IndexDigest, _cluster.Registry.IndexDigest],
+            _cluster.State.Services.Values.Select(service => service.Spec.Container.ImageDigest));
+    }
+
+    [Fact]
+    public async Task A_replaced_secret_of_the_cluster_waits_until_the_key_is_deleted()
+    {
+        await CreateSecretAsync(SecretKind.Secret, "key", "old");
+        await ApplyAsync(_cluster.Shop("secrets: [key]", "secrets: {key: {external: true}}"));
+        var old = Web.Secrets[0].Version;
+        await CreateSecretAsync(SecretKind.Secret, "key", "new");
+
+        await AssertNothingChangesAsync("shop");
+        await ApplyAsync(await EditAsync("    x-orc-keep: true\n", ""));
+
+        Assert.NotEqual(old, Web.Secrets[0].Version);
+    }
+
+    [Fact]
+    public async Task A_viewer_gets_placeholders_that_keep_the_values()
+    {
+        await ApplyAsync(Original("zqx"));
+        var before = Services;
+
+        var export = await ExportAsync("shop", await _cluster.AsAsync("shop=viewer"));
+        await ApplyAsync(new ComposeProject { Stack = "shop", Compose = export.Compose });
+
+        Assert.True(export.ValuesHidden);
+        Assert.DoesNotContain("zqx", $"{export}", StringComparison.Ordinal);
+        Assert.Equal(before, Services);
+        var elsewhere = await RefusedAsync(new ComposeProject { Stack = "copy", Compose = export.Compose });
+        Assert.Matches(@"compose.yaml:\d+: services.web.environment.MODE: \(hidden\) stands for", elsewhere);
+        Assert.Matches(@"compose.yaml:\d+: secrets.key: has x-orc-keep, but the stack has no stored", elsewhere);
+    }
+
+    [Fact]
+    public async Task A_placeholder_from_an_env_file_overwrites_nothing()
+    {
+        await ApplyAsync(Original());
+        var project = _cluster.Shop("env_file: web.env");
+        project.Files["web.env"] = "MODE=(hidden)";
+
+        Assert.StartsWith("service web: environment.MODE: (hidden) would replace", await RefusedAsync(project));
+    }
+
+    [Fact]
+    public async Task A_content_that_was_never_stored_cannot_be_kept()
+    {
+        await ApplyAsync(Original());
+
+        var refusal = await RefusedAsync(await EditAsync("- key", "- unused"));
+
+        Assert.StartsWith("secret unused: its content was not stored", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_one_of_two_applies_of_a_plan_succeeds_and_its_retry_does_too()
+    {
+        var projects = Enumerable.Range(0, 2)
+            .Select(n => new ComposeProject(Original($"{n}")) { ExpectedRevision = 0, RequestId = $"r{n}" }).ToList();
+
+        var answers = await Task.WhenAll(projects.Select(each => _cluster.Owner.TryAsync("Api/ApplyCompose", each)));
+
+        Assert.Equal([StatusCode.OK, StatusCode.Aborted], answers.Select(answer => answer.Status).Order());
+        Assert.Contains(answers, answer => answer.Text.Contains("context:admin has applied", StringComparison.Ordinal));
+        var winner = projects[Array.FindIndex(answers, answer => answer.Status == StatusCode.OK)];
+        Assert.Equal((await ExportAsync()).Revision, (await ApplyAsync(winner)).Revision);
+    }
+
+    [Fact]
+    public async Task An_apply_is_refused_after_a_scale_or_a_moved_tag()
+    {
+        await ApplyAsync(Original());
+        var planned = await PlanAsync(Original());
+        await (await _cluster.AsAsync("shop=operator")).AskAsync("Api/ScaleService", "'service':'db','replicas':2");
+        Assert.Contains("token:ci has scaled service db", await RefusedAsync(planned, StatusCode.Aborted));
+
+        planned = await PlanAsync(Original());
+        _cluster.Registry.HasMovedTag = true;
+
+        Assert.Contains($"moved to {_cluster.Registry.IndexDigest}", await RefusedAsync(planned, StatusCode.Aborted));
+        await ApplyAsync(await PlanAsync(Original()));
+    }
+
+    [Fact]
+    public async Task An_edit_does_not_hide_where_the_file_is_kept()
+    {
+        var spec = Tests.Model.Specs.Stack("shop", Tests.Model.Specs.Service("web", 1, _cluster.Image));
+        await _cluster.Owner.AskAsync("Api/ApplyStackPart", new ApplyStackPartRequest { Spec = spec });
+        await _cluster.Owner.AskAsync("Api/ApplyStack", new ApplyStackRequest { Spec = spec });
+
+        await ApplyAsync(await EditAsync("    image:", "    init: true\n    image:"));
+
+        Assert.Equal(
+            [(ApplyWay.Text, true), (ApplyWay.Cli, false), (ApplyWay.Docker, false)],
+            (await ExportAsync()).Origins.Select(origin => (origin.Way, origin.IsEdit)));
+    }
+
+    [Theory]
+    [InlineData("imgae: a", 4, 5, "unknown key")]
+    [InlineData("ports: [x]", 4, 13, "got \"x\"")]
+    [InlineData("volumes: [./a:/a]", 4, 5, "only `orc apply`")]
+    [InlineData("deploy: {replicas: 2000000}", 2, 3, "service web: replicas")]
+    public async Task A_check_names_places_and_asks_no_registry(string keys, int line, int column, string message)
+    {
+        var project = _cluster.Project("shop", $"services:\n  web:\n    image: $IMAGE\n    {keys}\nversion: '3'");
+
+        var check = await AskAsync<CheckComposeResponse>("Api/CheckCompose", project);
+
+        var error = Assert.Single(check.Errors);
+        Assert.Equal(("compose.yaml", line, column), (error.File, error.Line, error.Column));
+        Assert.StartsWith(message, error.Message, StringComparison.Ordinal);
+        Assert.Equal(5, Assert.Single(check.Warnings).Line);
+        Assert.Empty(_cluster.Registry.Requests);
+    }
+
+    private async Task AssertNothingChangesAsync(string stack)
+    {
+        var (before, export) = (Services, await ExportAsync(stack));
+        var project = new ComposeProject { Stack = stack, Compose = export.Compose };
+
+        var answer = await ApplyAsync(await PlanAsync(project));
+
+        Assert.Empty(export.Warnings);
+        Assert.True(answer.Actions.All(action => action.Verb == PlannedVerb.Unchanged), $"{answer}\n{export.Compose}");
+        Assert.Equal(before, Services);
+        Assert.Equal(export.Compose, (await ExportAsync(stack)).Compose);
+    }
+
+    private async Task ProvideAsync(StackSpec spec)
+    {
+        foreach (var secret in spec.Secrets.Where(secret => secret.ExternalName.Length > 0))
+            await CreateSecretAsync(secret.Kind, secret.ExternalName, "ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=");
+        foreach (var network in spec.Networks.Where(n => n.External && !_cluster.State.Networks.ContainsKey(n.Id)))
+            await _cluster.Owner.TryAsync("Api/CreateNetwork", $"'name':'{network.Id}'");
+    }
+
+    private async Task CreateSecretAsync(SecretKind kind, string name, string content) => await _cluster.Owner.AskAsync(
+        "Api/CreateSecret",
+        new CreateSecretRequest
+        {
+            Kind = kind, Name = name, Content = ByteString.CopyFromUtf8(content), Replace = true,
+        });
+
+    private ComposeProject Original(string key = "k") =>
+        new ComposeProject(_cluster.Project("shop", Shop)) { Files = { ["key"] = key } };
+
+    /// <summary>Replaces the first occurrence in the exported file.</summary>
+    private async Task<ComposeProject> EditAsync(string old, string edited) => new ComposeProject
+    {
+        Stack = "shop", Compose = string.Join(edited, (await ExportAsync()).Compose.Split(old, 2)),
+    };
+
+    private async Task<ComposeProject> PlanAsync(ComposeProject project)
+    {
+        var plan = await AskAsync<PlanStackResponse>("Api/PlanCompose", project);
+        return new ComposeProject(project) { ExpectedRevision = plan.Revision, ExpectedImages = { plan.Images } };
+    }
+
+    private Task<ApplyStackResponse> ApplyAsync(ComposeProject project) =>
+        AskAsync<ApplyStackResponse>("Api/ApplyCompose", project);
+
+    private Task<string> RefusedAsync(ComposeProject project, StatusCode status = StatusCode.InvalidArgument) =>
+        _cluster.Owner.RefusedAsync("Api/ApplyCompose", project, status);
+
+    private Task<ExportStackResponse> ExportAsync(string stack = "shop", JsonCaller? caller = null) =>
+        AskAsync<ExportStackResponse>("Api/ExportStack", new ExportStackRequest { Stack = stack }, caller);
+
+    private async Task<T> AskAsync<T>(string method, IMessage request, JsonCaller? caller = null)
+        where T : IMessage, new() =>
+        JsonParser.Default.Parse<T>($"{await (caller ?? _cluster.Owner).AskAsync(method, request)}");
+}
