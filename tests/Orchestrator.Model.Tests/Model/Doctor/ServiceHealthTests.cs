@@ -33,6 +33,18 @@ public sealed class ServiceHealthTests
     }
 
     [Fact]
+    public void A_stopped_service_is_not_down_although_clients_may_come_to_its_route()
+    {
+        _cluster.Do(new Operation { PutCluster = new Cluster { Id = "test", FormatLevel = FormatLevel.Newest } });
+        _cluster.Apply(Specs.Service("web").Route("shop.example.com").With(web => web.Mode = ServiceMode.Global));
+
+        _cluster.Do(new Operation { SwitchStack = new SwitchStack { Name = "shop", Stopped = true } });
+        _cluster.Settle();
+
+        Assert.Equal((ConditionStopped, 0), Judge());
+    }
+
+    [Fact]
     public void The_last_report_of_a_lost_node_is_not_believed()
     {
         _cluster.Apply(Specs.Service("web"));
@@ -73,7 +85,8 @@ public sealed class ServiceHealthTests
         var replica = _cluster.Live("web").Single();
         var observed = new Observed(replica.Observed) { State = ReplicaState.Failed, OomKilled = isKilled };
 
-        _cluster.Do(new Operation { SetObserved = new() { ReplicaId = replica.Id, NodeId = "a", Observed = observed } });
+        var report = new SetObserved { ReplicaId = replica.Id, NodeId = "a", Observed = observed };
+        _cluster.Do(new Operation { SetObserved = report });
         _cluster.Reconcile();
 
         Assert.Equal(end, ReplicaStatuses.Of(_cluster.State, _cluster.State.Replicas[replica.Id]).Condition);
