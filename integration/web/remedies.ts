@@ -21,6 +21,7 @@ const services = {
   train: serviceOf("sleep 900", `node.labels.${stack}==yes`),
   import: job,
   export: job,
+  cleanup: job,
 };
 
 async function findProblem(page: Page, text: string | RegExp): Promise<Locator> {

@@ -81,7 +81,8 @@ async function promoteGoodCanary(page: Page): Promise<void> {
 }
 
 async function chooseVersion(page: Page): Promise<void> {
-  await press(page, "Roll back");
+  // The remedy of a failed update is this link.
+  await page.goto(`${url}#/services/${stack}/web?do=Roll+back`);
   await page.getByRole("dialog").getByLabel("Version").selectOption("3");
   await inspect(page, "rollback", "Version 4");
   await awaitText(page.getByRole("dialog"), "limits.memory: 128M → 96M");

@@ -18,7 +18,7 @@ export function Problem({ alert, cause }: { alert: Alert; cause?: Alert }) {
         <p>
           <Badge tone={toneOf(alert)}>{isOutage(alert) ? "Outage" : "Warning"}</Badge> <Sentence alert={alert} />{" "}
           <small>
-            <Ago ms={alert.sinceMs} />
+            · <Ago ms={alert.sinceMs} />
             {alert.causedBy && !cause && `, after the loss of ${alert.causedBy}`}
             {alert.silenced && ", silenced"}
           </small>

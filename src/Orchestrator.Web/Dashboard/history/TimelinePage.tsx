@@ -94,7 +94,7 @@ function Entry({ event }: { event: Repeated }) {
         {event.count > 1 && (
           <small class="repeats">
             {" "}
-            <strong>{event.count} times</strong> since {formatTime(event.firstMs).slice(11)}
+            · <strong>{event.count} times</strong> since {formatTime(event.firstMs).slice(11)}
           </small>
         )}
         {apply > 0 ? (
@@ -102,6 +102,7 @@ function Entry({ event }: { event: Repeated }) {
         ) : (
           details.map((text) => (
             <p key={text} class="muted">
+              {event.kind === "EVENT_KIND_ALERT" && "Remedy: "}
               <Prose text={text} />
             </p>
           ))

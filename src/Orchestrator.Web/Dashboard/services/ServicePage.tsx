@@ -111,7 +111,7 @@ function Summary({ service, usage }: { service: Service; usage: UsageOf }) {
           </Tile>
         ) : (
           <Tile label="Replicas" value={`${done} of ${status.asked}`}>
-            {spec?.job ? "completed" : "get traffic"}
+            {spec?.job ? "completed" : "can be reached"}
           </Tile>
         )}
         <Tile label="CPU in cores" value={formatNumber(usage(`service:${service.id}`, "cpu"))}>
