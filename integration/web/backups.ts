@@ -1,5 +1,5 @@
 // Backs up a volume and the cluster, and restores, moves and removes the volume.
-import type { Page } from "playwright-core";
+import type { Page, Route } from "playwright-core";
 import { act, asOwner, awaitRefusal, cardOf, checkAbsent, fill, finish, rowOf, send } from "./dialogs";
 import { applyNotes, awaitFound, openVolume, stack, url, volume, write } from "./notes";
 import { awaitText, follow, inspect, press } from "./pages";
@@ -45,10 +45,12 @@ async function move(page: Page): Promise<void> {
   const home = await cardOf(page, "Files").getByRole("link").innerText();
   const to = home === "agent1" ? "agent2" : "agent1";
   await awaitText(cardOf(page, "Files"), `${stack}/notes.1`);
+  const held = new Promise<Route>((resolve) => page.route("**/MoveVolume", resolve));
   await press(page, "Move");
   await send(page, { to }, `orc volume move ${volume} ${to} --from ${home} --stop`);
   // The move goes on without its dialog.
   await press(page, "Close");
+  await (await held).continue();
   await finish(page, `is on ${to}`);
   await page.goto(`${url}#/volumes`);
   await inspect(page, "volumes", "Scheduled");
@@ -62,6 +64,8 @@ async function backUpCluster(page: Page): Promise<void> {
   await inspect(page, "cluster", "The last one was made");
   await act(page, "End schedule", { confirmName: "cluster" }, "orc cluster backup schedule --off");
   await awaitText(page, "No regular backup");
+  await page.goto(`${url}#/secrets`);
+  await awaitText(rowOf(page, "cluster-backup-password"), "The cluster's backups");
 }
 
 async function remove(page: Page): Promise<void> {

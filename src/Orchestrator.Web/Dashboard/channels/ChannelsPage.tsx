@@ -121,7 +121,7 @@ function MailFields({ values }: { values: Values }) {
         <TextField label="Mail server" name="host" required />
         <NumberField label="Port" name="port" min={1} hint="587" />
         <TextField label="From" name="from" required />
-        <TextField label="To" name="to" hint="Separated by commas" required />
+        <TextField label="To" name="to" hint="a@x.org, b@x.org" required />
         <TextField label="User" name="user" />
         <ChoiceField label="Encryption" name="tls" options={[["", "By the port"], ["starttls"], ["tls"], ["none"]]} />
       </div>

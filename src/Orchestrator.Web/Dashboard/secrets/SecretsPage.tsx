@@ -17,25 +17,32 @@ type Secret = Message<"Secret"> & { usedBy: string[] };
 
 const bytesMost = 1024 ** 2;
 
+// Their schedule sets them, and would fail without them.
+const isOfBackups = ({ stack, name }: Pick<Secret, "stack" | "name">) => !stack && name.startsWith("cluster-backup-");
+
 const columns: Column<Secret>[] = [
   textColumn("Name", (secret) => secret.name),
   textColumn("Belongs to", (secret) => secret.stack || "The cluster"),
   {
     title: "Used by",
-    cell: ({ usedBy }) => (
+    cell: ({ stack, name, usedBy }) => (
       <span class="row">
         {usedBy.map((id) => (
           <a key={id} href={linkTo(`services/${id}`)}>
             {id}
           </a>
         ))}
-        {usedBy.length === 0 && "No service"}
+        {usedBy.length === 0 && (isOfBackups({ stack, name }) ? "The cluster's backups" : "No service")}
       </span>
     ),
   },
   timeColumn("Made", (secret) => secret.createdMs),
   actionColumn(
-    (secret) => secret.kind === "SECRET" && !secret.stack && may("secrets") && <SecretActions secret={secret} />,
+    (secret) =>
+      secret.kind === "SECRET" &&
+      !secret.stack &&
+      !isOfBackups(secret) &&
+      may("secrets") && <SecretActions secret={secret} />,
   ),
 ];
 

@@ -37,7 +37,10 @@ export function StackActions({ stack: name }: { stack: string }) {
           command={() => ["stack", "stop", name]}
           run={() => callApi("Api/StopStack", { name })}
         >
-          <p>All replicas end, and no job is started. Settings and named volumes stay. An apply starts it again.</p>
+          <p>
+            All replicas end, and no job is started. Settings and named volumes stay. An apply of the original file
+            starts it again.
+          </p>
           <FromSource stack={name} effect="A commit that changes the stack starts it again." />
         </Action>
       )}

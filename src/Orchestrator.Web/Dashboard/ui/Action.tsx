@@ -77,7 +77,8 @@ function Question({ asked }: { asked: Asked }) {
   const { label, title, command, tone, children } = asked;
   const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState<Values>({});
-  const [progress, setProgress] = useState("");
+  // It is undefined unless the action runs, which closing the dialog does not end.
+  const [progress, setProgress] = useState<string>();
   useLayoutEffect(() => {
     dialog.current?.showModal();
     // The key that has followed the link must not confirm the question, too.
@@ -90,8 +91,9 @@ function Question({ asked }: { asked: Asked }) {
   const submit = async (typed: Values) => {
     const name = nameFor(typed);
     if (name !== undefined && typed.confirmName?.trim() !== name) throw new Error(`type "${name}" to confirm`);
+    setProgress("");
     const answer = await asked.run(typed, setProgress).catch((error) => {
-      setProgress("");
+      setProgress(undefined);
       if (dialog.current?.open) throw error;
       return describeFailure(title, error);
     });
@@ -108,7 +110,7 @@ function Question({ asked }: { asked: Asked }) {
         submit={submit}
         buttons={
           <button type="button" onClick={close}>
-            {progress ? "Close" : "Cancel"}
+            {progress === undefined ? "Cancel" : "Close"}
           </button>
         }
       >

@@ -44,7 +44,7 @@ export function BackUpNow({ subject: { volume, node, stack } }: { subject: Subje
   return (
     <Action
       label="Back up now"
-      title={`Back up ${volume} now?`}
+      title={`Back up ${nameOf({ volume, node })} now?`}
       command={() => ["volume", "backup", "now", nameOf({ volume, node })]}
       run={async () => {
         const failed = (await callApi("Api/BackupVolume", { volume, node })).record?.failed;
@@ -62,7 +62,7 @@ function SetSchedule({ subject, known }: { subject: Subject; known?: Schedule })
       label="Schedule"
       tone={known ? undefined : "primary"}
       confirmName={(values) => (deletesBackups(values, known?.record?.plan) ? subject.volume : undefined)}
-      title={`Back up ${subject.volume} regularly`}
+      title={`Back up ${nameOf(subject)} regularly`}
       command={(values) => ["volume", "backup", "schedule", nameOf(subject), ...toPlanWords(values)]}
       run={async (values) => callApi("Api/ScheduleVolumeBackups", readSchedule(subject.volume, subject.node, values))}
     >

@@ -1,9 +1,8 @@
-import { useEffect, useState } from "preact/hooks";
-import { callApi, describeError } from "../api/client";
+import { callApi } from "../api/client";
 import { clusterStore } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
-import type { Result } from "../api/useCall";
+import { usePoll } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import type { Values } from "../ui/Form";
 import { CheckField, ChoiceField } from "../ui/fields";
@@ -29,7 +28,7 @@ export function CopyActions({ volume }: { volume: Volume }) {
 
 function Failover({ name }: { name: string }) {
   const failOver = async ({ token }: Values) => {
-    if (!token) throw new Error("the cluster has offered no failover; close this dialog, and try again");
+    if (!token) throw new Error("the cluster offers no failover yet");
     const { volumes, to } = await callApi("Api/FailoverVolume", { name, token });
     return new Outcome(`${volumes.join(", ")} continues on ${to}`, <p>Its services start there.</p>);
   };
@@ -47,15 +46,13 @@ function Failover({ name }: { name: string }) {
   );
 }
 
-// It asks only once, because the token must stand for the loss that the user has read.
+// It asks only until it has an offer, because the token must stand for the loss that the user has read.
 function FailoverPlan({ name }: { name: string }) {
-  const [result, setResult] = useState<Result<Message<"FailoverVolumeResponse">>>({});
-  useEffect(() => {
-    callApi("Api/FailoverVolume", { name }).then(
-      (data) => setResult({ data }),
-      (error) => setResult({ error: describeError(error) }),
-    );
-  }, []);
+  const result = usePoll<Message<"FailoverVolumeResponse">>(
+    name,
+    0,
+    async (signal, offer) => offer ?? callApi("Api/FailoverVolume", { name }, signal),
+  );
   return (
     <Loaded result={result}>
       {({ volumes, from, to, ageMs, lossMs, warnings, token }) => (

@@ -5,7 +5,7 @@ import { Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Ago } from "../ui/marks";
 import { RareWork } from "../ui/RareWork";
-import { linkTo } from "../ui/route";
+import { linkTo, routeStore } from "../ui/route";
 import { actionColumn, Table } from "../ui/Table";
 import { Backups } from "./Backups";
 import { CopyActions } from "./CopyActions";
@@ -24,6 +24,9 @@ export function VolumePage({ name }: { name: string }) {
   const wanted = current.length > 1 ? current.map((volume) => volume.hostname) : [];
   const nodes = new Set([...(schedules?.map((schedule) => schedule.node) ?? []), ...wanted]);
   if (nodes.size === 0 && current.length > 0) nodes.add("");
+  // A link to an action opens the dialog of the first card.
+  const linked = routeStore.use().query.node;
+  const ordered = [...nodes].sort((a, b) => Number(b === linked) - Number(a === linked));
   return (
     <Page title={showControls(name)} about={<a href={linkTo("volumes")}>All volumes</a>}>
       <Warnings texts={[...new Set(copies.map((volume) => volume.doubt).filter(Boolean))]} />
@@ -35,7 +38,7 @@ export function VolumePage({ name }: { name: string }) {
         </Loaded>
       </Card>
       {schedules &&
-        [...nodes].map((node) => (
+        ordered.map((node) => (
           <Backups
             key={node}
             subject={{ volume: name, node, stack }}
