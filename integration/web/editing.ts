@@ -83,14 +83,14 @@ async function useEditor(page: Page): Promise<void> {
     .first()
     .click();
   await page.keyboard.press("End");
-  await page.keyboard.type("\nx-orc-pri");
-  await page.getByRole("option", { name: "x-orc-priority" }).click();
+  await page.keyboard.type("\nx-orc-dra");
+  await page.getByRole("option", { name: "x-orc-drain" }).click();
   await page.keyboard.type("high");
-  await awaitText(page.locator(".cm-line:has(.cm-lintRange-error)"), "x-orc-priority: high".slice(-4));
-  await inspect(page, "edit-error", /services.api.x-orc-priority/);
+  await awaitText(page.locator(".cm-line:has(.cm-lintRange-error)"), "high");
+  await inspect(page, "edit-error", /services.api.x-orc-drain/);
   await page.getByRole("button", { name: /^Line \d+$/ }).click();
   for (const _ of "high") await page.keyboard.press("Backspace");
-  await page.keyboard.type("7");
+  await page.keyboard.type("7s");
   await page.locator(".cm-lintRange-error").waitFor({ state: "detached" });
   await page.keyboard.press("Tab");
   assert.equal(await page.locator(".cm-editor:focus-within").count(), 0);
@@ -106,23 +106,23 @@ async function loseSession(page: Page): Promise<void> {
   await orc("token", "rm", stack);
   await logIn(page, await orc("token", "create", `${stack}-other`, "--role", `${stack}=deployer`));
   await awaitText(editorOf(page), "api");
-  assert.doesNotMatch(await editorOf(page).innerText(), /x-orc-priority/);
+  assert.doesNotMatch(await editorOf(page).innerText(), /x-orc-drain/);
   assert.doesNotMatch(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage])), /private/);
   await orc("token", "rm", `${stack}-other`);
   await logIn(page, await orc("token", "create", stack, "--role", `${stack}=deployer`));
   await page.reload();
-  await awaitText(editorOf(page), "x-orc-priority");
+  await awaitText(editorOf(page), "x-orc-drain");
   await press(page, "Discard");
   await press(page, "Bring it back");
 }
 
 async function loseRace(page: Page): Promise<void> {
   await press(page, "Show the plan");
-  await awaitText(page, "Update service api");
+  await awaitText(page, /(Update|Replace) service api/);
   await orc("service", "scale", `${stack}/db`, "0");
   await press(page, "Apply");
   await page.getByRole("region", { name: "Plan" }).getByRole("alert").waitFor();
-  assert.doesNotMatch(await exported(), /x-orc-priority/);
+  assert.doesNotMatch(await exported(), /x-orc-drain/);
   await inspect(page, "edit-conflict", /\+ *replicas: 0/);
   await press(page, "Merge into my draft");
   await awaitText(editorOf(page), "replicas");
@@ -137,7 +137,7 @@ async function loseRace(page: Page): Promise<void> {
   await editorOf(page).fill((await editorOf(page).inputValue()).replace("replicas: 0", "replicas: 1"));
   await press(page, "Show the plan");
   await applyPlan(page);
-  assert.match(await exported(), /x-orc-priority: 7.*replicas: 2|replicas: 2.*x-orc-priority: 7/s);
+  assert.match(await exported(), /x-orc-drain: 7s.*replicas: 2|replicas: 2.*x-orc-drain: 7s/s);
 }
 
 async function removeAndReturn(page: Page): Promise<void> {
@@ -165,7 +165,14 @@ async function leaveToViewer(page: Page): Promise<void> {
   await confirm(page, "orc auth logout");
   assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /sesame|unfinished/);
   const answers: Promise<string>[] = [];
-  page.on("requestfinished", (request) => answers.push(request.response().then((answer) => answer?.text() ?? "")));
+  page.on("requestfinished", (request) =>
+    answers.push(
+      request
+        .response()
+        .then((answer) => answer?.text() ?? "")
+        .catch(() => ""),
+    ),
+  );
   await logIn(page, await orc("token", "create", `${stack}-viewer`, "--role", "viewer"));
   await page.goto(`${url}#/stacks/${stack}`);
   await awaitText(page, "Only deployers see");

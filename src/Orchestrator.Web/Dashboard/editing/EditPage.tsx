@@ -1,5 +1,4 @@
 import { useEffect } from "preact/hooks";
-import { listServices } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type Result, useCall } from "../api/useCall";
@@ -52,7 +51,7 @@ function Edit({ stack }: { stack: string }) {
   };
   return (
     <>
-      <Hints stack={stack} result={result} />
+      <Hints result={result} />
       {present && Number(present.revision) > Number(draft.revision) && (
         <Conflict draft={draft} present={present} resolve={resolve} />
       )}
@@ -75,14 +74,9 @@ function draftOf(stack: string, stored?: Draft, present?: Present): Draft | unde
   return stored.base === compose ? { ...stored, revision } : stored;
 }
 
-function Hints({ stack, result: { data, error } }: { stack: string; result: Result<Present> }) {
+function Hints({ result: { data, error } }: { result: Result<Present> }) {
   const origin = data && describeOrigin(data);
-  const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
-  const warnings = [
-    ...(error ? [`The present file cannot be read. ${error}`] : []),
-    ...(isStopped ? ["The stack is stopped. An apply starts it again."] : []),
-    ...(data?.warnings ?? []),
-  ];
+  const warnings = [...(error ? [`The present file cannot be read. ${error}`] : []), ...(data?.warnings ?? [])];
   return (
     <>
       {origin && (

@@ -1,7 +1,7 @@
 import { autocompletion, type CompletionContext } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
-import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
+import { HighlightStyle, type IndentContext, indentService, syntaxHighlighting } from "@codemirror/language";
 import { type Diagnostic, lintGutter, setDiagnostics } from "@codemirror/lint";
 import { Transaction } from "@codemirror/state";
 import { EditorView, highlightActiveLine, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
@@ -33,7 +33,12 @@ export function openEditor(parent: HTMLElement, text: string, onChange: (text: s
     extensions: [
       [lintGutter(), lineNumbers(), highlightActiveLine(), highlightSpecialChars()],
       [history(), keymap.of([...defaultKeymap, ...historyKeymap])],
-      [yaml(), syntaxHighlighting(colours), autocompletion({ override: [complete], icons: false })],
+      [
+        yaml(),
+        indentService.of(indentAfterKey),
+        syntaxHighlighting(colours),
+        autocompletion({ override: [complete], icons: false }),
+      ],
       EditorView.contentAttributes.of({ "aria-label": "compose.yaml", tabindex: "0" }),
       EditorView.updateListener.of(({ docChanged, transactions, state }) => {
         if (docChanged && !transactions.some((one) => one.annotation(Transaction.remote))) onChange(`${state.doc}`);
@@ -71,6 +76,12 @@ function replaceText(view: EditorView, wanted: string): void {
     changes: { from, to: old.length - tail, insert: wanted.slice(from, wanted.length - tail) },
     annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)],
   });
+}
+
+// The YAML package indents only after a key that already has a value.
+function indentAfterKey(context: IndentContext, position: number): number | undefined {
+  const lead = /^([ -]*)[^#]*: *$/.exec(context.lineAt(position, -1).text)?.[1];
+  return lead === undefined || context.simulatedBreak !== position ? undefined : lead.length + 2;
 }
 
 function locate({ state: { doc } }: EditorView, { line, column, severity, text }: Remark): Diagnostic[] {
