@@ -89,7 +89,10 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         if (Slots.Count(slot => slot.IsDone) == _asked.Count)
             return Describe(new SlotTrouble(
                 "its program has ended with exit code 0, and its restart policy does not start it again",
-                $"run `orc rollout restart {service.Id}`, and set `restart: always`") { Kind = RemedyKind.Restart });
+                $"run `orc rollout restart {service.Id}`, and set `restart: always`")
+            {
+                Kind = RemedyKind.Restart,
+            });
         return Describe(Slots.Find(slot => !slot.IsDone)?.DescribeStart(service)
             ?? new SlotTrouble("it has no replica yet", $"`orc stack status {service.Stack}` says what it waits for"));
     }

@@ -15,7 +15,7 @@ public sealed class ServiceHealthTests
     [Theory]
     [InlineData(1, 8, ConditionUnplaced, 0)]
     [InlineData(2, 3, ConditionDegraded, 1)]
-    public void A_service_that_finds_no_room_is_not_starting(int asked, int cpus, ServiceCondition expected, int serving)
+    public void A_service_without_room_is_not_starting(int asked, int cpus, ServiceCondition expected, int serving)
     {
         _cluster.Apply(Specs.Service("web", asked).Reserve(cpus, 0));
 
