@@ -53,6 +53,7 @@ internal sealed class OfferedProject
         var request = new PlanStackRequest
         {
             Spec = applied.Spec, Files = applied.Files, FromRegistry = { applied.FromRegistry },
+            KeepsStored = applied.KeepsStored,
             // The images do not matter here, so they need not exist in a registry.
             Unbuilt = { applied.Spec.Services.Select(service => service.Name) },
         };

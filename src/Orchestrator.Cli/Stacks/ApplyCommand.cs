@@ -22,6 +22,9 @@ internal static class ApplyCommand
         var noBuild = Flag.Switch("--no-build", "use the images that exist under the names of the services");
         var progress = BuildCommand.Progress();
         var node = BuildPlace.Option();
+        var expected = Flag.Number(
+            "--expect-revision", "refuse if the stack has changed since this revision; 0 means that it must be new");
+        command.Add(expected);
         command.Add(build);
         command.Add(noBuild);
         command.Add(progress);
@@ -30,6 +33,7 @@ internal static class ApplyCommand
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var files = compose.Read(session, parse);
+            var revision = ReadRevision(session, files.Spec!.Name, parse.GetValue(expected));
             var built = parse.GetValue(noBuild) ? []
                 : await ServiceBuilds.BuildAsync(
                     session, files, parse.GetValue(build), new(parse.GetValue(node), parse.GetValue(progress)!),
@@ -39,7 +43,10 @@ internal static class ApplyCommand
             {
                 Spec = spec, RequestId = Session.NewRequestId(), BuiltImages = { built },
                 FromRegistry = { files.FromRegistry },
+                KeepsStored = files.KeepsStored,
             };
+            if (revision is not null)
+                request.ExpectedRevision = revision.Value;
             var project = new OfferedProject(files);
             var answer = await project.ApplyAsync(session, request, cancellation);
             answer.Warnings.Add(project.WarningsFor(answer.Files));
@@ -50,6 +57,16 @@ internal static class ApplyCommand
                 await OfferedProject.CheckArrivalAsync(session, request, sent, cancellation);
             return code;
         });
+    }
+
+    private static ulong? ReadRevision(Session session, string stack, long? revision)
+    {
+        if (revision < 0)
+            throw new RefusedException("--expect-revision: expected 0, or a revision of the stack", ExitCode.Usage);
+        // Servers that cannot export would ignore the revision.
+        if (revision is not null)
+            ExportCommand.Fetch(session, stack);
+        return (ulong?)revision;
     }
 
     /// <summary>Prints what an apply has changed, and returns the change to wait for.</summary>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
+using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 
@@ -15,8 +16,15 @@ internal static class ComposeCommands
         new("compose", "Check, print and build compose files without a server")
         {
             Config(shell),
-            ComposeBuildCommand.Create(shell),
+            ComposeBuildCommand.Create(shell), Schema(shell),
         };
+
+    private static Command Schema(Shell shell) => shell.On(
+        new Command("schema", "Print the JSON schema of compose files, for editors"), (session, _, _) =>
+        {
+            session.Out.Write(ComposeSchema.Read());
+            return Task.FromResult(ExitCode.Done);
+        });
 
     private static Command Config(Shell shell)
     {

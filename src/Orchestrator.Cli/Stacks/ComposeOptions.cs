@@ -57,6 +57,9 @@ internal sealed class ComposeOptions
         string TraefikLabels() => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "";
         var result = session.LoadSource?.Invoke(TraefikLabels) ?? LoadNamed(session, parse, TraefikLabels);
         session.Warn(result.Warnings);
+        // Servers that cannot export would look up all tags again, and drop the files of the project.
+        if (AsksCluster && result is { KeepsStored: true, Spec: { } kept })
+            ExportCommand.Fetch(session, kept.Name);
         return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
     }
 
@@ -76,6 +79,7 @@ internal sealed class ComposeOptions
             Profiles = parse.GetValue(_profiles) ?? [],
             StackName = parse.GetValue(_name),
             TraefikLabels = traefikLabels,
+            Export = AsksCluster ? stack => ExportCommand.Fetch(session, stack) : null,
         });
     }
 
