@@ -10,12 +10,14 @@ const shownMost = 40;
 
 /** The button and the keys that open the search. */
 export function Search({ pages }: { pages: Entry[] }) {
-  const [isOpen, setOpen] = useState(false);
+  // A dialog reports its end late, so that report must not close a search that was opened meanwhile.
+  const [opening, setOpening] = useState<object>();
+  const onClose = () => setOpening((now) => (now === opening ? undefined : now));
   useEffect(() => {
     const listen = (event: KeyboardEvent) => {
       if (!opensSearch(event)) return;
       event.preventDefault();
-      setOpen(true);
+      setOpening({});
     };
     addEventListener("keydown", listen);
     return () => removeEventListener("keydown", listen);
@@ -27,13 +29,13 @@ export function Search({ pages }: { pages: Entry[] }) {
         class="finder"
         aria-label="Search everything"
         aria-keyshortcuts="/ Control+K Meta+K"
-        onClick={() => setOpen(true)}
+        onClick={() => setOpening({})}
       >
         <Icon name="search" />
         <span>Search</span>
         <kbd>/</kbd>
       </button>
-      {isOpen && <Results pages={pages} onClose={() => setOpen(false)} />}
+      {opening && <Results key={opening} pages={pages} onClose={onClose} />}
     </>
   );
 }
