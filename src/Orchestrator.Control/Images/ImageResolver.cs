@@ -158,13 +158,11 @@ internal sealed class ImageResolver(RegistryClient registry)
         if (service.Job is not null
             || (kept.Job is null && !UnnamedVolumes.Targets(kept).Except(UnnamedVolumes.Targets(service)).Any()))
             return KeepKnownDigest(service, kept);
-        return Oci.Digest.TryParse(kept.Container.ImageDigest, out var digest)
-            && nodes.FindCopy(reference.WithDigest(digest), service.Platform) is { } copy
-            ? nodes.AnswerWith(copy, service, null) with
-            {
-                Digest = kept.Container.ImageDigest, Platforms = kept.ImagePlatforms,
-            }
-            : null;
+        if (!Oci.Digest.TryParse(kept.Container.ImageDigest, out var digest)
+            || nodes.FindCopy(reference.WithDigest(digest), service.Platform) is not { } copy)
+            return null;
+        var answer = nodes.AnswerWith(copy, service, null);
+        return answer with { Digest = kept.Container.ImageDigest, Platforms = kept.ImagePlatforms };
     }
 
     private static async Task<ImageAnswer> AskAsync(ServiceSpec service, ImageReference reference, ServiceSpec? known,

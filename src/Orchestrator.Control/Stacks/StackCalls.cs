@@ -54,7 +54,8 @@ internal sealed class StackCalls(
         var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
         stack = stack with
         {
-            Way = way, IsEdit = request.KeepsStored,
+            Way = way,
+            IsEdit = request.KeepsStored,
             ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : null,
         };
         if (stack.Files.Needed.Count == 0)

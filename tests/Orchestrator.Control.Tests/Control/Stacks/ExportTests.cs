@@ -226,7 +226,7 @@ public sealed class ExportTests : IAsyncLifetime
         foreach (var secret in spec.Secrets.Where(secret => secret.ExternalName.Length > 0))
             await CreateSecretAsync(secret.Kind, secret.ExternalName, "ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=");
         foreach (var network in spec.Networks.Where(n => n.External && !_cluster.State.Networks.ContainsKey(n.Id)))
-            await _cluster.Owner.TryAsync("Api/CreateNetwork", $"'name':'{network.Id}'");
+            await _cluster.Owner.TryAsync("Api/CreateNetwork", $"'network':{{'name':'{network.Id}'}}");
     }
 
     private async Task CreateSecretAsync(SecretKind kind, string name, string content) => await _cluster.Owner.AskAsync(
