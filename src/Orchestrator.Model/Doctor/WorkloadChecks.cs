@@ -49,7 +49,8 @@ public static class WorkloadChecks
                 Remedy = $"apply a corrected file, or run orc rollout undo {service.Id}",
                 Stack = service.Stack, About = service.Id, Part = "rollout",
             };
-        if (FindRolledBack(service) is { } failed && nowMs - failed.ReplacedMs < RolledBackMs)
+        if (FindRolledBack(service) is { } failed
+            && (nowMs - failed.ReplacedMs < RolledBackMs || UpdateFindings.NeedsAttention(service, failed, nowMs)))
             yield return UpdateFindings.Explain(service, failed, new Finding
             {
                 Subject = "rollout", Stack = service.Stack, About = service.Id,

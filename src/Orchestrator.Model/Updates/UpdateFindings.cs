@@ -23,11 +23,15 @@ public static class UpdateFindings
                 $"lower min_age, choose a steadier tag, or run `orc image update {service.Id}`");
     }
 
+    /// <summary>Nobody watches an update at night, so its failure is reported for as long as its snapshot is kept.
+    /// </summary>
+    internal static bool NeedsAttention(Service service, ServiceVersion failed, long nowMs) =>
+        FindUpdate(service, failed) is { } update && nowMs - update.AtMs < UpdateRecords.SnapshotKeptMs;
+
     /// <summary>Rewords the finding about a rollback if it has ended an update, so that there is one alert.</summary>
     internal static Finding Explain(Service service, ServiceVersion failed, Finding rollback)
     {
-        if (service.UpdateRecord?.Updates is not [.., var last] || last.Digest != failed.Spec.Container.ImageDigest
-            || UpdateRecords.FindRejected(service, last.Digest) is null)
+        if (FindUpdate(service, failed) is not { } last)
             return rollback;
         var restore = last.Snapshots.Count == 0 ? ""
             : $"; if it has changed the data, run {UpdateSnapshots.Describe(last.Snapshots)}";
@@ -39,4 +43,8 @@ public static class UpdateFindings
                 + "this digest again",
         };
     }
+
+    private static PastUpdate? FindUpdate(Service service, ServiceVersion failed) =>
+        service.UpdateRecord?.Updates is [.., var last] && last.Digest == failed.Spec.Container.ImageDigest
+        && UpdateRecords.FindRejected(service, last.Digest) is not null ? last : null;
 }

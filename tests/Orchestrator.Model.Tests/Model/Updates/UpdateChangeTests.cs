@@ -61,6 +61,24 @@ public sealed class UpdateChangeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void The_finding_about_a_failed_update_stays_for_a_week_or_until_the_next_rollout(bool isMended)
+    {
+        var story = new UpdateStory();
+        story.Fail("b");
+        story.Cluster.Skip(6 * 24 * HourMs);
+        Assert.Contains("was rolled back", Assert.Single(story.Findings).Problem, StringComparison.Ordinal);
+
+        if (isMended)
+            story.Finish("c");
+        else
+            story.Cluster.Skip(24 * HourMs);
+
+        Assert.Empty(story.Findings);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void A_digest_that_a_user_has_rolled_back_is_skipped(bool isWholeStack)
     {
         var story = new UpdateStory();
