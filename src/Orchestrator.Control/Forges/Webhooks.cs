@@ -35,7 +35,8 @@ internal sealed class Webhooks(TimeProvider time, Action<string> poll, Action<st
         }
         if (!WebhookProof.IsValid(hook, secret))
         {
-            var remedy = $"run `orc git webhook {source.Name}`, and enter the new secret at the forge";
+            var remedy = $"if the forge lists it as failed, run `orc git webhook {source.Name}` and enter the new "
+                + "secret there; otherwise a stranger has sent it, and it has changed nothing";
             Remember(source, ReasonOf(hook, secret), remedy);
             throw Refusals.Denied("the webhook is not signed with the secret of its source");
         }

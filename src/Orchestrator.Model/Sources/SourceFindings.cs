@@ -96,7 +96,8 @@ public static class SourceFindings
         GitProblemKind.BadCommit => "push a commit without that fault",
         GitProblemKind.NoProgram => $"install it there, and run orc git sync {source.Name}",
         GitProblemKind.Node => "check the workers with orc node ls",
-        GitProblemKind.Rights => $"give the right back, or let an owner run orc git set {source.Name} --take-over",
+        GitProblemKind.Rights =>
+            $"give back a missing role or permit, or let an owner run orc git set {source.Name} --take-over",
         GitProblemKind.Locked => "orc cluster unlock",
         _ => "check the forge; the cluster tries again by itself, and loses no commit",
     };

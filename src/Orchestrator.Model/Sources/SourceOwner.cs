@@ -19,6 +19,8 @@ public sealed class SourceOwner(Login login, AccountRecords accounts, AccessReco
     {
         if (Rights.OwnsCluster)
             return null;
+        if (!Exists())
+            return $"{Name} has added it, and {DescribeEnd()}";
         var isPattern = SourceLayout.IsPattern(settings);
         if (!(isPattern ? Rights.HasAnywhere(Right.Deploy) : Rights.Has(Right.Deploy, settings.Stack)))
             return isPattern ? $"{Name} may deploy no stack" : LacksRole(settings.Stack);
@@ -33,7 +35,7 @@ public sealed class SourceOwner(Login login, AccountRecords accounts, AccessReco
 
     /// <summary>Returns the reason why the source may not deploy this stack, or null.</summary>
     public string? FindObstacle(GitSettings settings, string stack) =>
-        Rights.Has(Right.Deploy, stack) ? FindObstacle(settings) : LacksRole(stack);
+        Rights.Has(Right.Deploy, stack) || !Exists() ? FindObstacle(settings) : LacksRole(stack);
 
     /// <summary>True if the login is one of the same user. Several tokens may have one name.</summary>
     public bool Is(Login? other) =>
@@ -41,6 +43,14 @@ public sealed class SourceOwner(Login login, AccountRecords accounts, AccessReco
         && (login.Kind != LoginKind.Token || other.Id == login.Id);
 
     private string LacksRole(string stack) => $"{Name} lacks the role deployer on stack {stack}";
+
+    private string DescribeEnd() => login.Kind switch
+    {
+        LoginKind.Password => "that user was removed",
+        LoginKind.Token => "that token was revoked or rotated, or has expired",
+        LoginKind.Oidc => "the cluster no longer uses that provider of logins",
+        _ => "that context file was revoked",
+    };
 
     // A later user with the same name is somebody else.
     private bool Exists() => login.Kind switch

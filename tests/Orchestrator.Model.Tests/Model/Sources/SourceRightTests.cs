@@ -53,6 +53,18 @@ public sealed class SourceRightTests
         Assert.Equal(RefusalKind.Forbidden, cluster.Apply(attempt, Shop())!.Kind);
     }
 
+    [Theory]
+    [InlineData(LoginKind.Token, "token:ci has added it, and that token was revoked or rotated, or has expired")]
+    [InlineData(LoginKind.Password, "ci has added it, and that user was removed")]
+    public void A_source_says_that_its_user_is_gone_and_asks_for_no_role(LoginKind kind, string expected)
+    {
+        var state = Following().State;
+        var owner = new SourceOwner(new Login { Kind = kind, Name = "ci" }, state.Accounts, state.Access, 0);
+
+        Assert.Equal(expected, owner.FindObstacle(new GitSettings { Stack = "shop" }));
+        Assert.Equal(expected, owner.FindObstacle(new GitSettings { Directory = "*" }, "shop"));
+    }
+
     [Fact]
     public void A_run_changes_only_its_own_stack()
     {
