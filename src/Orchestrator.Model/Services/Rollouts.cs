@@ -74,6 +74,18 @@ internal static class Rollouts
         CronTimes.Renew(service, cron, nowMs, level);
     }
 
+    /// <summary>Ends an unfinished rollout if a stack returns to the last good version, so its replicas stay.</summary>
+    public static void ReturnIfUnfinished(Draft draft, string stack, ServiceSpec spec)
+    {
+        if (draft.Service(ServiceIds.Of(stack, spec.Name)) is not { Removing: false, Spec.Job: null } service
+            || !service.IsUnderWay() || LastGood(service) is not { } good
+            || SpecDifference.ReplacesReplicas(good.Spec, spec) || !SpecDifference.ReplacesReplicas(service.Spec, spec))
+            return;
+        var next = service.Clone();
+        Return(next, good, "", draft.NowMs, draft.Level);
+        draft.Put(next);
+    }
+
     /// <summary>The number of replicas is no part of a version, unless the earlier one works only with its own.
     /// </summary>
     internal static ServiceSpec KeepReplicas(ServiceSpec now, ServiceSpec earlier, int level)

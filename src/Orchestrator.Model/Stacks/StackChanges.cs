@@ -42,6 +42,9 @@ internal static class StackChanges
         });
         if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
+        if (put.Reverts && draft.Level >= FormatLevel.Fourth)
+            foreach (var service in spec.Services)
+                Rollouts.ReturnIfUnfinished(draft, spec.Name, service);
         RemoveUnlisted(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec, starts: !put.IsEdit)) is { } obstacle)
             return obstacle;
