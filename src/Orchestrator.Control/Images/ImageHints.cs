@@ -12,7 +12,7 @@ namespace Orchestrator.Control.Images;
 internal sealed record ImageHints(
     IReadOnlyCollection<string> Built, IReadOnlyCollection<string> FromRegistry, IReadOnlyCollection<string> Unbuilt)
 {
-    /// <summary>The digests that take the place of a registry's answer, by the names of their images.</summary>
+    /// <summary>The digests that take the place of a registry's answer, by service and image.</summary>
     public IReadOnlyDictionary<string, string> Held { get; init; } = new Dictionary<string, string>();
 
     /// <summary>True if the file keeps what the cluster has stored (<c>x-orc-keep</c>).</summary>

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
@@ -110,7 +111,7 @@ internal sealed class ImageResolver(RegistryClient registry)
             return stored;
         // With x-orc-update, only the cluster chooses a new digest, so that an apply cannot bypass the minimum age.
         var held = (holder?.Spec ?? kept)?.Container.ImageDigest
-            ?? hints.Held.GetValueOrDefault(service.Container.Image, "");
+            ?? hints.Held.GetValueOrDefault(GitRuns.KeyOf(service), "");
         if (Oci.Digest.TryParse(held, out var running))
             reference = reference.WithDigest(running);
         if (nodes.FindInRegistry(reference, service) is { } registered)

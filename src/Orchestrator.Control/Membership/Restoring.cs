@@ -2,6 +2,7 @@ using Orchestrator.Control.Store.Members;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
 
@@ -71,6 +72,8 @@ internal static class Restoring
         // A replica that waited for a node may have run since, and its node would never start this id again.
         foreach (var waiting in snapshot.Replicas.Where(r => r.IsLive() && !r.IsPlaced()).ToList())
             snapshot.Replicas.Remove(waiting);
+        snapshot.Sources.Clear();
+        snapshot.Sources.Add(raised.Sources.Values.Select(SourceChanges.AfterRestore));
         return ClusterState.FromSnapshot(snapshot);
     }
 

@@ -49,6 +49,8 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
         var owner = SourceOwner.Of(parts.State, source, parts.NowMs);
         if (owner.FindObstacle(source.Settings, run.Stack) is { } lack)
             return End(GitRunState.Queued, lack);
+        if (SourceSteps.FindUpdate(parts.State, run.Stack) is { } update)
+            return End(GitRunState.Queued, update);
         if (parts.Open(source) is not { } secrets)
             return End(GitRunState.Queued, SourceParts.Locked.Message);
         if (SourceSteps.ChooseNodes(parts.State, source.Id) is not [_, ..] nodes)
@@ -72,9 +74,12 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
 
     private DeployOrder OrderOf(GitRun begun, GitSecrets secrets, AccessToken token) => new DeployOrder
     {
-        Remote = GitOrders.RemoteOf(source, secrets, opensFiles: true),
+        Remote = new GitRemote(GitOrders.RemoteOf(source, secrets, opensFiles: true))
+        {
+            Settings = SourceLayout.With(source.Settings, begun.Layout),
+        },
         Ref = RefChoice.RefOf(source.Settings, run.Commit),
-        Commit = run.Commit.Id, Directory = source.FindStack(run.Stack)!.Directory, Stack = run.Stack,
+        Commit = run.Commit.Id, Directory = begun.Layout.Directory, Stack = run.Stack,
         OnlyPlans = begun.State == GitRunState.Planning, Token = token.Text,
     };
 

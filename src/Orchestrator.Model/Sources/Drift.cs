@@ -15,23 +15,30 @@ public static class Drift
            where !source.Runs.Any(run => run.Stack == stack.Name && run.State == GitRunState.Deploying)
            // A repair would start the stack that a person has stopped.
            where !state.Services.Values.Any(service => service.Stopped && service.Stack == stack.Name)
-           let actions = StackPlan.Compute(state, WithPresentImages(state, stack.Spec)).Where(IsChange).ToList()
+           let wanted = WithPresentImages(stack.Spec, state.Services.GetValueOrDefault)
+           let actions = StackPlan.Compute(state, wanted).Where(IsChange).ToList()
            where actions.Count > 0
            select new StackDrift { Stack = stack.Name, Actions = { actions } },
     ];
+
+    /// <summary>No commit can name the new digest of a tag, so an update of an image is no drift.</summary>
+    /// <param name="find">Finds a service by its id.</param>
+    internal static StackSpec WithPresentImages(StackSpec applied, Func<string, Service?> find)
+    {
+        Service? Find(ServiceSpec service) => find(ServiceIds.Of(applied.Name, service.Name));
+        var spec = applied.Clone();
+        var updated = applied.Services.Where(each => each.AutoUpdate is not null || WasUpdated(Find(each))).ToList();
+        foreach (var (index, service) in applied.Services.Index())
+            if (updated.Exists(owner => owner.Name == service.Name || UpdateSpecs.IsStepOf(owner, service))
+                && Find(service)?.Spec is { } now && now.Container.Image == service.Container.Image)
+                spec.Services[index] = service.WithDigest(now.Container.ImageDigest, now.ImagePlatforms);
+        return spec;
+    }
 
     // A network that the stack has dropped stays while others use it.
     private static bool IsChange(PlannedAction action) =>
         action is not ({ Verb: PlannedVerb.Unchanged } or { Verb: PlannedVerb.Remove, Kind: "network" });
 
-    // The file has asked the cluster to update these images, so their new digests are no drift.
-    private static StackSpec WithPresentImages(ClusterState state, StackSpec applied)
-    {
-        var spec = applied.Clone();
-        foreach (var service in spec.Services.Where(each => UpdateSpecs.FindOwner(spec, each) is not null))
-            if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec.Container is { } now
-                && now.Image == service.Container.Image)
-                service.Container.ImageDigest = now.ImageDigest;
-        return spec;
-    }
+    private static bool WasUpdated(Service? service) => service?.UpdateRecord?.Updates.Any(update =>
+        service.Spec.Container.ImageDigest is var now && (update.Digest == now || update.EarlierDigest == now)) == true;
 }

@@ -27,10 +27,13 @@ public static class GitRuns
     public static bool HasLeftFailure(this GitRun run) =>
         run is { State: GitRunState.Failed, AppliedRevision: > 0, RolledBack: false };
 
-    /// <summary>Returns the digests that a spec has, by the names of their images.</summary>
+    /// <summary>Returns the digests that a spec has, by <see cref="KeyOf"/>.</summary>
     public static Dictionary<string, string> DigestsIn(IEnumerable<ServiceSpec> services) => services
-        .Select(service => service.Container).Where(container => container.ImageDigest.Length > 0)
-        .DistinctBy(container => container.Image).ToDictionary(each => each.Image, each => each.ImageDigest);
+        .Where(service => service.Container.ImageDigest.Length > 0)
+        .ToDictionary(KeyOf, service => service.Container.ImageDigest);
+
+    /// <summary>Two services may run different digests of one tag, because an update concerns only one.</summary>
+    public static string KeyOf(ServiceSpec service) => $"{service.Name} {service.Container.Image}";
 
     public static GitStack? FindStack(this GitSource source, string name) =>
         source.Stacks.FirstOrDefault(stack => stack.Name == name);

@@ -33,8 +33,11 @@ internal sealed class RunChanges(SourceEdit edit)
         var isHeadGood = _source.LastCommitRunOf(stack.Name)?.State == GitRunState.Succeeded;
         var run = edit.AddRun(stack.Name, asked.IsRepair && !isHeadGood ? stack.Deployed : head);
         (run.AskedBy, run.IsRepair, run.IsForced) = (asked.AskedBy, asked.IsRepair, asked.IsForced);
-        if (asked.IsRepair)
-            run.Images.Add(GitRuns.DigestsIn(stack.Spec?.Services ?? []));
+        if (!asked.IsRepair)
+            return null;
+        run.Layout = isHeadGood ? SourceLayout.Of(_source.Settings, stack) : stack.Layout;
+        if (stack.Spec is not null)
+            run.Images.Add(GitRuns.DigestsIn(Drift.WithPresentImages(stack.Spec, edit.Draft.Service).Services));
         return null;
     }
 
@@ -43,7 +46,8 @@ internal sealed class RunChanges(SourceEdit edit)
         if (stack.Deployed is null)
             return $"stack {stack.Name} has no good commit yet";
         if (_source.LastCommitRunOf(stack.Name) is { } open && !open.HasEnded())
-            return $"run {open.Number} deploys a commit to stack {stack.Name}, which also ends its drift";
+            return open.State == GitRunState.AwaitsApproval ? SourceFindings.AdviseOnPlan(_source, open)
+                : $"run {open.Number} deploys a commit to stack {stack.Name}, which also ends its drift";
         return asked.AskedBy.Length == 0 && stack.HeldBy.Length > 0
             ? $"{stack.HeldBy} has rolled back stack {stack.Name}" : null;
     }
@@ -67,6 +71,8 @@ internal sealed class RunChanges(SourceEdit edit)
         (run.State, run.Message) = (plans ? GitRunState.Planning : GitRunState.Deploying, "");
         (run.Node, run.Login) = (begin.Node, begin.Login.Id);
         run.Attempts++;
+        if (!run.IsRepair || run.Layout is null)
+            run.Layout = SourceLayout.Of(_source.Settings, _source.FindStack(run.Stack)!);
         if (plans)
             run.BaseRevision = RevisionOf(run);
         var accounts = edit.Draft.Accounts;
@@ -82,10 +88,13 @@ internal sealed class RunChanges(SourceEdit edit)
         if (end.State != GitRunState.Queued && !run.IsUnderWay() && end.State != GitRunState.Failed)
             return null;
         run.Log = end.Log.IsEmpty ? run.Log : end.Log;
-        edit.End(run, end.State, end.Message);
         if (end.State == GitRunState.Succeeded && _source.FindStack(run.Stack) is { } stack)
-            (stack.Deployed, stack.Spec) = (run.Commit, edit.Draft.Histories.GetValueOrDefault(run.Stack)?.Applies
-                .LastOrDefault(apply => apply.Revision <= run.AppliedRevision)?.Spec);
+        {
+            (stack.Deployed, stack.Layout) = (run.Commit, run.Layout);
+            stack.Spec = edit.Draft.Histories.GetValueOrDefault(run.Stack)?.Applies
+                .LastOrDefault(apply => apply.Revision <= run.AppliedRevision)?.Spec;
+        }
+        edit.End(run, end.State, end.Message);
         return null;
     }
 

@@ -36,6 +36,7 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
             Name = source.Name, Id = source.Id, Settings = source.Settings.Clone(), CreatedMs = source.CreatedMs,
             Keys = source.Keys, Paused = source.Paused, Head = source.Head, Problem = source.Problem,
             LastRun = source.LastRun, SettingsRevision = source.SettingsRevision, UsesSops = source.UsesSops,
+            PausedByRestore = source.PausedByRestore,
             Stacks = { source.Stacks.Where(stack => SeesStack(stack.Name)).Select(Show) },
             Runs = { source.Runs.Where(SeesRun).Select(Show) },
             OldKeyFiles = { SeesEach ? source.OldKeyFiles : [] },

@@ -20,6 +20,11 @@ public static class SourceChanges
         return change.Remove is null ? Apply(edit, change) ?? edit.Save() : Remove(edit);
     }
 
+    /// <summary>Returns a source as a restored cluster must have it. A pause or a rollback by hand may be newer than
+    /// the backup, and the first poll would undo it.</summary>
+    public static GitSource AfterRestore(GitSource source) =>
+        source.Paused ? source : new GitSource(source) { Paused = true, PausedByRestore = true };
+
     private static Refusal? Apply(SourceEdit edit, ChangeSource change)
     {
         switch (change.KindCase)
@@ -83,7 +88,7 @@ public static class SourceChanges
 
     private static void Pause(SourceEdit edit, bool isPaused)
     {
-        edit.Source.Paused = isPaused;
+        (edit.Source.Paused, edit.Source.PausedByRestore) = (isPaused, false);
         if (isPaused)
             edit.Interrupt();
     }

@@ -40,8 +40,10 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
         if (run.Waits() && Source.FindStack(run.Stack)?.IsDeployable() != true)
             (run.State, run.Message) = (GitRunState.Skipped, "the source does not deploy this stack any more");
         run.FinishedMs = run.HasEnded() ? draft.NowMs : 0;
-        if (run.HasEnded())
-            run.Images.Clear();
+        if (!run.HasEnded())
+            return;
+        run.Images.Clear();
+        run.Layout = null;
     }
 
     /// <summary>Stops the attempts that have applied nothing yet. Their runs begin again later.</summary>

@@ -23,13 +23,23 @@ public static class SourceFindings
     {
         source is { Paused: false, Problem: { } problem } && !IsYoung(source, problem, nowMs)
             ? Of(source, "poll", problem.Message, RemedyFor(source, problem)) : FindNoStack(state, source),
+        FindRestore(source),
     }.Concat(source.Stacks.Select(stack => Find(state, source, stack, nowMs)))
         .Concat(drifts.Select(drift => FindDrift(source, source.FindStack(drift.Stack)!))).OfType<Finding>();
 
     /// <summary>Returns the finding that stands for all troubles of a stack's last run.</summary>
     internal static Finding OfRun(GitSource source, GitRun run, string problem) => OfStack(
         run.Stack, "run", $"{GitRuns.Describe(run.Commit)} {problem}",
-        $"read `orc git logs {source.Name} {run.Number}`; then push a correction, or run orc git deploy {run.Stack}");
+        $"read `orc git logs {source.Name} {run.Number}`; then push a correction, or remove the cause and run "
+            + $"orc git deploy {run.Stack}");
+
+    internal static string AdviseOnPlan(GitSource source, GitRun run) =>
+        $"the plan of run {run.Number} awaits approval, and also ends the drift; run `orc git approve {source.Name} "
+        + $"{run.Number}`, revert its commit, or undo the drift by hand";
+
+    private static Finding? FindRestore(GitSource source) => !source.PausedByRestore ? null : Of(
+        source, "restore", "it is paused, because the cluster was restored and has forgotten later steps by hand",
+        $"if its newest commit may be deployed, run orc git resume {source.Name}");
 
     // A new source cannot read the repository before its user has entered the deploy key.
     private static bool IsYoung(GitSource source, GitProblem problem, long? nowMs) =>
@@ -48,7 +58,8 @@ public static class SourceFindings
         if (stack.Vanished)
             return !state.Stacks.ContainsKey(name) ? null : OfStack(
                 name, "gone", $"stack {name} still runs, but the source no longer has its directory {stack.Directory}",
-                $"run `orc stack rm {name}`, which keeps its volumes; an `orc apply` by hand keeps the stack instead");
+                $"if it has moved, run `orc git set {source.Name} --directory PATH`; otherwise run "
+                    + $"`orc stack rm {name}`, which keeps its volumes, or keep the stack by an `orc apply` by hand");
         if (stack.Obstacle.Length > 0)
             return Of(source, $"directory {name}", $"directory {stack.Directory} is not deployed: {stack.Obstacle}",
                 $"remove the cause, and run orc git sync {source.Name}");
@@ -73,7 +84,8 @@ public static class SourceFindings
             cause = $", and run {last.Number} could not repair it: {last.Message}";
         return OfStack(
             name, "drift", $"stack {name} differs from commit {GitRuns.NameOf(stack.Deployed)}{cause}",
-            $"`orc git diff {name}` shows how; commit the change, or undo it with orc git repair {name}");
+            last is { State: GitRunState.AwaitsApproval } ? AdviseOnPlan(source, last)
+                : $"`orc git diff {name}` shows how; commit the change, or undo it with orc git repair {name}");
     }
 
     private static Finding OfStack(string stack, string part, string problem, string remedy) =>

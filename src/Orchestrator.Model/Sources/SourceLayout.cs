@@ -18,6 +18,25 @@ public static class SourceLayout
     public static string StackOf(GitSettings settings, string directory) => IsPattern(settings)
         ? settings.Stack + NameFrom(directory[(directory.LastIndexOf('/') + 1)..]) : settings.Stack;
 
+    public static GitLayout Of(GitSettings settings, GitStack stack) => new GitLayout
+    {
+        Directory = stack.Directory, Files = { settings.Files }, Profiles = { settings.Profiles },
+        EnvFiles = { settings.EnvFiles },
+    };
+
+    /// <summary>Returns a copy of the settings that reads the files of this layout.</summary>
+    public static GitSettings With(GitSettings settings, GitLayout layout)
+    {
+        var next = settings.Clone();
+        foreach (var (list, values) in new[]
+            { (next.Files, layout.Files), (next.Profiles, layout.Profiles), (next.EnvFiles, layout.EnvFiles) })
+        {
+            list.Clear();
+            list.Add(values);
+        }
+        return next;
+    }
+
     /// <summary>Makes a name from that of a directory or a repository, as Docker Compose does.</summary>
     public static string NameFrom(string text) =>
         string.Concat(text.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))

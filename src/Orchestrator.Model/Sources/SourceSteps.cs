@@ -41,6 +41,12 @@ public static class SourceSteps
         return outdated.Concat(repairs);
     }
 
+    /// <summary>Returns why a run must wait for an update, or null. It would be blamed for a bad digest.</summary>
+    public static string? FindUpdate(ClusterState state, string stack) => state.Services.Values
+        .Where(service => service.Stack == stack && !service.Removing && UpdateRecords.IsUpdating(service))
+        .Select(service => $"an update of the image of {service.Id} is under way; `orc rollout undo {service.Id}` "
+            + "ends it").FirstOrDefault();
+
     /// <summary>True if a failed run may return its stack to the earlier apply. A later step of a person wins.
     /// </summary>
     public static bool MayRollBack(GitSource source, GitRun run, StackHistory? history) =>

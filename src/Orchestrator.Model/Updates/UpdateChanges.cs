@@ -37,7 +37,8 @@ internal static class UpdateChanges
             return Refuse.NotFound($"service {update.ServiceId}: there is no such service");
         var all = draft.Services.Where(other => other.Stack == stack.Name).ToList();
         if (stack.Revision != update.StackRevision || service.SpecRevision != update.SpecRevision
-            || (update.IsAutomatic && !UpdatePlan.Allows(all, service, update.Digest)))
+            || (update.IsAutomatic && !UpdatePlan.Allows(all, service, update.Digest))
+            || (update.IsAutomatic && UpdatePlan.FindCommit(draft.Sources.Values, service) is not null))
             return Refuse.Conflict($"service {service.Id}: its stack has changed meanwhile; try again");
         var applied = stack.Spec.Clone();
         foreach (var member in UpdatePlan.StepsOf(all, service).Append(service))

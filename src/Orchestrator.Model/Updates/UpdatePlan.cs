@@ -31,7 +31,8 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
             return new UpdatePlan("waits for the window", atMs);
         var lastMs = all.Where(other => other.Run is null).Select(other => other.Rollout?.FinishedMs ?? 0)
             .Append(stack?.UpdatedMs ?? 0).Where(ms => Math.Abs(nowMs - ms) < pauseMs).DefaultIfEmpty().Max();
-        if ((FindRollout(all) ?? FindDependency(all, service, digest) ?? FindIllness(state, service)) is { } reason)
+        if ((FindRollout(all) ?? FindCommit(state.Sources.Values, service) ?? FindDependency(all, service, digest)
+            ?? FindIllness(state, service)) is { } reason)
             return new UpdatePlan($"waits, because {reason}", atMs);
         return lastMs > 0 ? new UpdatePlan("waits, because its stack has just changed", lastMs + pauseMs)
             : new UpdatePlan("is updated now", atMs, IsDue: true);
@@ -57,6 +58,12 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
     /// <summary>Checks what may have changed between the leader's decision and its change.</summary>
     internal static bool Allows(IReadOnlyList<Service> all, Service service, string digest) =>
         service.Spec.AutoUpdate is not null && FindRejection(all, service, digest) is null && FindRollout(all) is null;
+
+    /// <summary>A commit that is being built would be applied on top of a digest that has not proven itself.</summary>
+    internal static string? FindCommit(IEnumerable<GitSource> sources, Service service) =>
+        sources.SelectMany(source => source.Runs)
+            .Any(run => run.Stack == service.Stack && run.State == GitRunState.Deploying)
+            ? "a commit is being deployed" : null;
 
     private static string? FindRollout(IEnumerable<Service> all) =>
         all.Where(service => service is { Removing: false, Run: null } && service.IsUnderWay())

@@ -128,6 +128,69 @@ public sealed class DriftTests
     }
 
     [Fact]
+    public void A_repair_reads_the_last_good_commit_as_its_run_did()
+    {
+        var cluster = Deployed(repairs: true);
+        cluster.Edit(source => source.Settings.Files.Add("other.yaml"));
+        cluster.Push("shop=2");
+        cluster.Begin();
+        Assert.Equal(["other.yaml"], cluster.Last().Layout.Files);
+        cluster.End(GitRunState.Failed);
+        cluster.Act(null, Specs.Scale("shop/web", 3));
+
+        cluster.Do(new ChangeSource { Queue = Repairs(cluster).Single() });
+        cluster.Begin();
+
+        Assert.Equal(new GitLayout { Directory = "stacks/shop" }, cluster.Last().Layout);
+        Assert.Empty(SourceLayout.With(cluster.Source.Settings, cluster.Last().Layout).Files);
+    }
+
+    [Fact]
+    public void Drift_beside_a_plan_that_awaits_approval_names_that_plan()
+    {
+        var cluster = Deployed(repairs: false);
+        cluster.Edit(source => source.Settings.NeedsApproval = true);
+        cluster.Push("shop=2");
+        cluster.Begin();
+        cluster.End(GitRunState.AwaitsApproval);
+        cluster.Act(null, Specs.Scale("shop/web", 3));
+        cluster.Cluster.Settle();
+
+        var refusal = cluster.Change(new ChangeSource { Queue = new GitRun { Stack = "shop", IsRepair = true } });
+
+        Assert.Contains("orc git approve infra 2", refusal!.Message);
+        Assert.Contains("orc git approve infra 2", Assert.Single(cluster.Findings).Remedy);
+    }
+
+    [Fact]
+    public void The_rollback_of_an_unfinished_rollout_keeps_the_replica_that_still_runs()
+    {
+        var cluster = Deployed(repairs: false);
+        var running = cluster.Cluster.Live("web").Single().Id;
+        cluster.Push("shop=2");
+        var attempt = cluster.Begin();
+        cluster.Apply(attempt, Shop("bad"));
+
+        Assert.Null(cluster.Apply(attempt, Shop(), reverts: true));
+        cluster.Cluster.Settle(2000);
+
+        Assert.Equal(running, cluster.Cluster.Live("web").Single().Id);
+        Assert.False(cluster.State.Services["shop/web"].IsUnderWay());
+    }
+
+    [Fact]
+    public void A_restored_source_waits_for_a_person_and_says_so()
+    {
+        var cluster = Deployed(repairs: false);
+        cluster.Push("shop=2");
+
+        var restored = SourceChanges.AfterRestore(cluster.Source);
+
+        Assert.Empty(SourceSteps.FindDue(restored));
+        Assert.Contains("orc git resume infra", SourceFindings.Of(cluster.State, restored, [], 0).Single().Remedy);
+    }
+
+    [Fact]
     public void A_forge_that_is_down_for_a_moment_raises_no_alert()
     {
         var cluster = Deployed(repairs: false);
