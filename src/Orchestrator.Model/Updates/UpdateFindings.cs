@@ -35,6 +35,8 @@ public static class UpdateFindings
             return rollback;
         var restore = last.Snapshots.Count == 0 ? ""
             : $"; if it has changed the data, run {UpdateSnapshots.Describe(last.Snapshots)}";
+        if (FindFirstAttempt(service, last) is { } first)
+            restore += $"; if an earlier failed update has changed it, run {UpdateSnapshots.Describe(first.Snapshots)}";
         return new Finding(rollback)
         {
             Problem = $"the update of {service.Id} to a new digest of {failed.Spec.Container.Image} has failed and was "
@@ -43,6 +45,12 @@ public static class UpdateFindings
                 + "this digest again",
         };
     }
+
+    // The snapshot of a later attempt has all the damage that the first one has done.
+    private static PastUpdate? FindFirstAttempt(Service service, PastUpdate last) =>
+        UpdateRecords.Recent(service, last.AtMs).Reverse().Skip(1)
+            .TakeWhile(update => update.EarlierDigest == last.EarlierDigest)
+            .LastOrDefault(update => update.Snapshots.Count > 0);
 
     private static PastUpdate? FindUpdate(Service service, ServiceVersion failed) =>
         service.UpdateRecord?.Updates is [.., var last] && last.Digest == failed.Spec.Container.ImageDigest

@@ -58,6 +58,17 @@ public sealed class UpdateChangeTests
         Assert.Equal(("b", 0), (story.DigestOf(), story.Web.UpdateRecord.Rejected.Count));
     }
 
+    [Fact]
+    public void After_several_failed_updates_the_finding_also_names_the_snapshot_before_the_first()
+    {
+        var story = new UpdateStory();
+
+        foreach (var digest in new[] { "b", "c", "d" })
+            story.Fail(digest, snapshot: $"before-{digest}");
+
+        Assert.Matches("--at before-d .* earlier failed .* --at before-b ", Assert.Single(story.Findings).Remedy);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
