@@ -24,10 +24,10 @@ public static class ApplyOrigins
         return put.Reverts ? earlier : earlier.Prepend(origin).DistinctBy(each => (each.Way, each.IsEdit));
     }
 
-    private static IReadOnlyList<ApplyOrigin> Of(Stack stack, StackHistory? history)
+    private static List<ApplyOrigin> Of(Stack stack, StackHistory? history)
     {
         if (stack.Origins.Count > 0)
-            return stack.Origins;
+            return [.. stack.Origins];
         var last = history?.Applies.LastOrDefault();
         return
         [
