@@ -49,8 +49,8 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
         var owner = SourceOwner.Of(parts.State, source, parts.NowMs);
         if (owner.FindObstacle(source.Settings, run.Stack) is { } lack)
             return End(GitRunState.Queued, lack);
-        if (SourceSteps.FindUpdate(parts.State, run.Stack) is { } update)
-            return End(GitRunState.Queued, update);
+        if (SourceSteps.FindDelay(parts.State, run.Stack) is { } delay)
+            return End(GitRunState.Queued, delay);
         if (parts.Open(source) is not { } secrets)
             return End(GitRunState.Queued, SourceParts.Locked.Message);
         if (SourceSteps.ChooseNodes(parts.State, source.Id) is not [_, ..] nodes)

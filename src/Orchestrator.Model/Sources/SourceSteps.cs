@@ -41,11 +41,16 @@ public static class SourceSteps
         return outdated.Concat(repairs);
     }
 
-    /// <summary>Returns why a run must wait for an update, or null. It would be blamed for a bad digest.</summary>
-    public static string? FindUpdate(ClusterState state, string stack) => state.Services.Values
-        .Where(service => service.Stack == stack && !service.Removing && UpdateRecords.IsUpdating(service))
-        .Select(service => $"an update of the image of {service.Id} is under way; `orc rollout undo {service.Id}` "
-            + "ends it").FirstOrDefault();
+    /// <summary>Returns why a run must wait, or null. It would start a stack that a person has stopped, or be blamed
+    /// for the bad digest of an update.</summary>
+    public static string? FindDelay(ClusterState state, string stack)
+    {
+        var services = state.Services.Values.Where(service => service.Stack == stack && !service.Removing).ToList();
+        if (services.Exists(service => service.Stopped))
+            return $"the stack is stopped; `orc stack start {stack}` lets the run begin";
+        return services.Find(UpdateRecords.IsUpdating) is not { Id: var id } ? null
+            : $"an update of the image of {id} is under way; `orc rollout undo {id}` ends it";
+    }
 
     /// <summary>True if a failed run may return its stack to the earlier apply. A later step of a person wins.
     /// </summary>

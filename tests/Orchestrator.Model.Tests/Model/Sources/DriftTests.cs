@@ -179,6 +179,16 @@ public sealed class DriftTests
     }
 
     [Fact]
+    public void A_commit_waits_while_its_stack_is_stopped()
+    {
+        var cluster = Deployed(repairs: true);
+
+        cluster.Act(null, new Operation { SwitchStack = new SwitchStack { Name = "shop", Stopped = true } });
+
+        Assert.Contains("orc stack start shop", SourceSteps.FindDelay(cluster.State, "shop"));
+    }
+
+    [Fact]
     public void A_restored_source_waits_for_a_person_and_says_so()
     {
         var cluster = Deployed(repairs: false);

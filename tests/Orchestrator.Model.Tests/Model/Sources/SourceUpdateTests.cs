@@ -34,9 +34,9 @@ public sealed class SourceUpdateTests
 
         Assert.Null(Update(isAutomatic: true));
 
-        Assert.Contains("shop/web", SourceSteps.FindUpdate(_cluster.State, "shop"));
+        Assert.Contains("shop/web", SourceSteps.FindDelay(_cluster.State, "shop"));
         _cluster.Cluster.Settle(2000);
-        Assert.Null(SourceSteps.FindUpdate(_cluster.State, "shop"));
+        Assert.Null(SourceSteps.FindDelay(_cluster.State, "shop"));
     }
 
     [Fact]
