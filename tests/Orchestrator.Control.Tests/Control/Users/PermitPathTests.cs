@@ -16,6 +16,9 @@ public sealed class PermitPathTests
     // It needs a stopped stack, so it has its test in DailyWorkTests.
     private const string StartOfStack = "Api/StartStack";
 
+    // It needs a tag that has moved, so it has its test in UpdateLoopTests.
+    private const string UpdateOfImage = "Api/UpdateImage";
+
     // These methods start nothing. Builds and images have their own tests.
     private const string Harmless = """
         Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun Api/StopStack
@@ -51,7 +54,7 @@ public sealed class PermitPathTests
         MethodTable.Rows.Where(row => row is { StackOf: not null, Right: Right.Operate or Right.Deploy or Right.Shell })
             .Select(row => row.Name).Order(),
         s_entries.Concat(s_returns).Concat(s_starts).Select(path => path.Method).Union(s_applies)
-            .Append(StartOfStack)
+            .Append(StartOfStack).Append(UpdateOfImage)
             .Concat(Harmless.Split([' ', '\n'])).Order());
 
     [Theory]
