@@ -29,9 +29,10 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
     public bool MayReadOnNodes(string path) => !IsOn || Allows(NodeNeeds.OfPath(path, isReadOnly: true));
 
     /// <summary>Checks a spec before anything is looked up for it, because the answers would tell about other stacks.
-    /// Paths whose files the client offers are left to <see cref="Check"/>.</summary>
+    /// Paths whose files the client offers, or the stack keeps, are left to <see cref="Check"/>.</summary>
     public void CheckEarly(StackSpec spec, ProjectOffer? offer) => Demand(() => NeedsOf(spec)
-        .Where(need => need.Kind != "read-path" || offer?.Paths.Any(path => path.Path == need.Value) != true));
+        .Where(need => need.Kind != "read-path" || (offer?.Paths.Any(path => path.Path == need.Value) != true
+            && !spec.Services.SelectMany(SentMounts.Of).Any(files => files.Path == need.Value))));
 
     /// <summary>Nodes give an image the name that it has in the spec. So a caller may choose the digest only for a name
     /// that the stack may build.</summary>

@@ -67,7 +67,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
     {
         var loaded = await LoadAsync(project, caller, cancellation);
         var errors = ErrorsOf(loaded, project.Stack).Concat(
-            loaded.Spec is null ? [] : SpecRules.Check(loaded.Spec).Select(error => Locate(loaded, error)));
+            loaded.Spec is null ? [] : CheckRules(loaded).Select(error => Locate(loaded, error)));
         return new CheckComposeResponse
         {
             Errors = { errors.Take(RemarksMost).Select(RemarkOf) },
@@ -90,6 +90,13 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
             ValuesHidden = !caller.Rights.SeesValues(stack.Name), Origins = { ApplyOrigins.Of(state, stack) },
             Source = FollowedStacks.FindSource(state, stack.Name)?.Name ?? "",
         };
+    }
+
+    private IEnumerable<string> CheckRules(ComposeResult loaded)
+    {
+        var spec = loaded.Spec!.Clone();
+        var errors = new StoredParts(store.State, spec.Name, loaded.KeepsStored).Prepare(spec, null);
+        return errors.Concat(SpecRules.Check(spec));
     }
 
     private static ComposeExport Export(ClusterState state, string stack, Caller caller) =>

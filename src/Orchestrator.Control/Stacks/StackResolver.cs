@@ -9,6 +9,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Planning;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -52,6 +53,9 @@ internal sealed class StackResolver(
         var confinement = Confine(caller, state);
         var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
+        RefuseAny(StoredParts.FindWritableCopies(spec, offer));
+        if (hints.KeepsStored)
+            PrivateFiles.Move(spec, confinement.MayReadOnNodes);
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
         warnings.AddRange(ImportWarnings.Of(state, spec));

@@ -100,6 +100,18 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
                         .Concat(ofStack[path]).First().Files?.Clone();
     }
 
+    /// <summary>Returns an error for each writable mount that would get a read-only copy. Such a copy is in memory, so
+    /// all writes would be lost.</summary>
+    public static IReadOnlyList<string> FindWritableCopies(StackSpec spec, ProjectOffer? offer) =>
+    [
+        .. from service in spec.Services
+           from mount in service.Container.Mounts
+           where mount is { ReadOnly: false, Files.Delivery: Delivery.ReadOnlyFile or Delivery.ReadOnlyDirectory }
+           where offer?.Paths.Any(path => path.Path == mount.Files.Path) != true
+           select $"service {service.Name}: volumes: {mount.Target} has a read-only copy of the project's files; "
+               + "keep `:ro`, or remove it in the project and run `orc apply` there",
+    ];
+
     private string? KeepContent(SecretSpec secret)
     {
         (secret.Version, secret.ExternalName) = ("", IsOwn(secret) ? "" : secret.ExternalName);

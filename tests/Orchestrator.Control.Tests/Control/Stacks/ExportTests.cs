@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
@@ -208,6 +209,43 @@ public sealed class ExportTests : IAsyncLifetime
         Assert.Empty(_cluster.Registry.Requests);
     }
 
+    [Fact]
+    public async Task An_edit_cannot_make_a_read_only_copy_writable()
+    {
+        await ApplyWithFilesAsync();
+
+        Assert.Contains("keep `:ro`", await RefusedAsync(await EditAsync("/site:ro", "/site")));
+    }
+
+    [Fact]
+    public async Task A_deployer_keeps_the_files_that_an_owner_has_sent_but_gets_no_path_of_a_node()
+    {
+        await ApplyWithFilesAsync();
+        var (version, deployer) = (Web.Mounts[0].Files.Version, await _cluster.AsAsync("shop=deployer"));
+        await deployer.RefusedAsync("Api/ApplyCompose", await EditAsync("/home/ann/site", "/etc"));
+
+        await deployer.AskAsync("Api/ApplyCompose", await EditAsync("/site:ro", "/site:ro"));
+
+        Assert.Equal("/orc-sent-files/shop/home/ann/site", Web.Mounts[0].Source);
+        Assert.Equal(version, Web.Mounts[0].Files.Version);
+        await AssertNothingChangesAsync("shop");
+    }
+
+    private async Task ApplyWithFilesAsync()
+    {
+        var (path, archive) = ("/home/ann/site", ByteString.CopyFromUtf8("files"));
+        await ApplyAsync(_cluster.Shop($"volumes: ['{path}:/site:ro']"));
+        var offered = new OfferedPath
+        {
+            Path = path, Sources = { path }, Delivery = Delivery.ReadOnlyDirectory, Archive = archive,
+            Digest = ByteString.CopyFrom(SHA256.HashData(archive.Span)),
+        };
+        await _cluster.Owner.AskAsync("Api/ApplyStack", new ApplyStackRequest
+        {
+            Spec = _cluster.State.Stacks["shop"].Spec, Files = new ProjectOffer { Paths = { offered } },
+        });
+    }
+
     private async Task AssertNothingChangesAsync(string stack)
     {
         var (before, export) = (Services, await ExportAsync(stack));
@@ -215,6 +253,7 @@ public sealed class ExportTests : IAsyncLifetime
 
         var answer = await ApplyAsync(await PlanAsync(project));
 
+        Assert.Empty((await AskAsync<CheckComposeResponse>("Api/CheckCompose", project)).Errors);
         Assert.Empty(export.Warnings);
         Assert.True(answer.Actions.All(action => action.Verb == PlannedVerb.Unchanged), $"{answer}\n{export.Compose}");
         Assert.Equal(before, Services);
