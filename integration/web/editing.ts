@@ -154,6 +154,7 @@ async function removeAndReturn(page: Page): Promise<void> {
   assert.match(await exported(), /PASSWORD: "?sesame/);
   await press(page, "Show all changes");
   await press(page.getByRole("listitem").filter({ hasText: "Apply 1" }), "Return to this");
+  await page.getByLabel(`Type ${stack} to confirm`).fill(stack);
   await confirm(page, `orc stack rollback ${stack} --to 1`);
   await page.getByRole("link", { name: /^service db Running/ }).waitFor();
 }

@@ -50,12 +50,14 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
         {later.length > 0 && may("deploy", stack) && (
           <Action
             label="Return to this"
+            tone="danger"
+            confirmName={stack}
             title={`Return ${stack} to apply ${number}?`}
             command={() => ["stack", "rollback", stack, "--to", `${number}`]}
             run={() => revert(apply, later)}
           >
             <p>All services get their images, settings and secrets from then. Volumes keep their present data.</p>
-            <p>This undoes these later changes:</p>
+            <p>It undoes these later changes, so services that were added since are removed:</p>
             <Diff lines={[...new Set(later.flatMap((newer) => newer.changes))]} />
           </Action>
         )}

@@ -41,7 +41,7 @@ export function StackActions({ stack: name }: { stack: string }) {
             All replicas end, and no job is started. Settings and named volumes stay. An apply of the original file
             starts it again.
           </p>
-          <FromSource stack={name} effect="A commit that changes the stack starts it again." />
+          <FromSource stack={name} effect="Commits wait until you start the stack." />
         </Action>
       )}
       {may("deploy", name) && (
