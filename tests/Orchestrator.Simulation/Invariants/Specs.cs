@@ -71,10 +71,19 @@ internal sealed class Specs(SimulatedCluster cluster) : Invariant(cluster)
         _newest.Add(request.Action);
     }
 
+    // An automatic rollback is noted as the last edit of its stack, so that an outdated plan is refused.
+    private static bool AreUntouched(ClusterState before, LogEntry entry)
+    {
+        var rolledBack = entry.Change.Operations.Where(o => o.SetRollout is { RollsBack: true })
+            .Select(o => before.Services.GetValueOrDefault(o.SetRollout.ServiceId)?.Stack).ToHashSet();
+        Stack Asked(Stack stack) => rolledBack.Contains(stack.Name) ? new Stack(stack) { LastEdit = null } : stack;
+        return before.Stacks.Values.Select(Asked).SequenceEqual(entry.State.Stacks.Values.Select(Asked));
+    }
+
     private void CheckUntouched(ClusterState before, LogEntry entry)
     {
         var after = entry.State;
-        if (!ReferenceEquals(before.Stacks, after.Stacks) && !before.Stacks.SequenceEqual(after.Stacks))
+        if (!ReferenceEquals(before.Stacks, after.Stacks) && !AreUntouched(before, entry))
             throw Violation($"revision {after.Revision} changed stacks though nobody asked for it");
         if (ReferenceEquals(before.Services, after.Services))
             return;
