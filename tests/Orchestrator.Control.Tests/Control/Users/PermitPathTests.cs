@@ -19,6 +19,9 @@ public sealed class PermitPathTests
     // It needs a tag that has moved, so it has its test in UpdateLoopTests.
     private const string UpdateOfImage = "Api/UpdateImage";
 
+    // It only queues a run, whose apply is that of a deployer.
+    private const string RunOfSource = "GitSources/DeployFromSource";
+
     // These methods start nothing. Builds and images have their own tests.
     private const string Harmless = """
         Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun Api/StopStack
@@ -54,7 +57,7 @@ public sealed class PermitPathTests
         MethodTable.Rows.Where(row => row is { StackOf: not null, Right: Right.Operate or Right.Deploy or Right.Shell })
             .Select(row => row.Name).Order(),
         s_entries.Concat(s_returns).Concat(s_starts).Select(path => path.Method).Union(s_applies)
-            .Append(StartOfStack).Append(UpdateOfImage)
+            .Append(StartOfStack).Append(UpdateOfImage).Append(RunOfSource)
             .Concat(Harmless.Split([' ', '\n'])).Order());
 
     [Theory]
