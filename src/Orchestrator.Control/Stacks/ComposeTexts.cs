@@ -96,6 +96,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
     {
         var spec = loaded.Spec!.Clone();
         var errors = new StoredParts(store.State, spec.Name, loaded.KeepsStored).Prepare(spec, null);
+        TimeZones.Resolve(spec);
         return errors.Concat(SpecRules.Check(spec));
     }
 
