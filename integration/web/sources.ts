@@ -36,7 +36,7 @@ async function steer(page: Page): Promise<void> {
   await awaitText(page.getByRole("log"), "all services are up");
   await press(page, "Deploy again");
   await confirm(page, `orc git deploy ${stack}`);
-  await awaitText(page.getByRole("log"), "nothing changes");
+  await awaitText(page.getByRole("log"), "built after the approval");
   await follow(page, "Timeline");
   await inspect(page, "timeline-of-source", subject);
   await follow(page, "Access");
