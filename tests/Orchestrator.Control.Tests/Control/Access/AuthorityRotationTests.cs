@@ -24,7 +24,8 @@ public sealed class AuthorityRotationTests
         await admin.AdvanceAsync();
         Credentials Forged(Role role) => Trusting(admin.Identity, old.Issue(role, "thief", DateTimeOffset.UtcNow));
         Credentials[] forged = [Forged(Role.Admin), Forged(Role.Agent), Forged(Role.Server)];
-        var channels = group.Servers.SelectMany(s => forged.Select(f => group.Channel(f, s))).ToList();
+        using var lasting = new LastingChannels();
+        var channels = group.Servers.SelectMany(s => forged.Select(f => lasting.Open(s.ApiAddress, f))).ToList();
         foreach (var channel in channels)
             await new Joining.JoiningClient(channel).GetAuthorityAsync(new(), cancellationToken: ServerGroup.Deadline);
         using var watch = new Orchestrator.Model.Api.ApiClient(channels[0])
