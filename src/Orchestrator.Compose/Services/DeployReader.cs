@@ -31,7 +31,7 @@ internal static class DeployReader
     private static readonly Keys<Resources> s_limitKeys = new("limits", UnsupportedKeys.Resources)
     {
         { "cpus", (f, r) => r.NanoCpus = ValueReaders.NanoCpus(f) ?? 0 },
-        { "memory", (f, r) => r.MemoryBytes = ValueReaders.Bytes(f) ?? 0 },
+        { "memory", (f, r) => r.MemoryBytes = LimitReader.MemoryLimit(f) ?? 0 },
         { "pids", (f, r) => r.Pids = Math.Max(f.Integer(-1) ?? 0, 0) },
     };
 

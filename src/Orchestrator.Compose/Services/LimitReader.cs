@@ -9,7 +9,7 @@ namespace Orchestrator.Compose.Services;
 /// </summary>
 internal static class LimitReader
 {
-    private const long UsualPeriod = 100_000;
+    private const long UsualPeriod = 100_000, UsableMemoryBytes = 1 << 20;
     private const string OneDisk = "write `weight`, which applies to all disks";
 
     private static readonly Keys<Resources> s_blockKeys = new("blkio_config", new Dictionary<string, string>
@@ -50,7 +50,15 @@ internal static class LimitReader
     }
 
     public static void Memory(Field field, ServiceDraft service) =>
-        Limit(field, service, ValueReaders.Bytes(field), "memory", r => r.MemoryBytes, (r, v) => r.MemoryBytes = v);
+        Limit(field, service, MemoryLimit(field), "memory", r => r.MemoryBytes, (r, v) => r.MemoryBytes = v);
+
+    public static long? MemoryLimit(Field field)
+    {
+        var bytes = ValueReaders.Bytes(field);
+        field.WarnIf(bytes is > 0 and < UsableMemoryBytes,
+            $"is only {Amount.Bytes(bytes ?? 0)}, in which no program starts; add a unit, such as 64M");
+        return bytes;
+    }
 
     public static void Pids(Field field, ServiceDraft service) =>
         Limit(field, service, field.Integer(-1) is > 0 and { } pids ? pids : null, "pids", r => r.Pids, (r, v) => r.Pids = v);

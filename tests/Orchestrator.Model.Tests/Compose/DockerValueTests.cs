@@ -80,6 +80,8 @@ public sealed class DockerValueTests
     [InlineData(
         "services: { a: { image: x, configs: [{ source: c, mode: 440 }] } }\nconfigs: { c: { content: c } }",
         "the file mode is 0670")]
+    [InlineData("services: { a: { image: x, mem_limit: 64 } }", "add a unit")]
+    [InlineData("services: { a: { image: x, deploy: { resources: { limits: { memory: '512' } } } } }", "add a unit")]
     [InlineData("services: { x-a: { image: x } }", "is taken for a service")]
     [InlineData(
         "services: { a: { image: x, networks: [m], links: [b] }, b: { image: x } }\nnetworks: { m: }",
