@@ -11,8 +11,8 @@ public static class JobWords
     /// <param name="clock">The clock, or null for that of this machine.</param>
     public static string Of(Service job, IEnumerable<Service> services, TimeProvider? clock = null)
     {
-        var isSuspended = job.Spec is { Mode: ServiceMode.Replicated, Replicas: 0 };
-        var next = isSuspended ? "suspended, as it has 0 replicas"
+        var isSuspended = job.Stopped || job.Spec is { Mode: ServiceMode.Replicated, Replicas: 0 };
+        var next = isSuspended ? $"suspended, as {(job.Stopped ? "its stack is stopped" : "it has 0 replicas")}"
             : job.Cron is { NextMs: > 0 } cron ? $"next {In(cron.NextMs, clock)}" : "no further run";
         var last = services.Where(s => s.Run is not null && job.Runs.Contains(s.Id)).MaxBy(s => s.CreatedMs);
         var skipped = !isSuspended && job.Cron?.Message is { Length: > 0 } why

@@ -77,6 +77,17 @@ public sealed class JobCommandTests : IAsyncLifetime
         Assert.EndsWith(words, (await _cluster.OrcAsync(["service", "ls"])).Output.TrimEnd(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_job_of_a_stopped_stack_has_no_next_run()
+    {
+        var spec = new ServiceSpec { Replicas = 1, Job = new JobSpec { Cron = new CronSpec { Schedule = "@hourly" } } };
+        Add(new Service { Id = "shop/backup", Stack = "shop", Name = "backup", Spec = spec, Stopped = true });
+
+        var listed = await _cluster.OrcAsync(["ps"]);
+
+        Assert.EndsWith("suspended, as its stack is stopped", listed.Output.TrimEnd(), StringComparison.Ordinal);
+    }
+
     private void Add(Service service) => _cluster.Services.Add(new ServiceStatus { Service = service });
 
     private void Ends(RunState state, string message, int exitCode)
