@@ -83,7 +83,7 @@ internal sealed class SecretCalls(
 
     private SecretStatus StatusOf(ClusterState state, Secret secret, bool whole)
     {
-        var status = new SecretStatus { Secret = Shown(secret), UsedBy = { SecretUsers.Of(state, secret) } };
+        var status = new SecretStatus { Secret = Shown(secret), UsedBy = { SecretUsers.OfVersion(state, secret) } };
         if (whole && secret.Kind == SecretKind.Config && key().Open(secret) is { } content)
             status.Content = UnsafeByteOperations.UnsafeWrap(content);
         return status;

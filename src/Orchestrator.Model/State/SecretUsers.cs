@@ -8,6 +8,10 @@ public static class SecretUsers
     /// versions of a service are ignored, although the service could return to them.</summary>
     public static IEnumerable<string> Of(ClusterState state, Secret secret) => Of(secret, state.Secrets.Values, state.Services.Values, state.ReplicasOf);
 
+    /// <summary>Returns the ids of the services that use this version of the content now.</summary>
+    public static IEnumerable<string> OfVersion(ClusterState state, Secret secret) =>
+        Of(secret, [secret], state.Services.Values, state.ReplicasOf);
+
     internal static IEnumerable<string> Of(Secret secret, IEnumerable<Secret> all, IEnumerable<Service> services, Func<string, ServiceReplicas> replicasOf)
     {
         var versions = all.Where(s => s.Kind == secret.Kind && s.Stack == secret.Stack && s.Name == secret.Name).Select(s => s.Version).ToHashSet(StringComparer.Ordinal);

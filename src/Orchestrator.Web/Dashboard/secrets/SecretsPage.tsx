@@ -21,7 +21,7 @@ const bytesMost = 1024 ** 2;
 const isOfBackups = ({ stack, name }: Pick<Secret, "stack" | "name">) => !stack && name.startsWith("cluster-backup-");
 
 const columns: Column<Secret>[] = [
-  textColumn("Name", (secret) => secret.name),
+  textColumn("Name", ({ name, stack, newest }) => (stack || newest ? name : `${name} (earlier content)`)),
   textColumn("Belongs to", (secret) => secret.stack || "The cluster"),
   {
     title: "Used by",
@@ -40,7 +40,7 @@ const columns: Column<Secret>[] = [
   actionColumn(
     (secret) =>
       secret.kind === "SECRET" &&
-      !secret.stack &&
+      secret.newest &&
       !isOfBackups(secret) &&
       may("secrets") && <SecretActions secret={secret} />,
   ),
@@ -84,7 +84,7 @@ function List({ kind, empty }: { kind: Secret["kind"]; empty: string }) {
         <Table
           rows={secrets.flatMap(({ secret, usedBy }) => (secret ? [{ ...secret, usedBy }] : []))}
           columns={columns}
-          keyOf={({ stack, name }) => `${stack}/${name}`}
+          keyOf={({ stack, name, version }) => `${stack}/${name}/${version}`}
           empty={empty}
         />
       )}
