@@ -100,6 +100,7 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
             .Where(volume => volume!["copy"]!["identity"]?["id"]?.ToString() is { Length: > 0 })
             .Select(volume => Lab.Text(volume!, "name")).ToHashSet()
             .SetEquals([config, "upgraded_copied", "upgraded_plain"]));
+        (await _lab.ApplyAsync((await _lab.OrcAsync("stack", "export", "upgraded")).Succeeded())).Succeeded();
         (await _lab.ApplyAsync(Data)).Succeeded();
         Assert.Equal(before, await StartedAsync());
         Assert.Equal("row\n", (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Succeeded());

@@ -1,4 +1,5 @@
 using System.Text;
+using Grpc.Core;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Exporting;
 using Orchestrator.Compose.Loading;
@@ -96,7 +97,14 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
     {
         var spec = loaded.Spec!.Clone();
         var errors = new StoredParts(store.State, spec.Name, loaded.KeepsStored).Prepare(spec, null);
-        TimeZones.Resolve(spec);
+        try
+        {
+            TimeZones.Resolve(spec);
+        }
+        catch (RpcException refusal)
+        {
+            return errors.Append(refusal.Status.Detail);
+        }
         return errors.Concat(SpecRules.Check(spec));
     }
 

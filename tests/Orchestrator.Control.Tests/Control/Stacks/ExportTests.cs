@@ -4,6 +4,7 @@ using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Tests.Compose;
 using Orchestrator.Tests.Control.Users;
+using Orchestrator.Transport;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Stacks;
@@ -11,6 +12,8 @@ namespace Orchestrator.Tests.Control.Stacks;
 /// <summary>Exports stacks from a real server, and applies the files again.</summary>
 public sealed class ExportTests : IAsyncLifetime
 {
+    private const string Users = "ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
+
     private const string Shop = """
         services:
           web:
@@ -43,7 +46,8 @@ public sealed class ExportTests : IAsyncLifetime
     [Fact]
     public async Task The_export_of_each_example_changes_nothing()
     {
-        List<string> refused = [];
+        // Some examples order certificates, and a test must not call a public authority.
+        await _cluster.Owner.AskAsync("Api/UpdateCluster", "'update':{'acmeDirectory':'https://127.0.0.1:1/dir'}");
         foreach (var (name, (_, written)) in ExampleFiles.All)
         {
             var spec = written.Clone();
@@ -51,17 +55,13 @@ public sealed class ExportTests : IAsyncLifetime
                 service.Container.Image = _cluster.Image;
             await ProvideAsync(spec);
             var (status, text) = await _cluster.Owner.TryAsync("Api/ApplyStack", new ApplyStackRequest { Spec = spec });
-            if (status != StatusCode.OK)
-            {
-                refused.Add($"{name}: {text}");
-                continue;
-            }
+            Assert.True(status == StatusCode.OK, $"{name}: {text}");
             await AssertNothingChangesAsync(spec.Name);
             await _cluster.Owner.AskAsync("Api/RemoveStack", new RemoveStackRequest { Name = spec.Name });
             await Wait.UntilAsync(() => _cluster.State.Services.IsEmpty);
+            foreach (var network in spec.Networks.Where(network => network.External))
+                await _cluster.Owner.TryAsync("Api/RemoveNetwork", new RemoveNetworkRequest { Name = network.Id });
         }
-        // Some need nodes or real certificates. The tests of the writer cover those, too.
-        Assert.True(refused.Count * 5 < ExampleFiles.All.Count, string.Join('\n', refused));
     }
 
     [Fact]
@@ -105,6 +105,8 @@ public sealed class ExportTests : IAsyncLifetime
         var old = Web.Secrets[0].Version;
         await CreateSecretAsync(SecretKind.Secret, "key", "new");
 
+        var listed = await AskAsync<ListSecretsResponse>("Api/ListSecrets", new ListSecretsRequest());
+        Assert.Equal([old], listed.Secrets.Where(each => each.UsedBy.Count > 0).Select(each => each.Secret.Version));
         await AssertNothingChangesAsync("shop");
         await ApplyAsync(await EditAsync("    x-orc-keep: true\n", ""));
 
@@ -195,6 +197,7 @@ public sealed class ExportTests : IAsyncLifetime
     [InlineData("imgae: a", 4, 5, "unknown key")]
     [InlineData("ports: [x]", 4, 13, "got \"x\"")]
     [InlineData("volumes: [./a:/a]", 4, 5, "only `orc apply`")]
+    [InlineData("x-orc-cron: {schedule: '@daily', time_zone: Mars/Base}", 2, 3, "service web: x-orc-cron time_zone")]
     [InlineData("deploy: {replicas: 2000000}", 2, 3, "service web: replicas")]
     public async Task A_check_names_places_and_asks_no_registry(string keys, int line, int column, string message)
     {
@@ -262,10 +265,25 @@ public sealed class ExportTests : IAsyncLifetime
 
     private async Task ProvideAsync(StackSpec spec)
     {
-        foreach (var secret in spec.Secrets.Where(secret => secret.ExternalName.Length > 0))
-            await CreateSecretAsync(secret.Kind, secret.ExternalName, "ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=");
+        var certificates = spec.Services.SelectMany(service => service.Http)
+            .SelectMany(route => new[] { route.Certificate, route.Options?.BackendTls?.Ca?.Name }).ToHashSet();
+        var pem = _cluster.Group.Credentials(Role.Agent);
+        foreach (var secret in spec.Secrets)
+        {
+            var content = certificates.Contains(secret.Name) ? $"{pem.CertificatePem}\n{pem.KeyPem}" : Users;
+            if (secret.ExternalName.Length > 0)
+                await CreateSecretAsync(secret.Kind, secret.ExternalName, content);
+            else if (certificates.Contains(secret.Name))
+                secret.Content = ByteString.CopyFromUtf8(content);
+        }
+        var fixedIn = spec.Services.SelectMany(service => service.Networks)
+            .Where(joined => joined.Address.Length > 0).Select(joined => joined.Network).ToHashSet();
         foreach (var network in spec.Networks.Where(n => n.External && !_cluster.State.Networks.ContainsKey(n.Id)))
-            await _cluster.Owner.TryAsync("Api/CreateNetwork", $"'network':{{'name':'{network.Id}'}}");
+        {
+            var subnet = fixedIn.Contains(network.Name) ? "172.28.0.0/24" : "";
+            var request = $"'network':{{'name':'{network.Id}','subnet':'{subnet}'}}";
+            await _cluster.Owner.TryAsync("Api/CreateNetwork", request);
+        }
     }
 
     private async Task CreateSecretAsync(SecretKind kind, string name, string content) => await _cluster.Owner.AskAsync(
