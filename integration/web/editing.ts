@@ -66,7 +66,12 @@ async function lookAtStack(page: Page): Promise<void> {
 async function changeTag(page: Page): Promise<void> {
   await page.goto(`${url}#/edit/${stack}?service=web`);
   await awaitText(page, "The next apply from there replaces your edit");
+  const second = await page.context().newPage();
+  await second.goto(page.url());
+  await awaitText(second, "The next apply from there replaces your edit");
   await page.getByLabel("Image tag").fill("2");
+  await awaitText(second, "This browser keeps your draft");
+  await second.close();
   await page.getByLabel("Memory limit").fill("48M");
   await page.getByLabel("Variable", { exact: true }).fill("COLOUR");
   await page.getByRole("textbox", { name: "Value" }).fill("<b>$5</b>");

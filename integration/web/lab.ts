@@ -38,7 +38,8 @@ export function computeCode(key: string, laterSeconds = 0): string {
 export async function withBrowser(use: (page: Page) => Promise<void>): Promise<void> {
   const executablePath = `${execFileSync("which", ["chromium-headless-shell"])}`.trim();
   const browser = await chromium.launch({ executablePath, args: ["--no-proxy-server"] });
-  const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1440, height: 900 } });
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1440, height: 900 } });
+  const page = await context.newPage();
   page.setDefaultTimeout(60_000);
   try {
     await use(page);

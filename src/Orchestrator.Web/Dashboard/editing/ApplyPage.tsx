@@ -6,6 +6,7 @@ import { Notice } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { linkTo } from "../ui/route";
 import { type Draft, draftChanges, readDraft, saveDraft } from "./drafts";
+import { followName } from "./names";
 import { ExistingStack, StackField } from "./StackField";
 import { usePlan } from "./usePlan";
 import { Workbench } from "./Workbench";
@@ -22,7 +23,8 @@ export function ApplyPage() {
   const draft = current();
   const change = (changes: Partial<Draft>) => {
     setProblem("");
-    saveDraft(page, { ...current(), ...changes });
+    const draft = current();
+    saveDraft(page, { ...draft, stack: followName(draft, changes.compose ?? draft.compose), ...changes });
   };
   const open = (file?: File) =>
     file &&

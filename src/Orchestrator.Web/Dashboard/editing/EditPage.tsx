@@ -37,10 +37,15 @@ function Edit({ stack }: { stack: string }) {
   const stored = readDraft(page);
   const draft = draftOf(stack, stored, present);
   // This happens when an apply has succeeded, but its answer was lost.
-  const isDone = !!stored && stored.compose === present?.compose && !stored.values[".env"] && !stored.form;
+  const isDone = !!stored && stored.compose !== stored.base && isOnly(present?.compose, stored);
   useEffect(() => void (isDone && removeDraft(page)), [isDone]);
   if (!draft) return <Loaded result={result}>{() => null}</Loaded>;
-  const change = (changes: Partial<Draft>) => saveDraft(page, { ...draft, ...changes });
+  // Other tabs cannot see this tab's form, so only the tab that edits may find a draft empty.
+  const change = (changes: Partial<Draft>) => {
+    const next = { ...draft, ...changes };
+    if (isOnly(next.base, next)) removeDraft(page);
+    else saveDraft(page, next);
+  };
   const changeAndPlan = (compose: string) => {
     change({ compose, form: undefined });
     return planning.makePlan({ ...draft, compose });
@@ -64,6 +69,10 @@ function Edit({ stack }: { stack: string }) {
       <Workbench page={page} draft={draft} change={change} planning={planning} />
     </>
   );
+}
+
+function isOnly(compose: string | undefined, draft: Draft): boolean {
+  return draft.compose === compose && !draft.values[".env"] && !draft.form;
 }
 
 function draftOf(stack: string, stored?: Draft, present?: Present): Draft | undefined {

@@ -1,0 +1,13 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { followName } from "./names";
+
+test("the name of a file chooses the stack, also while it is typed", () => {
+  assert.equal(followName({ stack: "", compose: "" }, "name: 'shop' # ours\nservices:"), "shop");
+  assert.equal(followName({ stack: "s", compose: "name: s" }, "name: sh"), "sh");
+});
+
+test("a typed stack stays, and other names are ignored", () => {
+  assert.equal(followName({ stack: "test", compose: "name: shop" }, "name: blog"), "test");
+  assert.equal(followName({ stack: "", compose: "" }, "volumes:\n  data:\n    name: old\nname: $NAME"), "");
+});
