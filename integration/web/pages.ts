@@ -49,18 +49,22 @@ export async function checkAccessibility(page: Page): Promise<void> {
   );
 }
 
-/** Checks a screen on a phone and on a desktop, and saves both in out/screenshots. */
+const looks = [
+  [390, "light"],
+  [1440, "dark"],
+  [390, "dark"],
+  [1440, "light"],
+] as const;
+
+/** Checks a screen on a phone and on a desktop, and saves both in out/screenshots. ORC_LOOKS=all adds both themes. */
 export async function inspect(page: Page, name: string, text: string | RegExp): Promise<void> {
   await awaitText(page.getByRole("main"), text);
   await page.waitForFunction(() => !document.querySelector(".loading"));
-  for (const [width, colorScheme] of [
-    [390, "dark"],
-    [1440, "light"],
-  ] as const) {
+  for (const [width, colorScheme] of looks.slice(process.env.ORC_LOOKS === "all" ? 0 : 2)) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 900 });
     await checkAccessibility(page);
-    await page.screenshot({ path: `out/screenshots/${name}-${width}.png`, fullPage: true });
+    await page.screenshot({ path: `out/screenshots/${name}-${width}-${colorScheme}.png`, fullPage: true });
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, `${name} is too wide`);
   }
 }

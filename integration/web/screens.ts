@@ -56,7 +56,9 @@ async function visitAll(page: Page): Promise<void> {
 async function operate(page: Page): Promise<void> {
   await page.goto(`${url}#/timeline?stack=shop&kind=Apply`);
   await press(page, "Revert");
-  await inspect(page, "dialog", "before apply 2");
+  await awaitText(page.getByRole("dialog"), "before apply 2");
+  await inspect(page, "dialog", "QUEUE");
+  await page.getByRole("dialog").getByRole("textbox").fill("shop");
   await confirm(page, "orc stack rollback shop --to 1");
   await page.goto(`${url}#/services/shop/worker`);
   await awaitText(page, /^completed /);

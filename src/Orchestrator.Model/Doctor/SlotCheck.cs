@@ -114,7 +114,7 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
         { Observed.State: ReplicaState.Complete } => (RemedyKind.EditStack,
             "keep the program in the foreground, or set `restart: on-failure` if it is meant to end"),
         { Observed.StartedMs: 0 } =>
-            (RemedyKind.EditStack, "correct the setting that the cause names, and apply the file"),
+            (RemedyKind.EditStack, "do what the cause says, or correct the setting that it names and apply the file"),
         _ => ReadLog(service),
     };
 }

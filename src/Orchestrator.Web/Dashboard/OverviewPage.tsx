@@ -83,13 +83,15 @@ function Totals({ services, troubled, usage }: { services: Service[]; troubled: 
   const nodes = [...clusterStore.value.nodes.values()];
   const sum = (value: (service: Service) => number | undefined) =>
     services.reduce((total, service) => total + (service.spec?.job ? 0 : (value(service) ?? 0)), 0);
+  // A service that has done its work lacks no replica.
+  const asked = sum(({ status }) => (status.condition === "CONDITION_EXITED" ? status.serving : status.asked));
   const measured = (metric: Metric) => formatNumber(sum(({ id }) => usage(`service:${id}`, metric)));
   return (
     <div class="tiles">
       <Tile label="Services" value={`${services.length}`}>
         {troubled ? `${troubled} in trouble` : `in ${formatCount(listStacks().length, "stack")}`}
       </Tile>
-      <Tile label="Replicas" value={`${sum(({ status }) => status.serving)} of ${sum(({ status }) => status.asked)}`}>
+      <Tile label="Replicas" value={`${sum(({ status }) => status.serving)} of ${asked}`}>
         ready
       </Tile>
       <Tile label="Workers" value={`${nodes.filter((node) => node.status === "NODE_READY").length} of ${nodes.length}`}>

@@ -35,6 +35,7 @@ test("the kind of a remedy chooses the page", () => {
     "#/services/shop/db?do=Roll+back",
   ]);
   assert.equal(follow("OWNER", "RAISE_MEMORY")[0], "#/edit/shop?service=db");
+  assert.deepEqual(follow("OWNER", "EDIT_STACK"), ["#/edit/shop?service=db", "#/volumes?volume=shop_data"]);
   assert.equal(follow("OWNER", "FIND_PLACE", { replicaId: "r" })[0], "#/replicas/r");
   assert.equal(follow("OWNER", "FIND_PLACE", { replicaId: "gone" })[0], "#/machines");
   assert.deepEqual(follow("OWNER", "CHECK_MACHINE", {}, "agent1"), ["#/machine/agent1", "#/volumes?volume=shop_data"]);
@@ -42,8 +43,9 @@ test("the kind of a remedy chooses the page", () => {
 });
 
 test("a viewer is led only to pages that viewers may open", () => {
-  for (const kind of ["READ_LOG", "RAISE_MEMORY", "EDIT_STACK", "ROLL_BACK", "RESTART"])
+  for (const kind of ["READ_LOG", "RAISE_MEMORY", "ROLL_BACK", "RESTART"])
     assert.deepEqual(follow("VIEWER", kind), ["#/services/shop/db"]);
+  assert.deepEqual(follow("VIEWER", "EDIT_STACK"), ["#/volumes?volume=shop_data"]);
   assert.deepEqual(follow("VIEWER", "CHECK_CHANNEL", { about: "ops" }), ["#/cluster"]);
 });
 

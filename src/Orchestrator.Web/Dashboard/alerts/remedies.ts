@@ -66,6 +66,7 @@ function waysAt(service: Service, { finding }: Alert): Ways {
     case "REMEDY_KIND_RAISE_MEMORY":
       return [edit("Raise the limit"), rollBack];
     case "REMEDY_KIND_EDIT_STACK":
+      return [edit("Edit the service"), linkToData(service, "See its data")];
     case "REMEDY_KIND_FIND_PLACE":
       return [edit("Edit the service")];
     case "REMEDY_KIND_ROLL_BACK":
@@ -73,17 +74,19 @@ function waysAt(service: Service, { finding }: Alert): Ways {
     case "REMEDY_KIND_RESTART":
       return [act("Restart"), edit("Edit the service")];
     case "REMEDY_KIND_CHECK_MACHINE":
-      return [linkToData(service)];
+      return [linkToData(service, "Recover its data")];
     default:
       return [];
   }
 }
 
-// Data on a lost machine comes back by a failover or from a backup.
-function linkToData({ spec, stack }: Service): Ways[0] {
+// Lost data comes back by a failover or from a backup.
+function linkToData({ spec, stack }: Service, label: string): Ways[0] {
   const names = (spec?.container?.mounts ?? [])
-    .filter((mount) => mount.type === "VOLUME" && mount.source && !mount.ephemeral)
-    .map((mount) => mount.volumeId || (mount.external ? mount.source : `${stack}_${mount.source}`));
+    .filter(({ type, source, ephemeral, readOnly }) => source && (type === "BIND" ? !readOnly : !ephemeral))
+    .map(({ type, volumeId, external, source }) =>
+      type === "BIND" ? source : volumeId || (external ? source : `${stack}_${source}`),
+    );
   const volume = names.length === 1 && !spec?.stableIdentity ? names[0] : undefined;
-  return names.length > 0 && ["Recover its data", linkTo("volumes", { volume })];
+  return names.length > 0 && [label, linkTo("volumes", { volume })];
 }

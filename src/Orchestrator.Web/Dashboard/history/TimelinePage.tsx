@@ -115,11 +115,14 @@ function Entry({ event }: { event: Repeated }) {
         {apply > 1 && may("deploy", stack) && (
           <Action
             label="Revert"
+            tone="danger"
+            confirmName={stack}
             title={`Return ${stack} to the time before apply ${apply}?`}
             command={() => ["stack", "rollback", stack, "--to", `${apply - 1}`]}
             run={() => revert(event)}
           >
             <p>All services get their images, settings and secrets from then. Volumes keep their present data.</p>
+            <p>It undoes this apply and all later ones, so services that were added since are removed.</p>
           </Action>
         )}
       </div>
