@@ -21,7 +21,7 @@ public sealed record ComposeExport(string Text, IReadOnlyList<string> Warnings)
         var attempt = Try(spec, new HashSet<string>());
         if (attempt.Failed.Count > 0)
             attempt = Try(spec, attempt.Failed);
-        // One service without its short form can spoil that of another.
+        // Short forms can depend on other services, so the last attempt writes all services in their long form.
         if (attempt.Failed.Count > 0)
             attempt = Try(spec, spec.Services.Select(service => service.Name).ToHashSet());
         var warnings = attempt.Errors.Select(error => Describe(error, hidesValues)).Concat(attempt.Losses.Select(

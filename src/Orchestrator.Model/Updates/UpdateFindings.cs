@@ -23,8 +23,7 @@ public static class UpdateFindings
                 $"lower min_age, choose a steadier tag, or run `orc image update {service.Id}`");
     }
 
-    /// <summary>Nobody watches an update at night, so its failure is reported for as long as its snapshot is kept.
-    /// </summary>
+    /// <summary>Updates run unattended, so a failed one is reported for as long as its snapshot is kept.</summary>
     internal static bool NeedsAttention(Service service, ServiceVersion failed, long nowMs) =>
         FindUpdate(service, failed) is { } update && nowMs - update.AtMs < UpdateRecords.SnapshotKeptMs;
 
