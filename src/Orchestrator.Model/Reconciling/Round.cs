@@ -3,6 +3,7 @@ using Orchestrator.Model.Placement;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Reconciling;
 
@@ -269,9 +270,17 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     // there, but may also start elsewhere without the data.
     private static bool PrefersHome(ServiceSpec spec) => spec.Container?.Mounts.Any(m => m.Ephemeral) == true;
 
-    /// <summary>Returns the node on which the slot's last replica was. Returns null if the slot had none, or if
+    /// <summary>Returns the node of the slot's last replica or data. Returns null if the slot had none, or if
     /// replicas fail to start there.</summary>
-    private string? Home(Wanted wanted) => LastNode(wanted) is { } node && !StartFailures.ComesLast(node, wanted.Service.Id, nowMs) ? node.Id : null;
+    private string? Home(Wanted wanted) => (LastNode(wanted) ?? NodeWithData(wanted)) is { } node
+        && !StartFailures.ComesLast(node, wanted.Service.Id, nowMs) ? node.Id : null;
+
+    // A slot that was stopped has no replicas any more, but its volumes without a name are still on their node.
+    private Node? NodeWithData(Wanted wanted) => (
+        from name in VolumeNames.Pinning(wanted.Service.Stack, wanted.Service.Spec, wanted.Replica.Slot)
+        where VolumeNames.IsOfSlot(name)
+        let copy = state.Volumes.GetValueOrDefault(name)?.Of(wanted.Service.Id, wanted.Replica.Slot)
+        select state.Nodes.GetValueOrDefault(copy?.NodeId ?? "")).FirstOrDefault(node => node is not null);
 
     private Node? LastNode(Wanted wanted) =>
         state.Nodes.GetValueOrDefault(state.ReplicasOf(wanted.Service.Id).Slot(wanted.Replica.Slot).All.LastOrDefault(r => r.Id != wanted.Replica.Id && r.IsPlaced())?.NodeId ?? "");

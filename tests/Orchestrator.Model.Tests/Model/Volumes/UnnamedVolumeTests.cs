@@ -50,6 +50,29 @@ public sealed class UnnamedVolumeTests
         _cluster.Do(new Operation { RemoveNode = new() { NodeId = home } });
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_slot_returns_to_its_data_after_a_time_without_replicas(bool stopsStack)
+    {
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Db("app"))));
+        _cluster.Settle();
+        var home = Node();
+        Operation Switch(bool isStopped) => stopsStack
+            ? new Operation { SwitchStack = new SwitchStack { Name = "shop", Stopped = isStopped } }
+            : Specs.Scale("shop/db", isStopped ? 0 : 1);
+        _cluster.Do(Switch(isStopped: true));
+        _cluster.Settle();
+        var beside = Specs.Service("web", 3).With(spec => spec.Constraints.Add($"node.id=={home}"));
+        _cluster.Do(Specs.Put(Specs.Stack("blog", beside)));
+        _cluster.Settle();
+
+        _cluster.Do(Switch(isStopped: false));
+        _cluster.Settle();
+
+        Assert.Equal((3, home), (_cluster.Running("blog/web"), Node()));
+    }
+
     [Fact]
     public void Two_replicas_of_a_slot_do_not_share_it_in_an_update()
     {
