@@ -130,7 +130,8 @@ internal static class MethodTable
             r => $"restore volume {r.Start?.Name}"),
         OnStack<RestoreVolumeBackupRequest>("Api/RestoreVolumeBackup", Own,
             (r, of) => of.Volumes(r.Schedule?.Volume, r.To),
-            r => $"restore a backup of volume {r.Schedule?.Volume}{(r.To.Length > 0 ? $" to {r.To}" : "")}"),
+            r => $"restore {(r.Backup.Length > 0 ? $"backup {r.Backup}" : "a backup")} of volume {r.Schedule?.Volume}"
+                + (r.To.Length > 0 ? $" to {r.To}" : "")),
         // A schedule names a directory of the servers, or an address that they call.
         First(OnCluster<ScheduleVolumeRequest>("Api/ScheduleVolumeBackups", Own,
             r => $"change the schedule of backups of volume {r.Schedule?.Volume}")),

@@ -45,7 +45,8 @@ export async function transfer<M extends Transfer>(
 }
 
 export function listMachines(): string[][] {
-  return [...clusterStore.value.nodes.values()].map((node) => [node.hostname]).sort();
+  const ready = [...clusterStore.value.nodes.values()].filter((node) => node.status === "NODE_READY");
+  return ready.map((node) => [node.hostname]).sort();
 }
 
 interface Props {
@@ -64,6 +65,16 @@ interface Props {
 export function Overwrite({ label, title, volume, node, from, words, run }: Props) {
   const read = (values: Values) => ({ to: values.to?.trim() ?? "", node: values.node ?? node, stop: !!values.stop });
   const nameOf = (values: Values) => read(values).to || volume;
+  const ready = listMachines();
+  const isOneLost = ready.length < clusterStore.value.nodes.size;
+  const machine = (
+    <ChoiceField
+      label="Machine, if the volume is new or its machine is lost"
+      name="node"
+      value={node}
+      options={[["", "That of the volume"], ...ready]}
+    />
+  );
   return (
     <Action
       label={label}
@@ -80,14 +91,10 @@ export function Overwrite({ label, title, volume, node, from, words, run }: Prop
             was written since then.
           </p>
           <CheckField label="Stop the replicas that use the volume meanwhile" name="stop" isSet />
+          {isOneLost && machine}
           <MoreFields>
             <TextField label="Write into another volume" name="to" />
-            <ChoiceField
-              label="Machine, if the volume is new or its machine is lost"
-              name="node"
-              value={node}
-              options={[["", "That of the volume"], ...listMachines()]}
-            />
+            {!isOneLost && machine}
           </MoreFields>
         </>
       )}
