@@ -6,6 +6,9 @@ import type { AnswerOf, Method, RequestOf } from "./types";
 const silenceMs = 12_000;
 let clockShiftMs = 0;
 
+/** The user's roles do not allow the call. Each repeat would add a record to the audit trail. */
+export class Forbidden extends Error {}
+
 /** Returns the time of the servers, because the clock of a laptop may be wrong. */
 export function nowMs(): number {
   return Date.now() + clockShiftMs;
@@ -65,5 +68,6 @@ async function post(method: Method, request: unknown, signal?: AbortSignal): Pro
   if (response.ok) return response;
   if (response.status === 401 && token && token === tokenStore.value) endSession(nowMs());
   const refusal = await response.json().catch(() => ({}));
-  throw new Error(refusal.message ?? `a proxy has answered with the status ${response.status}`);
+  const message = refusal.message ?? `a proxy has answered with the status ${response.status}`;
+  throw response.status === 403 ? new Forbidden(message) : new Error(message);
 }

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { callApi, describeError, nowMs } from "./client";
+import { callApi, describeError, Forbidden, nowMs } from "./client";
 import { Store } from "./Store";
 import type { AnswerOf, Method, RequestOf } from "./types";
 
@@ -31,15 +31,19 @@ export function usePoll<T>(
   useEffect(() => {
     const stop = new AbortController();
     let last: Result<T> = result.key === key ? result : {};
+    let isForbidden = false;
     const poll = async () => {
       if (!document.hidden || !last.data)
         last = await read(AbortSignal.any([stop.signal, AbortSignal.timeout(patienceMs)]), last.data).then(
           (data) => ({ data, atMs: nowMs() }),
-          (error) => ({ ...last, error: describeError(error) }),
+          (error) => {
+            isForbidden = error instanceof Forbidden;
+            return { ...last, error: describeError(error) };
+          },
         );
       if (stop.signal.aborted) return;
       setResult({ ...last, key });
-      if (everyMs || last.error) setTimeout(poll, everyMs || 5000);
+      if (!isForbidden && (everyMs || last.error)) setTimeout(poll, everyMs || 5000);
     };
     poll();
     return () => stop.abort();
