@@ -1,6 +1,7 @@
 using System.Text;
 using MailKit.Security;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.State;
@@ -13,12 +14,10 @@ internal sealed class AlertSender(AlertChannel channel, string secret)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
-    public static string SecretName(string channel) => $"cluster-alert-{channel}";
-
     /// <summary>Returns a sender for a stored channel.</summary>
     /// <exception cref="Grpc.Core.RpcException">Its secret cannot be read.</exception>
     public static AlertSender For(AlertChannel channel, ClusterState state, Func<DataKey> key) => new(
-        channel, Lookup.ClusterSecret(state, SecretName(channel.Name)) is { } found
+        channel, Lookup.ClusterSecret(state, ChannelSecrets.NameOf(channel.Name)) is { } found
             ? Encoding.UTF8.GetString(key().Open(found) ?? []) : "");
 
     public async Task<Sending> TrySendAsync(AlertMessage message, CancellationToken cancellation)

@@ -1,6 +1,7 @@
 using System.Text;
 using MimeKit;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
@@ -106,7 +107,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
 
     private Operation[] ChangeSecret(string channel, string content)
     {
-        var name = AlertSender.SecretName(channel);
+        var name = ChannelSecrets.NameOf(channel);
         if (content.Length == 0)
             return Lookup.ClusterSecret(store.State, name) is null ? []
                 : [new() { RemoveSecret = new() { Name = name } }];

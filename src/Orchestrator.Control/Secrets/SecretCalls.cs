@@ -59,6 +59,7 @@ internal sealed class SecretCalls(
         RemoveSecretRequest request, Caller caller, CancellationToken cancellation)
     {
         CheckOwner(request.Kind, request.Name, caller);
+        ChannelSecrets.RefuseRemoval(store.State, request);
         var logins = request.Kind == SecretKind.Login ? RegistryLogins.For(store.State, request.Name) : [];
         foreach (var name in logins.Select(login => login.Name).DefaultIfEmpty(request.Name))
             await ProposeAsync(

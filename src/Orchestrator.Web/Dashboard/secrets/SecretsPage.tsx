@@ -17,8 +17,16 @@ type Secret = Message<"Secret"> & { usedBy: string[] };
 
 const bytesMost = 1024 ** 2;
 
-// Their schedule sets them, and would fail without them.
-const isOfBackups = ({ stack, name }: Pick<Secret, "stack" | "name">) => !stack && name.startsWith("cluster-backup-");
+// The servers use these secrets themselves, and other settings change them.
+const ownUses = [
+  [/^cluster-backup-/, "The cluster's backups"],
+  [/^cluster-alert-/, "An alert channel"],
+  [/^acme[-.]/, "Ordered certificates"],
+] as const;
+
+function findOwnUse({ stack, name }: Pick<Secret, "stack" | "name">): string | undefined {
+  return ownUses.find(([pattern]) => !stack && pattern.test(name))?.[1];
+}
 
 const columns: Column<Secret>[] = [
   textColumn("Name", ({ name, stack, newest }) => (stack || newest ? name : `${name} (earlier content)`)),
@@ -32,7 +40,7 @@ const columns: Column<Secret>[] = [
             {id}
           </a>
         ))}
-        {usedBy.length === 0 && (isOfBackups({ stack, name }) ? "The cluster's backups" : "No service")}
+        {usedBy.length === 0 && (findOwnUse({ stack, name }) ?? "No service")}
       </span>
     ),
   },
@@ -41,7 +49,7 @@ const columns: Column<Secret>[] = [
     (secret) =>
       secret.kind === "SECRET" &&
       secret.newest &&
-      !isOfBackups(secret) &&
+      !findOwnUse(secret) &&
       may("secrets") && <SecretActions secret={secret} />,
   ),
 ];

@@ -31,6 +31,9 @@ public sealed class ChannelTests : IDisposable
         await Wait.UntilAsync(async () => $"{await cluster.Owner.AskAsync("Api/Examine")}".Contains("out gets no"));
         foreach (var method in new[] { "Alerting/ListAlerts", "Accounts/ListAudit", "Api/ListSecrets" })
             Assert.DoesNotContain("hunter2", $"{await cluster.Owner.AskAsync(method)}");
+        var removal = new RemoveSecretRequest { Name = "cluster-alert-out" };
+        var refusal = await cluster.Owner.RefusedAsync("Api/RemoveSecret", removal, StatusCode.FailedPrecondition);
+        Assert.Contains("orc alert channel rm out", refusal);
     }
 
     [Fact]
