@@ -30,6 +30,11 @@ export function PlanFields({ plan, values }: { plan?: Message<"BackupPlan">; val
       {deletesBackups(values, plan) && (
         <Notice tone="warn">All but the newest {values.keep} backups are deleted.</Notice>
       )}
+      {plan && values.password && (
+        <Notice tone="warn">
+          Keep the earlier password, too. The stored backups still need it, and only a terminal can restore them.
+        </Notice>
+      )}
       <small>
         Times are hourly, daily, weekly, "every 6h" or the five fields of crontab. The first backup is made now. Keep
         the password outside the cluster: no backup can be read without it.
