@@ -39,6 +39,9 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         ServiceStatus status, IEnumerable<Service> stack, IEnumerable<Replica> replicas, WaitSoFar waiting)
     {
         var service = status.Service;
+        if (service.Stopped)
+            return new ServiceProgress(service.Name, 0, 0, Outcome.Up,
+                $"it stays stopped until `orc stack start {service.Stack}`", null);
         // Look only at the newest replica of each slot, such as "web.1", because older ones are being replaced.
         var newest = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision
             && (r.Slot <= status.Asked || service.Spec.Mode == ServiceMode.Global))

@@ -85,6 +85,19 @@ public sealed class WaitingTests
     }
 
     [Fact]
+    public void Nobody_waits_for_the_rollout_of_a_stopped_service()
+    {
+        var picture = Picture(12, 0, 0, []);
+        var service = picture.Services[0].Service;
+        (service.Stopped, service.Rollout) = (true, new Rollout { WithoutTraffic = { service.SpecRevision } });
+
+        var progress = ServiceProgress.Of(picture, s_short, new AppliedChange(9)).Single();
+
+        Assert.Equal(Outcome.Up, progress.Outcome);
+        Assert.Contains("stays stopped", progress.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_version_without_traffic_is_not_up_however_well_it_runs()
     {
         var picture = Picture(12, 1, 1, [Replica(1, ReplicaState.Running)]);

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { describeError, streamApi } from "../api/client";
+import { listServices } from "../api/cluster";
 import type { AnswerOf, Message, RequestOf } from "../api/types";
 import { Action } from "../ui/Action";
 import { Form } from "../ui/Form";
@@ -101,7 +102,9 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
     );
     return () => stop.abort();
   }, [stack, revision]);
-  const [tone, summary] = verdicts[verdict?.state ?? "VERDICT_STATE_WAITING"];
+  const [tone, usual] = verdicts[verdict?.state ?? "VERDICT_STATE_WAITING"];
+  const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
+  const summary = tone === "good" && isStopped ? "The change is stored, and the stack stays stopped." : usual;
   const details = [tone === "good" ? "" : (verdict?.message ?? ""), ...(verdict?.services ?? [])];
   return (
     <Notice tone={error ? "warn" : tone}>
