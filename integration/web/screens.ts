@@ -62,7 +62,9 @@ async function operate(page: Page): Promise<void> {
   await confirm(page, "orc stack rollback shop --to 1");
   await page.goto(`${url}#/services/shop/worker`);
   await awaitText(page, /^completed /);
-  for (const key of ["Tab", "Tab", "Tab", "Enter", "ArrowUp", "Enter"]) await page.keyboard.press(key);
+  for (const key of ["Tab", "Tab", "Tab", "Enter"]) await page.keyboard.press(key);
+  await page.locator("dialog [name=count]:focus").waitFor();
+  for (const key of ["ArrowUp", "Enter"]) await page.keyboard.press(key);
   await awaitText(page, "2 of 2");
   await page.goto(`${url}#/machine/agent3`);
   for (const verb of ["Drain", "Activate"]) {
