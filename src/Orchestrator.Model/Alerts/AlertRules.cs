@@ -11,10 +11,10 @@ public static class AlertRules
     public static bool IsLoss(Finding finding) => finding is { Subject: "agent" or "server", Machine.Length: > 0 };
 
     /// <summary>Returns the alerts whose start or end the channel does not know yet. A warning is sent again when it
-    /// has become an outage.</summary>
+    /// has become an outage. The alerts of previews are only listed, because unfinished code often fails.</summary>
     public static IEnumerable<Alert> DueFor(AlertChannel channel, AlertBook book, long nowMs) =>
         from alert in book.Alerts
-        where channel.Kind != ChannelKind.Ping
+        where channel.Kind != ChannelKind.Ping && !PreviewNames.IsPreview(alert.Finding.Stack)
         where alert.EndedMs > 0 ? alert.Told.Contains(channel.Name)
             : !(alert.Finding.Outage ? alert.ToldOutage : alert.Told).Contains(channel.Name)
                 && !IsSilenced(alert, book, nowMs)

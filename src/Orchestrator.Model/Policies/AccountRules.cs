@@ -19,14 +19,15 @@ public static class AccountRules
     public static string? StackError(string stack) =>
         Names.IsGood(stack) ? null : $"stack is '{stack}'; it must be {Names.Accepted}";
 
-    public static string? GrantsError(IReadOnlyList<Grant> grants) => grants.Count > GrantsMost
-        ? $"there are {grants.Count} roles; at most {GrantsMost} are accepted"
-        : grants.Select(GrantError).FirstOrDefault(error => error is not null);
+    public static string? GrantsError(IReadOnlyList<Grant> grants, int level = FormatLevel.Newest) =>
+        grants.Count > GrantsMost ? $"there are {grants.Count} roles; at most {GrantsMost} are accepted"
+        : grants.Select(grant => GrantError(grant, level)).FirstOrDefault(error => error is not null);
 
     public static string? PasswordError(string password) => password.Length is >= PasswordLeast and <= PasswordMost
         ? null : $"the new password must have {PasswordLeast} to {PasswordMost} characters";
 
-    private static string? GrantError(Grant grant) => grant.Role is < UserRole.Viewer or > UserRole.Owner
+    private static string? GrantError(Grant grant, int level) => grant.Role is < UserRole.Viewer or > UserRole.Owner
         ? $"role is {(int)grant.Role}; it must be viewer, operator, deployer or owner"
-        : grant.Stack.Length == 0 ? null : StackError(grant.Stack);
+        : grant.Stack.Length == 0 || (level >= FormatLevel.Fourth && PreviewNames.IsPreview(grant.Stack)) ? null
+        : StackError(grant.Stack);
 }

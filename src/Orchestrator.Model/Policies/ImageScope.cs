@@ -12,12 +12,17 @@ public static class ImageScope
 
     /// <param name="images">The images that the nodes have reported.</param>
     /// <param name="complete">Returns the complete form of an image's name.</param>
+    /// <param name="caller">Tells whether a preview is trusted.</param>
     public static StackScope Create(
-        ClusterState state, string stack, IEnumerable<NodeImage> images, Func<string, string> complete)
+        ClusterState state, string stack, IEnumerable<NodeImage> images, Func<string, string> complete,
+        Login? caller = null)
     {
-        var used = state.Services.Values.ToLookup(s => s.Stack == stack, s => NameOf(complete(s.Spec.Container.Image)));
+        var root = PreviewNames.RootOf(stack);
+        // A preview must not take the name of an image from any stack by using it.
+        var used = state.Services.Values.Where(s => !PreviewNames.IsPreview(s.Stack))
+            .ToLookup(s => s.Stack == root, s => NameOf(complete(s.Spec.Container.Image)));
         var longer = state.Stacks.Keys.Union(state.Accounts.Policies.Keys)
-            .Where(other => other.StartsWith($"{stack}-", StringComparison.OrdinalIgnoreCase));
+            .Where(other => other.StartsWith($"{root}-", StringComparison.OrdinalIgnoreCase));
         var made = images.SelectMany(image => image.Names).Where(name => name.MadeMs > 0).Select(name => name.Name)
             .Concat(state.Services.Values.SelectMany(NamedImages.ContainersOf)
                 .Where(user => MadeImages.Has(state, user.ImageDigest)).Select(user => complete(user.Image)));
@@ -25,7 +30,8 @@ public static class ImageScope
         return new()
         {
             Stack = stack,
-            Permits = { state.Accounts.PolicyOf(stack).Permits },
+            Parent = root != stack && PreviewPermits.IsTrusted(state, stack, caller) ? root : "",
+            Permits = { PreviewPermits.Of(state, stack, caller) },
             ForeignImages = { used[false].Except(used[true]), longer.Select(s => $"{s.ToLowerInvariant()}-*") },
             PrivateImages =
             {
@@ -63,12 +69,14 @@ public static class ImageScope
     };
 
     private static Need? Missing(StackScope scope, Need need) =>
-        IsOwn(scope, need.Value) || Permits.Allow(scope.Permits, need) ? null : need;
+        IsOwn(scope, need) || Permits.Allow(scope.Permits, need) ? null : need;
 
-    private static bool IsOwn(StackScope scope, string name)
+    private static bool IsOwn(StackScope scope, Need need)
     {
-        var stack = scope.Stack.ToLowerInvariant();
-        return Permits.Matches(name.Contains('/') ? $"{s_cluster}/{stack}/*" : $"{stack}-*", name)
+        var (owner, name) = (scope.Parent.Length > 0 && need.Kind == "image" ? scope.Parent : scope.Stack, need.Value);
+        var stack = owner.ToLowerInvariant();
+        return !PreviewNames.IsPreview(owner)
+            && Permits.Matches(name.Contains('/') ? $"{s_cluster}/{stack}/*" : $"{stack}-*", name)
             && !scope.ForeignImages.Any(pattern => Permits.Matches(pattern, name));
     }
 }

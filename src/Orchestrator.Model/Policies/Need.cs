@@ -13,8 +13,10 @@ public sealed record Need(string Field, string Kind, string Value = "")
     /// <summary>True if a process in the container gets access to the node.</summary>
     public bool OpensNode => IsPath || Kind is "privileged" or "cap" or "namespace" or "device" or "unconfined";
 
-    public string Explain(string stack) =>
-        $"{Field} needs a permit, which the cluster's owner can give: orc stack allow {stack} {Quote(Permit)}";
+    public string Explain(string stack) => PreviewNames.IsPreview(stack) && !PreviewPermits.CanInherit(Kind)
+        ? $"{Field} is not possible in a preview; leave it out"
+        : $"{Field} needs a permit, which the cluster's owner can give: orc stack allow {PreviewNames.RootOf(stack)} "
+            + Quote(Permit);
 
     // The owner will copy this command, and the value comes from somebody with fewer rights.
     private static string Quote(string word) => word.All(c => char.IsAsciiLetterOrDigit(c) || "/:._-".Contains(c))

@@ -15,12 +15,21 @@ public static class Permits
         ["build"] = "NAME", ["host"] = "NAME", ["port"] = "NUMBER", ["url"] = "HOST", ["docker"] = "read|root",
     };
 
-    public static string? FindError(string permit) =>
-        permit.Split(':', 2) is [var kind, .. var value] && Kinds.TryGetValue(kind, out var word)
-        && (word.Length == 0 ? value is [] : value is [{ Length: > 0 and <= LengthMost }])
-        && !permit.Any(char.IsControl) && (kind != "docker" || value is ["read" or "root"]) ? null
-            : $"permit is '{permit}'; expected one of: "
-                + string.Join(", ", Kinds.Select(known => new Need("", known.Key, known.Value).Permit));
+    /// <summary>The kinds that need format level 4.</summary>
+    public static IReadOnlyDictionary<string, string> PreviewKinds { get; } = new Dictionary<string, string>
+    {
+        ["preview"] = "data|outside", [DataPermits.SecretKind] = "NAME", ["previews"] = "NUMBER",
+    };
+
+    /// <summary>The error is part of the state, so below level 4 it must be that of earlier servers.</summary>
+    public static string? FindError(string permit, int level = FormatLevel.Fourth)
+    {
+        var kinds = Kinds.Concat(PreviewKinds.Where(_ => level >= FormatLevel.Fourth)).ToList();
+        return permit.Split(':', 2) is [var kind, .. var value] && !permit.Any(char.IsControl)
+            && kinds.Exists(known => known.Key == kind && Accepts(kind, known.Value, value)) ? null
+                : $"permit is '{permit}'; expected one of: "
+                    + string.Join(", ", kinds.Select(known => new Need("", known.Key, known.Value).Permit));
+    }
 
     public static bool Allow(IEnumerable<string> permits, Need need) => permits.Select(permit => permit.Split(':', 2))
         .Any(permit => Includes(permit[0], need.Kind) && Matches(permit.ElementAtOrDefault(1) ?? "", need.Value));
@@ -33,6 +42,14 @@ public static class Permits
             ['*', .. var end] => value.EndsWith(end, StringComparison.Ordinal),
             _ => false,
         });
+
+    private static bool Accepts(string kind, string word, string[] value) => value switch
+    {
+        [] => word.Length == 0,
+        [var choice] when word.Contains('|') => word.Split('|').Contains(choice),
+        [var number] when kind == "previews" => number.Length is > 0 and <= 4 && number.All(char.IsAsciiDigit),
+        _ => word.Length > 0 && value is [{ Length: > 0 and <= LengthMost }],
+    };
 
     private static bool Includes(string given, string needed) =>
         given == needed || (given, needed) is ("path", "read-path") or ("build", "image");

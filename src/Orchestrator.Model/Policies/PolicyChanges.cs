@@ -8,7 +8,7 @@ internal static class PolicyChanges
     public static Refusal? Update(Draft draft, UpdatePolicyRequest update)
     {
         var known = draft.Accounts.PolicyOf(update.Stack);
-        if (FindError(update, known) is { } error)
+        if (FindError(update, known, draft.Level) is { } error)
             return Refuse.Invalid(error);
         var next = new StackPolicy
         {
@@ -27,7 +27,7 @@ internal static class PolicyChanges
     {
         // The leader scales only within the maximum of autoscaling, which is counted already.
         if (change.Term != 0 || StackOf(operation) is not { } stack
-            || after.Accounts.Policies.GetValueOrDefault(stack)?.Quota is not { } quota)
+            || after.Accounts.Policies.GetValueOrDefault(PreviewNames.RootOf(stack))?.Quota is not { } quota)
             return null;
         var use = new StackUse(stack, after.Services, before.Nodes.Values, before.Cluster);
         return use.FindExcess(quota, StackUse.Of(before, stack)) is { } excess ? Refuse.Forbidden(excess) : null;
@@ -53,9 +53,9 @@ internal static class PolicyChanges
         _ => null,
     };
 
-    private static string? FindError(UpdatePolicyRequest update, StackPolicy known) =>
+    private static string? FindError(UpdatePolicyRequest update, StackPolicy known, int level) =>
         AccountRules.StackError(update.Stack)
-        ?? update.Allow.Select(Permits.FindError).FirstOrDefault(error => error is not null)
+        ?? update.Allow.Select(permit => Permits.FindError(permit, level)).FirstOrDefault(error => error is not null)
         ?? update.Deny.Except(known.Permits).Select(p => $"stack {known.Stack} has no permit '{p}'").FirstOrDefault()
         ?? (update is { Replicas: < 0 } or { NanoCpus: < 0 } or { MemoryBytes: < 0 }
             ? "a quota must be 0 (no limit) or more"

@@ -14,12 +14,13 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
 
     private HashSet<string> ForeignVolumes => field ??=
     [
-        .. state.Volumes.Values.Where(v => v.Stack.Length > 0 && v.Stack != spec.Name).Select(v => Stem(v.Name)),
+        .. state.Volumes.Values.Where(v => v.Stack.Length > 0 && v.Stack != spec.Name)
+            .Select(v => Stem(v.Stack, v.Name)),
         .. from service in _others
            from mount in service.Spec.Container.Mounts
            let name = VolumeNames.Of(service.Stack, mount)
            where name is not null && !mount.External && state.Volumes.GetValueOrDefault(name)?.Stack != spec.Name
-           select Stem(name),
+           select Stem(service.Stack, name),
     ];
 
     public IEnumerable<Need> Find() =>
@@ -49,7 +50,7 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
     {
         var needs = new StackNeeds(state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec());
         return needs.Of(earlier).Except(needs.Of(service.Spec))
-            .FirstOrDefault(need => !Permits.Allow(state.Accounts.PolicyOf(service.Stack).Permits, need));
+            .FirstOrDefault(need => !Permits.Allow(PreviewPermits.Of(state, service.Stack), need));
     }
 
     /// <summary>A name with a dot is not enough, because nodes look it up in DNS when its service is gone.</summary>
@@ -146,7 +147,7 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
     private bool OwnsVolume(string name)
     {
         name = name.Replace("{{.Task.Slot}}", "1", StringComparison.Ordinal);
-        return HasOwnPrefix(name) && !ForeignVolumes.Contains(Stem(name));
+        return HasOwnPrefix(name) && !ForeignVolumes.Contains(Stem(spec.Name, name));
     }
 
     // Stack "shop" must not take the names that stack "shop_eu" will need.
@@ -154,8 +155,9 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
         && !state.Stacks.Keys.Concat(state.Accounts.Policies.Keys)
             .Any(other => other.Length > spec.Name.Length && Permits.Matches($"{other}_*", name));
 
-    // The volumes of slots add a dot and a number to a name.
-    private static string Stem(string volume) => volume.Split('.')[0];
+    // The volumes of slots add a dot and a number to a name. The name of a preview has a dot, too.
+    private static string Stem(string stack, string volume) => volume.StartsWith(stack, StringComparison.Ordinal)
+        ? stack + volume[stack.Length..].Split('.')[0] : volume.Split('.')[0];
 
     private static string KindOf(SecretKind kind) => kind == SecretKind.Config ? "config" : "secret";
 }

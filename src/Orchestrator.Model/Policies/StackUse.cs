@@ -9,18 +9,25 @@ public sealed class StackUse
     private const long StopMostMs = 600_000;
 
     private readonly string _stack;
-    private readonly List<(ServiceSpec Spec, int Count)> _services;
+    private readonly List<(string Id, ServiceSpec Spec, int Count)> _services;
 
-    internal StackUse(string stack, IEnumerable<Service> services, IEnumerable<Node> nodes, Cluster? cluster)
+    /// <summary>For a preview, the use is that of its parent with all previews. The parent's own use leaves them out,
+    /// because they must never be in its way.</summary>
+    internal StackUse(
+        string stack, IEnumerable<Service> services, IEnumerable<Node> nodes, Cluster? cluster,
+        bool withPreviews = false)
     {
-        _stack = stack;
-        var own = services.Where(s => s.Stack == stack && !s.Removing && !s.IsEndedRun()).ToDictionary(s => s.Id);
+        var root = PreviewNames.RootOf(stack);
+        withPreviews |= root != stack;
+        _stack = withPreviews ? $"{root} with its previews" : stack;
+        var own = services.Where(s => (withPreviews ? PreviewNames.RootOf(s.Stack) : s.Stack) == root)
+            .Where(s => !s.Removing && !s.IsEndedRun()).ToDictionary(s => s.Id);
         _services =
         [
             .. from service in own.Values
                where service.Run is not { ScheduledMs: > 0 } run
                    || !Covers(own.GetValueOrDefault(run.ServiceId)?.Spec, service.Spec)
-               select (service.Spec, CountOf(service, nodes, cluster)),
+               select (service.Id, service.Spec, CountOf(service, nodes, cluster)),
         ];
     }
 
@@ -30,12 +37,13 @@ public sealed class StackUse
         MemoryBytes = Sum(limits => limits.MemoryBytes),
     };
 
-    public static StackUse Of(ClusterState state, string stack) =>
-        new(stack, state.Services.Values, state.Nodes.Values, state.Cluster);
+    public static StackUse Of(ClusterState state, string stack, bool withPreviews = false) =>
+        new(stack, state.Services.Values, state.Nodes.Values, state.Cluster, withPreviews);
 
     /// <summary>Returns the reason to refuse this use. A stack above a lowered quota may stay or shrink.</summary>
     internal string? FindExcess(Quota quota, StackUse before) =>
-        _services.Where(s => s.Count > before._services.Find(old => IsAsLimited(old.Spec, s.Spec, quota)).Count)
+        _services.Where(s =>
+                s.Count > before._services.Find(old => old.Id == s.Id && IsAsLimited(old.Spec, s.Spec, quota)).Count)
             .Select(s => FindUnlimited(s.Spec, quota)).FirstOrDefault(error => error is not null)
         ?? Compare(quota, before, q => q.Replicas, count => $"{count} replicas")
         ?? Compare(quota, before, q => q.NanoCpus, Amount.Cpus)
@@ -50,7 +58,7 @@ public sealed class StackUse
         : Math.Max(service.Spec.Autoscale?.Max ?? service.Spec.Replicas, service.Spec.IsScheduled() ? 1 : 0);
 
     private bool IsAsLimited(ServiceSpec old, ServiceSpec now, Quota quota) =>
-        old.Name == now.Name && FindUnlimited(old, quota) == FindUnlimited(now, quota);
+        FindUnlimited(old, quota) == FindUnlimited(now, quota);
 
     private string? FindUnlimited(ServiceSpec spec, Quota quota)
     {

@@ -43,7 +43,7 @@ public static class HoldingsCheck
     }
 
     private static bool IsGood(FoundReplica replica) => replica is { Spec.Container: not null, Observed: not null }
-        && IsName(replica.ReplicaId) && IsName(replica.Service) && Names.IsGood(replica.Stack)
+        && IsName(replica.ReplicaId) && IsName(replica.Service) && PreviewNames.IsStack(replica.Stack)
         && replica.ServiceId == ServiceIds.Of(replica.Stack, replica.Service) && replica.Slot is > 0 and <= SlotMost
         && Enum.IsDefined(replica.Observed.State) && Enum.IsDefined(replica.Observed.Health)
         && replica.Spec.CalculateSize() <= SpecBytesMost && IsGood(replica.Spec);

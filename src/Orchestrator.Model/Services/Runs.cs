@@ -151,7 +151,8 @@ internal static class Runs
     /// <summary>Prepares a run that belongs to no job: checks its spec, and creates its networks.</summary>
     private static Refusal? Prepare(Draft draft, StartRun start)
     {
-        if (start.Spec is not { } spec || start.Suffix.Length == 0 || !Names.IsGood($"{spec.Name}-{start.Suffix}") || !Names.IsGood(start.Stack))
+        if (start.Spec is not { } spec || start.Suffix.Length == 0 || !Names.IsGood($"{spec.Name}-{start.Suffix}")
+            || !PreviewNames.IsStack(start.Stack))
             return Refuse.Invalid("run: it needs a spec, a stack and a name");
         var stack = draft.Stack(start.Stack)?.Spec.Clone() ?? new StackSpec { Name = start.Stack };
         foreach (var network in spec.Networks.Where(n => (draft.Stack(start.Stack) is null || n.NetworkId.Length > 0) && stack.Networks.All(s => s.Name != n.Network)))

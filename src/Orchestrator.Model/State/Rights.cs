@@ -14,8 +14,9 @@ public sealed class Rights(IReadOnlyList<Grant> grants)
 
     public bool OwnsCluster => Has(Right.Own, Cluster);
 
-    public bool Has(Right right, string stack) =>
-        grants.Any(grant => (grant.Stack == Cluster || grant.Stack == stack) && Gives(grant, right));
+    /// <summary>A role on a stack also holds for its previews.</summary>
+    public bool Has(Right right, string stack) => grants.Any(grant => Gives(grant, right)
+        && (grant.Stack == Cluster || grant.Stack == stack || grant.Stack == PreviewNames.ParentOf(stack)));
 
     public bool HasAnywhere(Right right) => grants.Any(grant => Gives(grant, right));
 

@@ -113,8 +113,8 @@ internal sealed class AccountChanges(Draft draft)
     private AccountRecords WithoutSessions(User user) =>
         Known.WithoutLogins(login => login.Kind == LoginKind.Password && login.Name == user.Name);
 
-    private static Refusal? Check(string? nameError, IReadOnlyList<Grant> grants, int count) =>
-        (nameError ?? AccountRules.GrantsError(grants)) is { } error ? Refuse.Invalid(error)
+    private Refusal? Check(string? nameError, IReadOnlyList<Grant> grants, int count) =>
+        (nameError ?? AccountRules.GrantsError(grants, draft.Level)) is { } error ? Refuse.Invalid(error)
         : count >= AccountRules.RecordsMost ? Refuse.Exhausted($"the cluster has {count} of these; remove some") : null;
 
     private Refusal? Keep(AccountRecords accounts)

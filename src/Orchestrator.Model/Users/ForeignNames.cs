@@ -38,7 +38,7 @@ public sealed partial class ForeignNames(ClusterState state, Rights rights)
     private static IEnumerable<string> NamesOf(Service service) => service.History.Select(v => v.Spec)
         .Append(service.Spec).SelectMany(spec => spec.Http).Select(route => route.Host + route.Path).Append(service.Id);
 
-    [GeneratedRegex(@"(?:(?:service|network|volume) \S+|an earlier volume) of stack ([\w-]+)")]
+    [GeneratedRegex(@"(?:(?:service|network|volume) \S+|an earlier volume) of stack ([\w-]+(?:\.[a-z0-9-]+)?)")]
     private static partial Regex OfStack();
 
     [GeneratedRegex(@"[^\s,;:'""()]*[^\s,;:'""().]")]

@@ -16,7 +16,7 @@ public static class SpecRules
         if (spec.Services.Count > ServicesMax)
             return [string.Create(CultureInfo.InvariantCulture, $"stack {spec.Name}: it has {spec.Services.Count} services; it may have up to {ServicesMax}")];
         var errors = new List<string>();
-        if (!Names.IsGood(spec.Name))
+        if (!PreviewNames.IsStack(spec.Name))
             errors.Add($"stack: name is '{spec.Name}'; it must be {Names.Accepted}");
         CheckNames(errors, "service", spec.Services.Select(s => s.Name), Names.ServiceError);
         CheckNames(errors, "network", spec.Networks.Select(n => n.Name), Names.ResourceError);

@@ -11,7 +11,8 @@ public sealed class SpecFieldTests
 {
     // A field with a message is harmless in itself. The fields of that message are listed, too.
     private const string Harmless = """
-        StackSpec: name services networks volumes secrets
+        StackSpec: name services networks volumes secrets preview
+        PreviewSettings: domain tls lives_ms without clean
         ServiceSpec: replicas container ports networks depends_on limits reservations constraints restart labels
         ServiceSpec: platform update rollback mode spread max_replicas_per_node affinity anti_affinity strategy job http
         ServiceSpec: stable_identity fence_after_ms volume_overlap drain_ms autoscale min_available allow sticky
@@ -34,6 +35,8 @@ public sealed class SpecFieldTests
         Callers: services
         Autoscale: min max cpu_percent memory_percent down_after_ms warmup_ms requests_per_second
         AutoUpdate: min_age_ms every_ms window time_zone zone
+        ServiceSpec: sleep stays_awake
+        SleepSpec: after_ms timeout_ms queue cpu_percent ignore with
         JobSpec: parallelism deadline_ms cron
         CronSpec: schedule time_zone zone overlap skip_missed keep
         ZoneRules: first_offset_s at_s offsets_s
