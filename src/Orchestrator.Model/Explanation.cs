@@ -20,6 +20,9 @@ internal sealed record Explanation
     public static Explanation SuccessorFailed { get; } =
         new(ReplicaReason.SuccessorFailed, "stopped: it had to leave its node, and what was to follow it failed");
 
+    public static Explanation Sleeps { get; } =
+        new Explanation(ReplicaReason.Sleeps, "it was idle; the next request wakes it");
+
     public ReplicaReason Reason { get; }
 
     public string Message { get; }
@@ -48,6 +51,10 @@ internal sealed record Explanation
     /// <param name="what">The state that it must reach, such as service_healthy.</param>
     public static Explanation Dependency(string service, string what) =>
         new(ReplicaReason.Dependency, $"waits for {service}: {what}");
+
+    public static Explanation PreviewData(string wait) => new Explanation(ReplicaReason.PreviewData, wait);
+
+    public static Explanation PreviewBlocked(string cause) => new Explanation(ReplicaReason.PreviewBlocked, cause);
 
     /// <param name="delayMs">The time until the next attempt.</param>
     /// <param name="end">A description of how the last attempt ended.</param>

@@ -20,6 +20,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     private readonly HashSet<string> _servicesToSettle = new(StringComparer.Ordinal);
     private readonly HashSet<string> _nodesToRank = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _updated = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _sleepers = new(StringComparer.Ordinal);
     private readonly ImmutableSortedSet<string>.Builder _unsettled = from.Unsettled.ToBuilder();
     private readonly ImmutableSortedSet<NodeRank>.Builder _ranking = from.Ranking.ToBuilder();
     private readonly StateLaws _laws = new(from);
@@ -73,6 +74,9 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
 
     /// <summary>The ids of the services whose rollout this change has completed.</summary>
     public IEnumerable<string> UpdatedServices => _updated;
+
+    /// <summary>The ids of the changed services that have <c>x-orc-sleep</c>, or had it.</summary>
+    public IEnumerable<string> ChangedSleepers => _sleepers;
 
     public IEnumerable<Volume> EditedVolumes => _volumesMade.Values;
 
@@ -140,6 +144,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     {
         service.Revision = revision;
         _sweepsNetworks = true;
+        if (service.Sleep is not null || service.Spec?.Sleep is not null)
+            _sleepers.Add(service.Id);
         if (Service(service.Id) is { } before && before.SpecRevision != service.SpecRevision)
             StartFailures.Forget(this, service.Id);
         Load(service);

@@ -21,6 +21,8 @@ public static class ReplicaText
     /// <summary>Returns text such as "running", "starting (unhealthy)" or "running (not ready: warming up)".</summary>
     public static string State(Replica replica)
     {
+        if (replica.Reason == ReplicaReason.Sleeps && !replica.IsLive())
+            return "sleeping";
         var state = replica.State().ToString().ToLowerInvariant();
         if (replica.State() == ReplicaState.Running && replica.Observed.NotReady)
             return IsShort(replica.Observed.Message)

@@ -23,7 +23,7 @@ public sealed class ServiceReplicas
     /// <summary>Returns whether the reconciler has nothing to do for the service. The list <see cref="Unsettled"/> also
     /// has all slots that the spec does not ask for. So if it is empty and the number of slots is right, no slot is
     /// missing either.</summary>
-    internal bool IsSettled(Service service, AskedSlots asked) =>
+    internal bool IsSettled(Service service, AskedSlots asked) => service.IsAsleep() ? Unsettled.IsEmpty :
         !service.Removing && (service.IsEndedRun() || (!service.IsUnderWay() && Unsettled.IsEmpty && Slots.Count == asked.Count && !IsToEnd(service, asked)));
 
     private static bool IsToEnd(Service service, AskedSlots asked) => service.Run is { State: RunState.RunStopping } || (service.Run is not null && asked.Count == 0);

@@ -13,6 +13,8 @@ internal static class Settlement
         if (service is null || service.Removing || service.Stopped || IsBeyond(service, number)
             || slot.All.Length > HistoryMax + 1)
             return false;
+        if (service.IsAsleep())
+            return slot.All is [var last] && !last.IsLive();
         var live = 0;
         foreach (var replica in slot.All)
         {
