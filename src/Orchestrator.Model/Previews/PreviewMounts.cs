@@ -1,0 +1,75 @@
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Model.Previews;
+
+/// <summary>Gives a preview plain volumes of its own in place of all volumes and writable paths. Each has a record in
+/// the state, so the removal finds it.</summary>
+public static class PreviewMounts
+{
+    private const int PathNameMost = 50;
+
+    /// <summary>Returns the offer without its writable paths, which are volumes in a preview.</summary>
+    public static ProjectOffer? Reduce(ProjectOffer? offer) => offer is null ? null
+        : new ProjectOffer { Paths = { offer.Paths.Where(path => PrivateFiles.IsReadOnly(path.Delivery)) } };
+
+    /// <summary>Returns a copy for the checks that come before the files of the project have their places.</summary>
+    public static StackSpec WithoutOffered(StackSpec spec, ProjectOffer? offer)
+    {
+        var (copy, paths) = (spec.Clone(), (offer?.Paths ?? []).Select(path => path.Path).ToHashSet());
+        foreach (var service in copy.Services)
+            PreviewSpec.RemoveAll(
+                service.Container.Mounts, mount => mount.ReadOnly && paths.Contains(DataPaths.Of(mount) ?? ""));
+        return copy;
+    }
+
+    internal static void Separate(StackSpec spec, List<string> notes)
+    {
+        var mounts = spec.Services.SelectMany(service => service.Container.Mounts).ToList();
+        foreach (var mount in mounts.Where(mount => mount.Type == MountType.Volume))
+            Separate(spec, mount);
+        foreach (var volume in spec.Volumes)
+        {
+            if (volume.ExternalName.Length + volume.DriverOptions.Count > 0)
+                notes.Add($"volume {volume.Name}: the preview has a plain volume of its own in its place");
+            (volume.ExternalName, volume.Id, volume.Ephemeral, volume.Standby) = ("", "", false, null);
+            volume.DriverOptions.Clear();
+        }
+        var byPath = mounts.Where(mount => mount.Type == MountType.Bind).GroupBy(m => DataPaths.Normalize(m.Source));
+        foreach (var path in byPath.Where(path => DataPaths.MayHoldData(path.Key) && path.Any(m => !m.ReadOnly)))
+            notes.Add($"{path.Key}: the preview has the volume {Replace(spec, path.Key, path)} in place of this path");
+    }
+
+    private static void Separate(StackSpec spec, MountSpec mount)
+    {
+        if (mount.External && spec.Volumes.FirstOrDefault(known => known.ExternalName == mount.Source) is { } volume)
+            mount.Source = volume.Name;
+        (mount.External, mount.VolumeId, mount.Ephemeral, mount.Standby) = (false, "", false, null);
+        mount.DriverOptions.Clear();
+        mount.KeptVolumes.Clear();
+    }
+
+    private static string Replace(StackSpec spec, string path, IEnumerable<MountSpec> mounts)
+    {
+        var name = NameFor(spec, path, mounts);
+        if (spec.Volumes.All(volume => volume.Name != name))
+            spec.Volumes.Add(new VolumeSpec { Name = name });
+        foreach (var mount in mounts)
+        {
+            (mount.Type, mount.Source, mount.Subpath, mount.Propagation) = (MountType.Volume, name, "", "");
+            (mount.CreateHostPath, mount.Shared, mount.Files) = (false, false, null);
+            Separate(spec, mount);
+        }
+        return name;
+    }
+
+    // The path depends on the directory from which the project is applied, so the name comes from a mount of it.
+    private static string NameFor(StackSpec spec, string path, IEnumerable<MountSpec> mounts)
+    {
+        var places = from service in spec.Services
+                     from mount in service.Container.Mounts
+                     where !mount.ReadOnly && mounts.Any(each => ReferenceEquals(each, mount))
+                     select $"{service.Name}:{mount.Target}";
+        return $"path-{PreviewNames.Hashed(places.Min(StringComparer.Ordinal) ?? path, PathNameMost)}";
+    }
+}

@@ -1,0 +1,114 @@
+using Orchestrator.Model.Sleeping;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Model.Previews;
+
+/// <summary>Turns the spec of a stack into that of its preview. <see cref="PreviewRules"/> finds the settings that have
+/// no harmless form. A second pass changes nothing, so the export of a preview can be applied again.</summary>
+/// <param name="Notes">Tell the user of changes that may surprise.</param>
+public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
+{
+    internal const int Priority = -PlacementLimits.PriorityMax;
+
+    // Linux gives outgoing connections the ports below these.
+    private const int FirstPort = 61_000, LastPort = 64_999;
+    private const int OomScore = 500, CpuShares = 256;
+
+    /// <param name="sent">The spec of the parent's file, with the name of the preview's stack.</param>
+    /// <param name="present">The spec that the preview has now, or null.</param>
+    public static PreviewSpec Of(StackSpec sent, StackSpec? present = null)
+    {
+        var (spec, notes) = (sent.Clone(), new List<string>());
+        LeaveOutServices(spec);
+        PreviewMounts.Separate(spec, notes);
+        SeparateNetworks(spec, notes);
+        foreach (var service in spec.Services)
+        {
+            EndSchedule(service, notes);
+            MovePorts(service, notes);
+            GiveWay(service);
+            Simplify(service);
+        }
+        new PreviewRoutes(spec, present).Rewrite(notes);
+        SleepDefaults.AddTo(spec, new SleepSpec());
+        return new PreviewSpec(spec, notes);
+    }
+
+    /// <summary>Removes the services that <c>without</c> names, and all mentions of them.</summary>
+    public static void LeaveOutServices(StackSpec spec)
+    {
+        var names = (spec.Preview?.Without ?? []).ToHashSet(StringComparer.Ordinal);
+        names.UnionWith([.. spec.Services.Where(service => names.Contains(service.Name)).SelectMany(StartSteps.Of)]);
+        spec.Preview?.Without.Clear();
+        RemoveAll(spec.Services, service => names.Contains(service.Name));
+        foreach (var service in spec.Services)
+        {
+            RemoveAll(service.DependsOn, dependency => names.Contains(dependency.Service));
+            foreach (var list in new[]
+                { service.Affinity, service.AntiAffinity, service.Allow?.Services, service.Sleep?.With })
+                RemoveAll(list ?? [], names.Contains);
+        }
+    }
+
+    internal static void RemoveAll<T>(IList<T> items, Func<T, bool> isMeant)
+    {
+        for (var i = items.Count - 1; i >= 0; i--)
+            if (isMeant(items[i]))
+                items.RemoveAt(i);
+    }
+
+    private static void SeparateNetworks(StackSpec spec, List<string> notes)
+    {
+        foreach (var network in spec.Networks)
+        {
+            if (network.External)
+                notes.Add($"network {network.Name}: the preview has one of its own, without other stacks");
+            (network.Id, network.Subnet, network.Ipv6Subnet) = ("", "", "");
+            (network.External, network.Attachable) = (false, false);
+        }
+        foreach (var joined in spec.Services.SelectMany(service => service.Networks))
+            (joined.NetworkId, joined.Address) = ("", "");
+    }
+
+    // A job without replicas does nothing by itself, but a user can still run it.
+    private static void EndSchedule(ServiceSpec service, List<string> notes)
+    {
+        if (!service.IsScheduled())
+            return;
+        notes.Add($"service {service.Name}: its schedule is off in the preview");
+        (service.Job.Cron, service.Replicas, service.Mode) = (null, 0, ServiceMode.Replicated);
+        if (!service.IsJob())
+            (service.Restart ??= new RestartPolicy()).Condition = RestartCondition.OnFailure;
+    }
+
+    private static void MovePorts(ServiceSpec service, List<string> notes)
+    {
+        var published = service.Ports.Where(port => port.Published > 0).ToList();
+        if (published.Count > 0 && service.Http.Count > 0)
+        {
+            notes.Add($"service {service.Name}: the preview publishes no port, which would bypass the password");
+            RemoveAll(service.Ports, port => port.Published > 0);
+            return;
+        }
+        foreach (var port in published)
+            (port.Published, port.PublishedLast) = (FirstPort, LastPort);
+    }
+
+    private static void GiveWay(ServiceSpec service)
+    {
+        (service.Priority, service.Preempts) = (Priority, false);
+        (service.MinAvailable, service.MinAvailablePercent) = (0, false);
+        var (container, limits) = (service.Container, service.Limits ??= new Resources());
+        container.OomScoreAdj = Math.Max(container.OomScoreAdj, OomScore);
+        RemoveAll(container.Ulimits, limit => limit.Name is "rtprio" or "nice");
+        limits.CpuShares = limits.CpuShares is > 0 and < CpuShares ? limits.CpuShares : CpuShares;
+        limits.BlkioWeight = 0;
+    }
+
+    // Nobody watches a preview to promote its canaries, and it must show exactly the version that was applied.
+    private static void Simplify(ServiceSpec service)
+    {
+        service.Replicas = service.Autoscale is { } scale ? Math.Max(1, scale.Min) : service.Replicas;
+        (service.Autoscale, service.AutoUpdate, service.Update, service.Rollback) = (null, null, null, null);
+    }
+}
