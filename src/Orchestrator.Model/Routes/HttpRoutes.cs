@@ -31,6 +31,8 @@ public static class HttpRoutes
 
     public static bool IsWildcard(string host) => host.StartsWith("*.", StringComparison.Ordinal);
 
+    public static string WildcardOf(string host) => "*." + host[(host.IndexOf('.') + 1)..];
+
     /// <summary>Returns the hosts for which the cluster orders certificates. During a blue-green rollout, this includes
     /// the hosts of the version that still has the traffic.</summary>
     public static IReadOnlyCollection<string> OrderedHosts(Service service)

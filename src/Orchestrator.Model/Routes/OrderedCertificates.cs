@@ -17,6 +17,8 @@ internal static class OrderedCertificates
             next.Certificates[put.Host] = put.Secret.Version;
             draft.Put(next);
         }
+        if (HttpRoutes.IsWildcard(put.Host))
+            GiveToPreviews(draft);
         return null;
     }
 
@@ -29,7 +31,25 @@ internal static class OrderedCertificates
             return;
         service.Certificates.Clear();
         foreach (var host in hosts)
-            if (draft.Secrets.All.FirstOrDefault(s => s is { Newest: true, Kind: SecretKind.Secret } && s.Name == HttpRoutes.CertificateName(host)) is { } known)
+            if ((FindWildcard(draft, service, host) ?? Find(draft, host)) is { } known)
                 service.Certificates[host] = known.Version;
     }
+
+    private static void GiveToPreviews(Draft draft)
+    {
+        foreach (var service in draft.Services.Where(s => !s.Removing && PreviewNames.IsPreview(s.Stack)).ToList())
+        {
+            var next = service.Clone();
+            Give(draft, next);
+            if (!next.Equals(service))
+                draft.Put(next);
+        }
+    }
+
+    // Previews come and go, and so would soon reach the authority's limit for their domain.
+    private static Secret? FindWildcard(Draft draft, Service service, string host) =>
+        PreviewNames.IsPreview(service.Stack) ? Find(draft, HttpRoutes.WildcardOf(host)) : null;
+
+    private static Secret? Find(Draft draft, string host) => draft.Secrets.All.FirstOrDefault(secret =>
+        secret is { Newest: true, Kind: SecretKind.Secret } && secret.Name == HttpRoutes.CertificateName(host));
 }

@@ -56,6 +56,13 @@ internal static class SecretChanges
         return null;
     }
 
+    /// <summary>Lets a secret of the cluster go as soon as no service uses it.</summary>
+    public static void Release(Draft draft, SecretKind kind, string name)
+    {
+        if (Newest(draft, kind, name) is { } known)
+            SetNewest(draft, known, false);
+    }
+
     private static Secret? Newest(Draft draft, SecretKind kind, string name) =>
         draft.Secrets.All.FirstOrDefault(s => s.Newest && s.Kind == kind && s.Name == name);
 

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 
@@ -45,6 +46,7 @@ internal static class ClockChanges
             draft.Put(Shift(node, byMs));
         foreach (var service in draft.Services.ToList())
             draft.Put(Shift(service, byMs));
+        PreviewChanges.Shift(draft, byMs);
         RegistryTimes.Shift(draft, time => Moved(time, byMs));
         AccessChanges.Shift(draft, time => Moved(time, byMs));
         return null;
@@ -84,6 +86,7 @@ internal static class ClockChanges
         foreach (var version in next.History)
             version.ReplacedMs = Moved(version.ReplacedMs, byMs);
         next.Run?.FinishedMs = Moved(next.Run.FinishedMs, byMs);
+        next.Sleep?.SinceMs = Moved(next.Sleep.SinceMs, byMs);
         UpdateRecords.Shift(next.UpdateRecord, time => Moved(time, byMs));
         return next;
     }

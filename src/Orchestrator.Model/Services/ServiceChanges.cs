@@ -22,9 +22,8 @@ internal static class ServiceChanges
             CreatedMs = draft.NowMs,
         };
         spec = Autoscaler.Keep(known?.Spec, spec);
-        // A leader of an earlier release accepts x-orc-update as an unknown field, whose change replaces replicas.
         if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec)
-            || (draft.Level < FormatLevel.Fourth && !Equals(known.Spec.AutoUpdate, spec.AutoUpdate)))
+            || (draft.Level < FormatLevel.Fourth && DiffersInNewFields(known.Spec, spec)))
         {
             if (known is not null && IsFirstVersionUp(draft, known))
                 next.Rollout.Good = true;
@@ -135,6 +134,11 @@ internal static class ServiceChanges
         }
         return null;
     }
+
+    // A leader of an earlier release accepts these as unknown fields, whose change replaces replicas.
+    private static bool DiffersInNewFields(ServiceSpec known, ServiceSpec spec) =>
+        !Equals(known.AutoUpdate, spec.AutoUpdate) || !Equals(known.Sleep, spec.Sleep)
+        || known.StaysAwake != spec.StaysAwake;
 
     // `orc apply` ends when a first version is up, which is a moment before its rollout is complete.
     private static bool IsFirstVersionUp(Draft draft, Service service) =>

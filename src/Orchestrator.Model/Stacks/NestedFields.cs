@@ -24,6 +24,8 @@ internal static class NestedFields
             .. Compare("logging", spec => spec.Container?.Log, Log),
             .. Compare("x-orc-autoscale", spec => spec.Autoscale, Scale),
             .. Compare("x-orc-update", spec => spec.AutoUpdate, Update),
+            .. Compare("x-orc-sleep", spec => spec.Sleep, Sleep),
+            .. Compare("x-orc-sleep", spec => spec, spec => [("/x-orc-sleep", spec.StaysAwake ? "false" : "")]),
             .. Compare("x-orc-cron", spec => spec.Job?.Cron, Cron),
             .. Compare("x-orc-probes.startup", spec => spec.Container?.Probes?.Startup, OfProbe),
             .. Compare("x-orc-probes.readiness", spec => spec.Container?.Probes?.Readiness, OfProbe),
@@ -95,6 +97,13 @@ internal static class NestedFields
     [
         ("min_age", TimeOrZero(policy.AgeMs())), ("every", Time(policy.IntervalMs())), ("window", policy.Window),
         ("time_zone", policy.TimeZone),
+    ];
+
+    private static Setting[] Sleep(SleepSpec sleep) =>
+    [
+        ("after", Time(sleep.AfterMs)), ("timeout", Time(sleep.TimeoutMs)), ("queue", Number(sleep.Queue)),
+        ("cpu", Percent(sleep.CpuPercent)), ("ignore", string.Join(", ", sleep.Ignore)),
+        ("with", string.Join(", ", sleep.With)),
     ];
 
     private static Setting[] Cron(CronSpec cron) =>

@@ -19,6 +19,7 @@ public static class PresentStacks
         var present = new StackSpec
         {
             Name = name, Services = { services }, Volumes = { VolumesOf(applied, services) },
+            Preview = applied.Preview,
             Networks = { applied.Networks.UnionBy(networks, network => network.Name) },
             Secrets = { applied.Secrets.UnionBy(secrets, secret => (secret.Kind, secret.Name)) },
         }.Clone();

@@ -1,6 +1,7 @@
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Networks;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Secrets;
@@ -37,6 +38,7 @@ internal static class StackChanges
             Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone(),
             MadeOfParts = put.Parts.Count > 0 ? known?.MadeOfParts != false : put.Reverts && known?.MadeOfParts == true,
             Series = StackHistories.ContinueSeries(known, put, draft.NowMs),
+            Preview = PreviewChanges.RecordAfter(draft, known, put),
             Origins = { ApplyOrigins.After(draft, known, put) },
             DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
         });
@@ -51,6 +53,7 @@ internal static class StackChanges
         UpdateRecords.NoteRevert(draft, reverted);
         Adoption.Claim(draft, spec.Name);
         PathFindings.Put(draft, put);
+        PreviewChanges.ReleaseCertificates(draft, known);
         return null;
     }
 
@@ -59,14 +62,22 @@ internal static class StackChanges
         var hadUnclaimed = Unclaimed.RemoveStack(draft, name);
         if (draft.Stack(name) is null && hadUnclaimed)
             return null;
-        if (draft.Stack(name) is null)
+        if (draft.Stack(name) is not { } stack)
             return Refuse.NotFound($"stack {name}: there is no such stack");
+        // The previews have their data and their rights from this stack, so they must not outlive it.
+        foreach (var preview in draft.Stacks.Where(other => other.Preview?.Parent == name).ToList())
+            Remove(draft, preview.Name);
         foreach (var service in ServicesOf(draft, name))
             ServiceChanges.StartRemoval(draft, service);
         draft.RemoveStack(name);
         draft.Put(name, history: null);
+        PreviewChanges.NoteEnd(draft, stack);
+        PreviewChanges.ReleaseCertificates(draft, stack);
         return null;
     }
+
+    public static Refusal? Expire(Draft draft, string name) =>
+        draft.Stack(name)?.Preview?.EndsMs <= draft.NowMs ? Remove(draft, name) : null;
 
     // Updates of images do not count, because the apply keeps their digests.
     private static bool IsUnchangedSince(Stack? stack, ulong revision) => revision == stack?.Revision

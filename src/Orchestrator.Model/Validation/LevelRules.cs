@@ -26,6 +26,9 @@ public static class LevelRules
     /// Those servers would drop these volumes, so their state would differ from that of the others.</summary>
     public static void Reduce(StackSpec spec, int level)
     {
+        // The key only has settings for previews, which such a cluster cannot have.
+        if (level < FormatLevel.Fourth)
+            spec.Preview = null;
         if (level >= FormatLevel.Second)
             return;
         foreach (var service in spec.Services)
@@ -41,6 +44,8 @@ public static class LevelRules
 
     private static IEnumerable<string> FourthParts(StackSpec spec) => spec.Services.SelectMany(
         service => service.Container.NamedHooks().Select(hook => $"service {service.Name}: {hook.Name}"))
+        .Concat(spec.Services.Where(s => s.Sleep is not null || s.StaysAwake)
+            .Select(s => $"service {s.Name}: x-orc-sleep"))
         .Concat(spec.Services.Where(s => s.AutoUpdate is not null).Select(s => $"service {s.Name}: x-orc-update"));
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>

@@ -54,7 +54,8 @@ internal static class VolumeChanges
     {
         if (replica.Observed.StartedMs > 0 || replica.State() is not (ReplicaState.Rejected or ReplicaState.Shutdown or ReplicaState.Orphaned))
             draft.Edit(name).On(replica.NodeId)!.Filled = true;
-        else if (replica.State() == ReplicaState.Orphaned)
+        // The node may have made the directory, and the removal of a preview finds it only by its record.
+        else if (replica.State() == ReplicaState.Orphaned || PreviewNames.IsPreview(replica.Stack))
             draft.Edit(name).On(replica.NodeId)!.Doubtful = true;
         else if (!MayHoldData(draft, replica, name) && !IsHeldByAnother(draft, replica))
         {

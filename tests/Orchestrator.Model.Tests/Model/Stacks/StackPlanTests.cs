@@ -102,6 +102,7 @@ public sealed class StackPlanTests
         everything.Container.PostStart.Add(new Hook());
         everything.Container.PreStop.Add(new Hook());
         everything.AutoUpdate = new AutoUpdate();
+        (everything.Sleep, everything.StaysAwake) = (new SleepSpec(), true);
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything);
         // The two lists of platforms follow from the images, whose changes are shown.
         var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 5
