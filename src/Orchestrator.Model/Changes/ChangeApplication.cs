@@ -4,12 +4,15 @@ using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Nodes;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Replicas;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Servers;
 using Orchestrator.Model.Services;
+using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
@@ -54,7 +57,9 @@ public static class ChangeApplication
         foreach (var operation in change.Operations)
             if ((DataKeyChanges.CheckKeys(draft.Cluster, operation)
                 ?? SourceApplies.Note(draft, change, operation)
+                ?? PreviewChanges.Check(draft, operation)
                 ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
+                ?? PreviewDataChanges.Follow(state, draft, operation)
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
         foreach (var operation in change.Operations)
@@ -64,6 +69,7 @@ public static class ChangeApplication
         }
         foreach (var id in draft.UpdatedServices)
             DependencyRestart.Follow(draft, id);
+        SleepChanges.Follow(state, draft);
         foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))
             IdentityChanges.Name(draft, volume);
         draft.Finish();
@@ -83,6 +89,23 @@ public static class ChangeApplication
 
     private static Refusal? Apply(Draft draft, Operation operation) => operation.KindCase switch
     {
+        Operation.KindOneofCase.PutStack => StackChanges.Put(draft, operation.PutStack),
+        Operation.KindOneofCase.RemoveStack => StackChanges.Remove(draft, operation.RemoveStack.Name),
+        Operation.KindOneofCase.ExpirePreview => StackChanges.Expire(draft, operation.ExpirePreview.Stack),
+        Operation.KindOneofCase.ForgetPreview => PreviewChanges.Forget(draft, operation.ForgetPreview),
+        Operation.KindOneofCase.NotePreviewData => PreviewDataChanges.Note(draft, operation.NotePreviewData),
+        Operation.KindOneofCase.SwitchStack => StackStops.Switch(draft, operation.SwitchStack),
+        Operation.KindOneofCase.SetSleep => SleepChanges.Set(draft, operation.SetSleep),
+        Operation.KindOneofCase.ScaleService => ServiceChanges.Scale(draft, operation.ScaleService),
+        Operation.KindOneofCase.SteerRollout => Rollouts.Steer(draft, operation.SteerRollout),
+        Operation.KindOneofCase.SetRollout => Rollouts.Set(draft, operation.SetRollout),
+        Operation.KindOneofCase.RemoveService => ServiceChanges.Remove(draft, operation.RemoveService.ServiceId),
+        Operation.KindOneofCase.ReapService => ServiceChanges.Reap(draft, operation.ReapService.ServiceId),
+        _ => ApplyToCluster(draft, operation),
+    };
+
+    private static Refusal? ApplyToCluster(Draft draft, Operation operation) => operation.KindCase switch
+    {
         Operation.KindOneofCase.PutCluster => ServerChanges.PutCluster(draft, operation.PutCluster),
         Operation.KindOneofCase.UpdateCluster => ServerChanges.UpdateCluster(draft, operation.UpdateCluster),
         Operation.KindOneofCase.YieldReplica => ReplicaChanges.Yield(draft, operation.YieldReplica),
@@ -92,14 +115,6 @@ public static class ChangeApplication
         Operation.KindOneofCase.SetDataKey => ServerChanges.SetDataKey(draft, operation.SetDataKey.Id),
         Operation.KindOneofCase.LockDataKey => ServerChanges.LockDataKey(draft, operation.LockDataKey),
         Operation.KindOneofCase.SetServerLocked => ServerChanges.SetLocked(draft, operation.SetServerLocked),
-        Operation.KindOneofCase.PutStack => StackChanges.Put(draft, operation.PutStack),
-        Operation.KindOneofCase.RemoveStack => StackChanges.Remove(draft, operation.RemoveStack.Name),
-        Operation.KindOneofCase.SwitchStack => StackStops.Switch(draft, operation.SwitchStack),
-        Operation.KindOneofCase.ScaleService => ServiceChanges.Scale(draft, operation.ScaleService),
-        Operation.KindOneofCase.SteerRollout => Rollouts.Steer(draft, operation.SteerRollout),
-        Operation.KindOneofCase.SetRollout => Rollouts.Set(draft, operation.SetRollout),
-        Operation.KindOneofCase.RemoveService => ServiceChanges.Remove(draft, operation.RemoveService.ServiceId),
-        Operation.KindOneofCase.ReapService => ServiceChanges.Reap(draft, operation.ReapService.ServiceId),
         Operation.KindOneofCase.PutNode => NodeChanges.Put(draft, operation.PutNode),
         Operation.KindOneofCase.SetNodeStatus => NodeChanges.SetStatus(draft, operation.SetNodeStatus),
         Operation.KindOneofCase.UpdateNode => NodeChanges.Update(draft, operation.UpdateNode),
@@ -130,6 +145,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.FinishRun => Runs.Finish(draft, operation.FinishRun),
         Operation.KindOneofCase.SkipRun => CronTimes.Skip(draft, operation.SkipRun),
         Operation.KindOneofCase.PutSecret => SecretChanges.Put(draft, operation.PutSecret),
+        Operation.KindOneofCase.PutCertificate when PreviewChanges.IsLate(draft, operation.PutCertificate) => null,
         Operation.KindOneofCase.PutCertificate => OrderedCertificates.Put(draft, operation.PutCertificate),
         Operation.KindOneofCase.RemoveSecret => SecretChanges.Remove(draft, operation.RemoveSecret),
         Operation.KindOneofCase.CreateNetwork => NetworkChanges.Create(draft, operation.CreateNetwork),

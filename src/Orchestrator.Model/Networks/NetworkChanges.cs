@@ -44,6 +44,7 @@ internal static class NetworkChanges
                 + (plain.Description.OwnAddresses.Count == 0 ? "its agent is of an earlier version; upgrade it first" : "its kernel has no WireGuard; give the network another name, or remove that node"));
         (wanted.Vni, wanted.Subnet, wanted.Ipv6Subnet, wanted.Revision) = (known.Vni, known.Subnet, known.Ipv6Subnet, known.Revision);
         wanted.Shares.AddRange(known.Shares);
+        wanted.Closed = known.Closed;
         if (!wanted.Equals(known))
             draft.Put(wanted);
         return null;

@@ -1,0 +1,101 @@
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.PreviewCopies;
+
+/// <summary>Changes the record of a preview's data, and keeps its networks and replicas within its permits.</summary>
+internal static class PreviewDataChanges
+{
+    /// <summary>Does what follows from an operation that was just applied.</summary>
+    public static Refusal? Follow(ClusterState before, Draft draft, Operation operation)
+    {
+        if (operation.PutStack is { } put && PreviewNames.IsPreview(put.Spec.Name))
+            Put(draft, put, before.Stacks.GetValueOrDefault(put.Spec.Name)?.PreviewData);
+        if (operation.ChangeAccounts?.UpdatePolicy is { } update)
+            foreach (var preview in draft.Stacks.Where(s => PreviewNames.ParentOf(s.Name) == update.Stack).ToList())
+                Enforce(draft, preview);
+        return null;
+    }
+
+    public static Refusal? Note(Draft draft, NotePreviewData note)
+    {
+        if (draft.Stack(note.Stack) is not { PreviewData: { } known } stack || known.MadeRevision != note.MadeRevision)
+            return Refuse.NotFound($"preview {note.Stack}: it was removed or applied anew");
+        var expected = note.Phase == PreviewDataPhase.Open ? PreviewDataPhase.Cleaning : PreviewDataPhase.Copying;
+        if (known.Phase != expected)
+            return Refuse.Conflict($"preview {note.Stack}: its data has reached another phase");
+        if (note.Phase == PreviewDataPhase.Cleaning && PutVolumes(draft, stack, note.Arrivals) is { } refusal)
+            return refusal;
+        Save(draft, stack, new PreviewData(known) { Phase = note.Phase, Problem = note.Problem }, known.Phase);
+        return null;
+    }
+
+    private static void Put(Draft draft, PutStack put, PreviewData? known)
+    {
+        var next = Merge(known, put.PreviewData, draft.Revision);
+        foreach (var (version, name) in (known?.SharedSecrets ?? []).Concat(put.PreviewData?.SharedSecrets ?? []))
+            if (draft.Secrets.Find(version) is not null)
+                next.SharedSecrets[version] = name;
+        Save(draft, draft.Stack(put.Spec.Name)!, next, known?.Phase ?? next.Phase);
+        Enforce(draft, draft.Stack(put.Spec.Name)!);
+    }
+
+    /// <param name="sent">It is null for a rollback. It may be older than the end of the copy.</param>
+    private static PreviewData Merge(PreviewData? known, PreviewData? sent, ulong revision)
+    {
+        if (known is null || (sent is not null && known.AwaitsCopy() && !GoesOn(known, sent)))
+            return new PreviewData
+            {
+                MadeRevision = revision, Volumes = { sent?.Clone().Volumes ?? [] }, Clean = sent?.Clean ?? "",
+                Phase = sent?.Volumes.Count > 0 ? PreviewDataPhase.Copying : PreviewDataPhase.Open,
+            };
+        var kept = new PreviewData(known) { Clean = sent?.Volumes.Count > 0 ? sent.Clean : known.Clean };
+        kept.SharedSecrets.Clear();
+        return kept;
+    }
+
+    private static bool GoesOn(PreviewData known, PreviewData sent) =>
+        known.Phase == PreviewDataPhase.Copying && known.Volumes.Equals(sent.Volumes);
+
+    private static void Save(Draft draft, Stack stack, PreviewData next, PreviewDataPhase phaseBefore)
+    {
+        if (next is { Phase: PreviewDataPhase.Cleaning, Clean: "" })
+            next.Phase = PreviewDataPhase.Open;
+        draft.Amend(new Stack(stack) { PreviewData = next });
+        // Nodes get an endpoint anew only if its service or its replicas have changed.
+        if (next.Phase == PreviewDataPhase.Open && phaseBefore != PreviewDataPhase.Open)
+            foreach (var service in draft.Services.Where(service => service.Stack == stack.Name).ToList())
+                draft.Put(service.Clone());
+    }
+
+    private static Refusal? PutVolumes(Draft draft, Stack stack, IReadOnlyList<PreviewArrival> arrivals)
+    {
+        foreach (var name in stack.PreviewData.Volumes.Select(volume => volume.Name))
+        {
+            if (arrivals.FirstOrDefault(each => each.Name == name) is not { Arrival.Length: > 0 } arrived)
+                return Refuse.Invalid($"volume {name} has no copy");
+            if (draft.Volume(name) is not null)
+                return Refuse.Conflict($"volume {name} exists already; remove it with `orc volume rm {name}`");
+            draft.Edit(name, stack.Name);
+            var put = new PutVolume { Name = name, NodeId = arrived.NodeId, Arrival = arrived.Arrival };
+            if (VolumeChanges.Put(draft, put) is { } refusal)
+                return refusal;
+        }
+        return null;
+    }
+
+    private static void Enforce(Draft draft, Stack stack)
+    {
+        if (stack.PreviewData is not { } data)
+            return;
+        var isClosed = stack.Preview?.Untrusted == true
+            || (data.Volumes.Count > 0 && !DataPermits.Allow(draft.Accounts, stack.Name, DataPermits.Outside));
+        foreach (var network in draft.Networks.Where(n => n.Stack == stack.Name && n.Closed != isClosed).ToList())
+            draft.Put(new Network(network) { Closed = isClosed });
+        var replicas = draft.Services.Where(s => s.Stack == stack.Name).SelectMany(s => draft.ReplicasOf(s.Id).All);
+        foreach (var replica in replicas.Where(replica => replica.IsLive() && replica.IsPlaced()).ToList())
+            if (PreviewGates.FindWithdrawal(draft.Accounts, stack, replica.Spec) is not null)
+                draft.Stop(replica);
+    }
+}
