@@ -42,7 +42,8 @@ public static class BackupChecks
     // scheduled some volume know better, and may have left out the others on purpose.
     private static bool HasForgottenVolumes(ClusterState state, Cluster cluster, long nowMs) =>
         cluster is { Backups.Plan: not null, VolumeSchedules.Count: 0 }
-        && state.Volumes.Values.Any(v => v.Copies.Any(c => c.Users.Count > 0 && nowMs - c.CreatedMs > DayMs));
+        && state.Volumes.Values.Where(v => !PreviewNames.IsPreview(v.Stack))
+            .Any(v => v.Copies.Any(c => c.Users.Count > 0 && nowMs - c.CreatedMs > DayMs));
 
     private static IEnumerable<Finding> OfVolume(VolumeSchedule schedule, long nowMs)
     {

@@ -29,6 +29,9 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
     private bool IsDown => !SlotCheck.IsBatch(service) && Serving == 0
         && (Slots.Count(slot => slot.IsDone) < _asked.Count || LostHome is not null || IsReachedInVain);
 
+    // Its requests wait, so a slow start is no problem yet.
+    private bool IsInTime => service.Sleep?.Phase == SleepPhase.Waking;
+
     // Clients come to its port or route, although it has ended or no node suits it.
     private bool IsReachedInVain => service.Spec.Ports.Count + service.Spec.Http.Count > 0
         && (_asked.Count > 0 || service.Spec.Mode == ServiceMode.Global)
@@ -39,7 +42,7 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         var isDown = IsDown;
         if (FindTrouble(isDown) is { } one)
             return Describe(one);
-        if (isDown && Slots.Count(slot => slot.IsDone) == _asked.Count)
+        if (isDown && (service.Sleep?.Phase == SleepPhase.Failed || Slots.Count(slot => slot.IsDone) == _asked.Count))
             return FindUnserved();
         return (FindSlowCrashes().FirstOrDefault() ?? FindFailedRun()) is not { } text ? null : new Finding
         {
@@ -67,7 +70,7 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
 
     public Finding? FindUnserved()
     {
-        if (!IsDown)
+        if (!IsDown || IsInTime)
             return null;
         if (LostHome is { } home)
             return Describe(new SlotTrouble($"{home.Hostname} does not answer", $"start {home.Hostname} again")
@@ -98,7 +101,8 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
     }
 
     private SlotTrouble? FindTrouble(bool isDown) =>
-        Slots.Select(slot => slot.FindTrouble(service, isDown)).OfType<SlotTrouble>().FirstOrDefault();
+        Slots.Select(slot => slot.FindTrouble(service, isDown)).OfType<SlotTrouble>()
+            .FirstOrDefault(trouble => !trouble.IsStart || !IsInTime);
 
     private Finding Describe(SlotTrouble trouble) => new Finding
     {
@@ -117,7 +121,7 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
     private string Headline()
     {
         if (IsDown)
-            return $"{service.Id} is down";
+            return $"{service.Id} {(service.IsWaking() ? "cannot wake" : "is down")}";
         if (SlotCheck.IsBatch(service))
             return $"{service.Id} does not run";
         return Serving < _asked.Count ? $"{service.Id} serves with {Serving} of {_asked.Count} replicas"

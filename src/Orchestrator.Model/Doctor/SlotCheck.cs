@@ -39,6 +39,7 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
         ReplicaReason.BackOff => DescribeCrash(service),
         ReplicaReason.NotRestarted when Newest.State() != ReplicaState.Complete => DescribeEnd(service),
         ReplicaReason.Dependency when nowMs - Newest.CreatedMs > StartMs => DescribeStart(service),
+        ReplicaReason.PreviewBlocked => DescribeStart(service),
         // A replica that crashes in a loop runs for a moment between its pauses.
         _ when Newest is { FailuresInRow: > 1 } && Newest.IsLive()
             && (Newest.RunningMs == 0 || nowMs - Newest.RunningMs < CrashMs) => DescribeCrash(service),

@@ -29,14 +29,18 @@ public static class EndpointView
         if (OutwardOf(state, service, spec, running) is { } outward)
             foreach (var network in endpoint.Networks)
                 network.Outward = network.NetworkId == outward;
-        endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
-        endpoint.Http.AddRange(spec.Http.Select(r => (r.Ordered ? WithCertificate(r, service) : r).ForAgents(spec)));
+        // Nobody outside may see the data of a preview before it is clean.
+        if (state.Stacks.GetValueOrDefault(service.Stack)?.PreviewData is null or { Phase: PreviewDataPhase.Open })
+            AddEntries(endpoint, service, spec);
         endpoint.InnerPorts.AddRange(spec.Ports.Where(p => !IsPublished(p)));
         (endpoint.DnsRoundRobin, endpoint.PreferLocal, endpoint.Sticky, endpoint.Guarded) = (spec.DnsRoundRobin, spec.PreferLocal, spec.Sticky, spec.Allow is not null);
         if (CanaryPercentOf(service) is > 0 and var percent)
             MarkCanaries(endpoint, percent, running.Where(r => r.SpecRevision == service.SpecRevision).Select(r => r.Id).ToHashSet(StringComparer.Ordinal));
         if (spec.Http.Count > 0)
             MarkVersions(state, endpoint);
+        if (service.Sleep is { } sleep)
+            (endpoint.Sleep, endpoint.SleepState) =
+                (service.Spec.Sleep.WithDefaults(), new SleepState(sleep) { SinceMs = 0 });
         if (endpoint.Guarded)
             AddCallers(state, endpoint, CallersOf(state, service));
         return endpoint;
@@ -50,6 +54,12 @@ public static class EndpointView
         return spec.Allow is null ? []
             : spec.Allow.Services.Append(service.Name).Select(name => ServiceIds.Of(service.Stack, name))
             .SelectMany(id => (state.Services.GetValueOrDefault(id)?.Runs ?? []).Prepend(id)).Distinct(StringComparer.Ordinal);
+    }
+
+    private static void AddEntries(ServiceEndpoint endpoint, Service service, ServiceSpec spec)
+    {
+        endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
+        endpoint.Http.AddRange(spec.Http.Select(r => (r.Ordered ? WithCertificate(r, service) : r).ForAgents(spec)));
     }
 
     // During a blue-green rollout, clients must still reach the version with the traffic. So ports, routes and aliases

@@ -75,6 +75,13 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
     [
         old.Spec.Replicas != now.Spec.Replicas ? $"was scaled from {old.Spec.Replicas} to {now.Spec.Replicas}" : null,
         old.Stopped != now.Stopped ? $"was {(now.Stopped ? "stopped" : "started")}" : null,
+        old.Sleep?.Phase == now.Sleep?.Phase ? null : now.Sleep?.Phase switch
+        {
+            SleepPhase.Asleep => "sleeps",
+            SleepPhase.Waking => "wakes",
+            SleepPhase.Failed => "cannot wake",
+            _ => null,
+        },
         now.Version < old.Version ? $"returns from version {old.Version} to {now.Version}" : null,
         (old.Version, old.Rollout?.State) == (now.Version, now.Rollout?.State) ? null : now.Rollout?.State switch
         {

@@ -46,7 +46,8 @@ public static class PlacementReview
     }
 
     private static string Words(Filter? refusal, Preemption preemption, Candidate candidate, Placing placing) => refusal is null ? ""
-        : placing.Spec.Preempts && preemption.On(candidate.Node, placing) is { Victims.Count: > 0 } room ? $"{refusal.Explain}; would stop {Preemption.Names(room.Victims)}"
+        : preemption.On(candidate.Node, placing) is { Victims.Count: > 0 } room
+            ? $"{refusal.Explain}; would stop {Preemption.Names(room.Victims)}"
         : refusal.Explain;
 
     private static NodeVerdict Verdict(Candidate candidate, string refusal, Placing placing, SpreadCounts groups, string[] paths, Replica replica) => new()

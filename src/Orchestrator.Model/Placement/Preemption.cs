@@ -30,6 +30,16 @@ internal sealed class Preemption(
 
     private readonly Dictionary<string, int> _spare = new(StringComparer.Ordinal);
 
+    /// <summary>Returns whether a service may stop others. All services of real stacks may stop previews.</summary>
+    public static bool IsOpenTo(ClusterState state, string serviceId, ServiceSpec spec) => spec.Preempts
+        || (!PreviewNames.IsPreview(ServiceIds.StackOf(serviceId)) && state.Stacks.Keys.Any(PreviewNames.IsPreview));
+
+    /// <summary>Returns whether the replica's priority is low enough to be stopped for the service.</summary>
+    public static bool IsBelow(ClusterState state, Replica replica, Placing placing) =>
+        PreviewNames.IsPreview(replica.Stack) ? !PreviewNames.IsPreview(ServiceIds.StackOf(placing.ServiceId))
+        : placing.Spec.Preempts
+            && state.Services.GetValueOrDefault(replica.ServiceId)?.Spec.Priority <= placing.Spec.Priority - Margin;
+
     /// <summary>Finds a node on which room can be made, and reserves this room for the replica. The caller must stop
     /// the replicas in <see cref="MadeRoom.Victims"/>. Returns null if no node can make room.</summary>
     public MadeRoom? MakeRoom(string serviceId, ServiceSpec spec, Node? only, IEnumerable<Filter> more)
@@ -47,7 +57,7 @@ internal sealed class Preemption(
     public MadeRoom? On(Node node, Placing placing)
     {
         var now = scheduler.CandidateOf(node);
-        if (!now.TakesReplicas)
+        if (!now.TakesReplicas || (!placing.Spec.Preempts && !HasPreviews(node)))
             return null;
         var live = state.ReplicasOn(node.Id).All.Values.Where(r => r.IsLive()).ToLookup(r => r.Desired == DesiredState.DesiredShutdown || leaving.Contains(r.Id));
         var later = now.Without(live[true]);
@@ -91,9 +101,12 @@ internal sealed class Preemption(
         return spare;
     }
 
-    private bool MayStop(Replica replica, Placing placing) => PriorityOf(replica) <= placing.Spec.Priority - Margin
+    private bool HasPreviews(Node node) =>
+        state.ReplicasOn(node.Id).All.Values.Any(r => r.IsLive() && PreviewNames.IsPreview(r.Stack));
+
+    private bool MayStop(Replica replica, Placing placing) => IsBelow(state, replica, placing)
         && !IsNew(replica) && !IsInReplacement(replica) && !rolledBack.Contains(replica.ServiceId)
-        && !IsNeeded(replica, placing) && !replica.MayBeImporting();
+        && !IsNeeded(replica, placing) && (!replica.MayBeImporting() || PreviewNames.IsPreview(replica.Stack));
 
     /// <summary>Returns whether the last change created the replica. Such a replica is not stopped yet, because
     /// otherwise the cluster could create and stop it again and again.</summary>

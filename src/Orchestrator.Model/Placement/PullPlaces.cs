@@ -54,7 +54,8 @@ internal sealed class PullPlaces(ClusterState state)
         if (placed is [var fit])
             return (fit, Explanation.None);
         var filters = _volumes.FiltersOf(service, spec, slot, wanted.Only);
-        return spec.Preempts && WithLower(new(_scheduler, service.Id, spec, filters), wanted, old) is { } node
+        return Preemption.IsOpenTo(state, service.Id, spec)
+            && WithLower(new(_scheduler, service.Id, spec, filters), wanted, old) is { } node
             ? (node, Explanation.None)
             : (null, reason!);
     }
@@ -62,10 +63,11 @@ internal sealed class PullPlaces(ClusterState state)
     /// <summary>Returns a node that will have room for the successor as soon as replicas of a lower priority stop. They
     /// are stopped when the successor is placed, after the node has pulled its image.</summary>
     private Node? WithLower(Placing placing, Wanted wanted, Replica? old) => (wanted.Only is { } only ? [only] : state.Nodes.Values)
-        .OrderBy(n => n.Id != old?.NodeId).ThenBy(n => n.Id, StringComparer.Ordinal).FirstOrDefault(n => placing.Refusal(_scheduler.CandidateOf(n).Without(LowerOn(n, placing.Spec))) is null);
+        .OrderBy(n => n.Id != old?.NodeId).ThenBy(n => n.Id, StringComparer.Ordinal)
+        .FirstOrDefault(n => placing.Refusal(_scheduler.CandidateOf(n).Without(LowerOn(n, placing))) is null);
 
-    private IEnumerable<Replica> LowerOn(Node node, ServiceSpec spec) => state.ReplicasOn(node.Id).All.Values
-        .Where(r => r.IsLive() && state.Services.GetValueOrDefault(r.ServiceId)?.Spec.Priority <= spec.Priority - Preemption.Margin);
+    private IEnumerable<Replica> LowerOn(Node node, Placing placing) => state.ReplicasOn(node.Id).All.Values
+        .Where(r => r.IsLive() && Preemption.IsBelow(state, r, placing));
 
     /// <summary>Returns whether the replica has an ephemeral volume. Such a replica prefers its last node, because its
     /// data is there, but may also start elsewhere without the data.</summary>

@@ -73,6 +73,7 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
             Spec = spec,
             SpecRevision = version.SpecRevision,
             Version = version.Version,
+            Sleep = service.Sleep,
             Rollout = new() { State = RolloutState.RolloutComplete, Held = true },
         };
     }

@@ -89,6 +89,8 @@ public static class Reconciler
     {
         if (service is { Run: not null, Removing: false })
             new RunRound(round, service).Run();
+        else if (service.IsAsleep())
+            SleepRound.Run(round, service);
         // A server of an earlier release may have started a blue-green rollout although both versions write to the same
         // files. They must not run at once, so this service is updated in the normal way.
         else if (service is { Removing: false, Stopped: false, Rollout.WithoutTraffic.Count: > 0 }

@@ -48,13 +48,18 @@ internal sealed class RolloutProgress
 
     /// <summary>Returns whether the slot must not get a replica of the current spec now. If its replica is missing, it
     /// gets one of the earlier version.</summary>
-    public bool HoldsBack(SlotView view) => IsStopped || ((_canariesLeft <= 0 || AwaitsJob) && !HasBegun(view));
+    public bool HoldsBack(SlotView view) =>
+        IsStopped || WakesFirst || ((_canariesLeft <= 0 || AwaitsJob) && !HasBegun(view));
 
     /// <summary>Counts the slot as a canary when it gets its first replica of the current spec. Canaries are the slots
     /// that run the new version before all others.</summary>
     public void Begin(SlotView view) => _canariesLeft -= HasBegun(view) ? 0 : 1;
 
     private bool IsStopped => IsHalted || (IsLate && _policy.FailureAction != FailureAction.Continue) || _service.Rollout?.Held == true;
+
+    // These services keep an old replica while the new version is tried, so the old version must be awake first.
+    private bool WakesFirst => _service.Sleep?.Phase == SleepPhase.Waking && IsJudged && !_service.IsRollback()
+        && !_service.HasNoTraffic() && (_asked.Count > 1 || Order == RolloutOrder.StartFirst || IsCanary);
 
     // The new version cannot start before a job such as a migration has succeeded, and that may never happen.
     private bool AwaitsJob { get; }
@@ -106,7 +111,8 @@ internal sealed class RolloutProgress
     {
         var busy = views.Where(v => !_troubled.Contains(v) && IsBusy(v)).ToHashSet();
         var most = !_policy.HasParallelism || _service.Spec.StableIdentity ? 1 : _policy.Parallelism == 0 ? int.MaxValue : _policy.Parallelism;
-        return new(busy, views.Where(HasBegun).ToHashSet(), IsStopped ? 0 : most - busy.Count, _canariesLeft);
+        return new(busy, views.Where(HasBegun).ToHashSet(),
+            IsStopped || WakesFirst ? 0 : most - busy.Count, _canariesLeft);
     }
 
     /// <summary>Returns the state of the rollout, and adds an operation that stores it if it has changed.</summary>

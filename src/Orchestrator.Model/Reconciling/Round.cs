@@ -1,5 +1,6 @@
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Placement;
+using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -174,6 +175,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         _wanted.RemoveAll(w => !w.IsNew && IsGone(w.Replica));
         if (_wanted.Count == 0)
             return;
+        _wanted.RemoveAll(HoldForPreview);
         foreach (var ofService in _wanted.Where(w => w.IsFirstStart).GroupBy(w => w.Service.Id).ToList())
             HoldWaiting(ofService.ToList());
         var scheduler = new Scheduler(state.At(nowMs));
@@ -189,6 +191,14 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
         }
         foreach (var pinned in _pinned)
             GoWithoutPlace(pinned.Wanted, pinned.Why!);
+    }
+
+    private bool HoldForPreview(Wanted wanted)
+    {
+        if (PreviewGates.WaitsFor(state, wanted.Service, wanted.Replica.Spec) is not { } why)
+            return false;
+        Hold(wanted, why);
+        return true;
     }
 
     // Leaves replicas without a node while their service waits for another one (depends_on). The other service does not
@@ -218,7 +228,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
                 AssignFound([wanted], spec, scheduler.PlaceOn(service.Id, spec, wanted.Only!));
             return;
         }
-        if (PrefersHome(spec))
+        // The last node of a waking replica has its image.
+        if (PrefersHome(spec) || service.IsWaking())
         {
             foreach (var wanted in alike)
                 AssignFound([wanted], spec, scheduler.PlaceAtHome(service.Id, spec, Home(wanted)));
@@ -234,7 +245,8 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
             Assign(pinned.Wanted, placed[0].Id);
         // To make room, stop replicas of a lower priority now, and not after the other replicas are placed. Those that
         // are placed next have a lower priority, too, and must not take this room.
-        else if (!pinned.Spec.Preempts || !MakeRoom(pinned.Wanted, pinned.Spec,
+        else if (!Preemption.IsOpenTo(state, pinned.Wanted.Service.Id, pinned.Spec) || !MakeRoom(
+            pinned.Wanted, pinned.Spec,
             _volumes.FiltersOf(pinned.Wanted.Service, pinned.Spec, pinned.Wanted.Replica.Slot, pinned.Wanted.Only)))
             _pinned.Add(pinned with { Why = why!, Copies = _volumes.CopiesMade });
     }
@@ -243,7 +255,7 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     {
         for (var i = 0; i < found.Placed.Count; i++)
             Assign(alike[i], found.Placed[i].Id);
-        var canMakeRoom = spec.Preempts;
+        var canMakeRoom = found.Placed.Count < alike.Count && Preemption.IsOpenTo(state, alike[0].Service.Id, spec);
         foreach (var wanted in alike.Skip(found.Placed.Count))
             if (!(canMakeRoom = canMakeRoom && MakeRoom(wanted, spec)))
                 GoWithoutPlace(wanted, found.Why!);

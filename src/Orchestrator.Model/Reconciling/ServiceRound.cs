@@ -367,10 +367,10 @@ internal sealed partial class ServiceRound(
             round.Place(wanted);
     }
 
-    // Returns whether the slot never ran this spec. Only the first start waits for other services (depends_on). A
-    // replica that ran before starts again at once.
-    private static bool IsFirstStart(SlotView view, Replica replica) =>
-        !view.Ended.Concat(view.Up).Any(r => r.SpecRevision == replica.SpecRevision && r.Observed.StartedMs > 0);
+    // Returns whether the slot never ran this spec, or wakes. Only such a start waits for other services (depends_on).
+    // Otherwise a replica that ran before starts again at once.
+    private bool IsFirstStart(SlotView view, Replica replica) => service.IsWaking()
+        || !view.Ended.Concat(view.Up).Any(r => r.SpecRevision == replica.SpecRevision && r.Observed.StartedMs > 0);
 
     /// <summary>Begins to replace replicas that have an earlier spec, as far as the rollout allows it. The old replica
     /// stops before the new one starts (stop-first), or after it (start-first).</summary>

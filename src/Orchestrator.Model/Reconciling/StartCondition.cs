@@ -59,6 +59,8 @@ internal static class StartCondition
         var id = ServiceIds.Of(stack, dependency.Service);
         if (state.Services.GetValueOrDefault(id) is not { Removing: false } needed)
             return !dependency.Required;
+        if (needed.IsAsleep())
+            return false;
         var (slots, asked) = (state.ReplicasOf(id).Slots, AskedSlots.Of(state, needed));
         return asked.Count == 0 || dependency.Condition switch
         {

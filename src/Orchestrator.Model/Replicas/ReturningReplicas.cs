@@ -39,7 +39,7 @@ internal static class ReturningReplicas
 
     private static bool IsWanted(Draft draft, Node node, Replica replica) =>
         draft.Service(replica.ServiceId) is { Removing: false, Run: null or { State: RunState.RunActive } } service
-        && !service.Stopped
+        && !service.Stopped && !service.IsAsleep()
         && service.Spec.Mode == replica.Spec.Mode && !service.Spec.IsFenced() && !service.Spec.IsScheduled()
         && (service.Spec.Mode == ServiceMode.Global
             ? AskedSlots.MayRun(service, node, draft.Cluster) : replica.Slot <= service.Spec.Replicas);

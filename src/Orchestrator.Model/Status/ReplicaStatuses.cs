@@ -10,7 +10,7 @@ public static class ReplicaStatuses
         var service = state.Services.GetValueOrDefault(replica.ServiceId);
         return new ReplicaStatus
         {
-            Id = replica.Id, Condition = replica.IsLive() ? OfLive(state, replica) : OfEnded(replica),
+            Id = replica.Id, Condition = replica.IsLive() ? OfLive(state, replica) : OfEnded(service, replica),
             Version = service is null ? 0 : VersionOf(service, replica.SpecRevision),
             Serving = service is { Removing: false } && Serves(state, service, replica),
         };
@@ -40,8 +40,9 @@ public static class ReplicaStatuses
         _ => replica.IsServing() ? ReplicaCondition.Running : ReplicaCondition.NotReady,
     };
 
-    private static ReplicaCondition OfEnded(Replica replica) => replica.Observed switch
+    private static ReplicaCondition OfEnded(Service? service, Replica replica) => replica.Observed switch
     {
+        _ when service?.IsAsleep() == true => ReplicaCondition.Sleeping,
         { State: ReplicaState.Complete } => ReplicaCondition.Completed,
         { State: ReplicaState.Shutdown } => ReplicaCondition.Stopped,
         { State: ReplicaState.Orphaned } => ReplicaCondition.Lost,

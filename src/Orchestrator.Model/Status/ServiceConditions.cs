@@ -16,6 +16,8 @@ public static class ServiceConditions
             return ConditionRemoving;
         if (service.Stopped)
             return ConditionStopped;
+        if (service.IsAsleep())
+            return ConditionSleeping;
         if (service.Spec.Job is not null)
             return OfJob(state, status);
         var newest = state.ReplicasOf(service.Id).Slots.Values.Select(slot => slot.Newest).OfType<Replica>()
@@ -32,6 +34,7 @@ public static class ServiceConditions
         _ when status.Asked == 0 => ConditionStopped,
         _ when exited >= status.Asked => ConditionExited,
         { State: RolloutState.RolloutRunning } when status.Service.LastVersion > 1 => ConditionUpdating,
+        _ when status.Service.Sleep?.Phase == SleepPhase.Waking => ConditionWaking,
         { State: RolloutState.RolloutRunning } => ConditionStarting,
         _ when status.Running + status.Completed >= status.Asked => ConditionRunning,
         _ => status.Running > 0 ? ConditionDegraded : ConditionDown,

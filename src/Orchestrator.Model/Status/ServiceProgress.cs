@@ -26,7 +26,7 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         var services = stack.Services.Where(s => !s.Service.Removing).ToList();
         var all = services.ConvertAll(s => s.Service);
         var found = services.Select(s => GivenUp(s, stack.Replicas, change) ?? ReplacedVersion.Of(s, stack, change)
-            ?? Of(s, all, stack.Replicas, waiting))
+            ?? AfterData(Of(s, all, stack.Replicas, waiting), waiting, change))
             .Concat(ReplacedVersion.Removed(stack, change)).OrderBy(s => s.Name, StringComparer.Ordinal).ToList();
         return AfterJobs(found, all);
     }
@@ -51,9 +51,22 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
             : OfServer(status, newest, waiting);
     }
 
+    // A copy takes as long as its data needs. A reason from before the change may be that of the last attempt.
+    private static ServiceProgress AfterData(ServiceProgress found, WaitSoFar waiting, AppliedChange change) =>
+        found switch
+        {
+            { Outcome: Outcome.Waiting, Culprit.Reason: ReplicaReason.PreviewData } =>
+                found with { Outcome = Outcome.Working },
+            { Outcome: Outcome.Waiting, Culprit: { Reason: ReplicaReason.PreviewBlocked } blocked }
+                when blocked.Revision >= change.Revision || waiting.IsLong => found with { Outcome = Outcome.Failed },
+            _ => found,
+        };
+
     private static ServiceProgress OfServer(ServiceStatus status, List<Replica> newest, WaitSoFar waiting)
     {
         var service = status.Service;
+        if (service.IsAsleep())
+            return new ServiceProgress(service.Name, 0, 0, Outcome.Up, "sleeping", null);
         var done = newest.Count(r => IsDone(r, service.Spec));
         var missing = newest.Where(r => !r.IsServing() && !IsDone(r, service.Spec)).ToList();
         var good = Math.Min(status.Asked, status.Running + done);

@@ -80,7 +80,8 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
     // Without serving replicas, a rollout would prove nothing, or would blame the new digest for an old fault.
     private static string? FindIllness(ClusterState state, Service service)
     {
-        if (service.Spec.IsScheduled())
+        // Only a healthy service falls asleep, and the update wakes it.
+        if (service.Spec.IsScheduled() || service.IsAsleep())
             return null;
         var (asked, slots) = (AskedSlots.Of(state, service), state.ReplicasOf(service.Id).Slots);
         if (asked.Count == 0)
