@@ -8,8 +8,8 @@ public static class CommitStatuses
     // GitHub refuses longer descriptions.
     public const int DescriptionMost = 140;
 
-    /// <summary>Returns the statuses that the forge lacks, newest first. All runs of a commit and a context
-    /// share one status, so an older run can never overwrite that of a newer one.</summary>
+    /// <summary>Returns the statuses that the forge lacks, newest first, and those of previews last. All runs of a
+    /// commit and a context share one status, so an older run can never overwrite that of a newer one.</summary>
     public static IReadOnlyList<CommitStatus> Due(GitSource source)
     {
         if (source.Keys is not { HasToken: true } || source.Settings.Forge == Forge.None)
@@ -22,15 +22,19 @@ public static class CommitStatuses
                let untold = runs.Where(run => !run.HasTold || run.Told != run.State).ToList()
                where untold.Count > 0
                let shown = ChooseShown([.. runs])
-               orderby untold[^1].Number descending
-               select new CommitStatus(shown, runs.Key.Context, Describe(shown), untold),
+               orderby shown.Pull is not null, untold[^1].Number descending
+               select new CommitStatus(shown, runs.Key.Context, Describe(shown), untold)
+               {
+                   Branch = shown.Pull is null ? null : source.FindPull(shown.Pull.Number)?.Branch ?? "",
+               },
         ];
     }
 
-    /// <summary>Returns the address of a run in the dashboard, or an empty text if there is no dashboard.</summary>
+    /// <summary>Returns the address of the run's preview, else that of the run in the dashboard, else an empty text.
+    /// </summary>
     public static string LinkTo(GitSource source, GitRun run, Cluster? cluster) =>
-        DashboardOf(source.Settings, cluster) is { Length: > 0 } dashboard
-            ? $"{dashboard.TrimEnd('/')}/#/runs/{source.Name}/{run.Number}" : "";
+        run.Address.Length == 0 && DashboardOf(source.Settings, cluster) is { Length: > 0 } dashboard
+            ? $"{dashboard.TrimEnd('/')}/#/runs/{source.Name}/{run.Number}" : run.Address;
 
     private static string DashboardOf(GitSettings settings, Cluster? cluster)
     {

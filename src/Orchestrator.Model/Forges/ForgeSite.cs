@@ -23,6 +23,11 @@ public sealed record ForgeSite(Forge Kind, string Pages, string Project)
         _ => string.Join('/', [Pages, .. Project.Split('/').SkipLast(2), "api/v1"]),
     };
 
+    private string Repository => Kind == Forge.Gitlab ? $"{Api}/projects/{Uri.EscapeDataString(Project)}"
+        : $"{Api}/repos/{string.Join('/', Project.Split('/').TakeLast(2))}";
+
+    private string Pulls => $"{Repository}/{(Kind == Forge.Gitlab ? "merge_requests" : "pulls")}";
+
     /// <summary>Returns null if an address is invalid.</summary>
     public static ForgeSite? Of(GitSettings settings)
     {
@@ -37,9 +42,26 @@ public sealed record ForgeSite(Forge Kind, string Pages, string Project)
             pages.GetLeftPart(UriPartial.Path).TrimEnd('/'), isBelow ? url.Path[directory.Length..] : url.Path);
     }
 
-    public string StatusUrl(string commit) => Kind == Forge.Gitlab
-        ? $"{Api}/projects/{Uri.EscapeDataString(Project)}/statuses/{Uri.EscapeDataString(commit)}"
-        : $"{Api}/repos/{string.Join('/', Project.Split('/').TakeLast(2))}/statuses/{Uri.EscapeDataString(commit)}";
+    public string StatusUrl(string commit) => $"{Repository}/statuses/{Uri.EscapeDataString(commit)}";
+
+    /// <summary>Each forge lists the newest requests first.</summary>
+    public string PullsUrl(int page, int size) => Kind switch
+    {
+        Forge.Gitlab => $"{Pulls}?state=opened&per_page={size}&page={page}",
+        Forge.Github => $"{Pulls}?state=open&per_page={size}&page={page}",
+        _ => $"{Pulls}?state=open&limit={size}&page={page}",
+    };
+
+    public string PullUrl(int number) => $"{Pulls}/{number}";
+
+    public string PullRef(int number) => $"refs/{(Kind == Forge.Gitlab ? "merge-requests" : "pull")}/{number}/head";
+
+    public string PullPage(int number) => Kind switch
+    {
+        Forge.Gitlab => $"{Pages}/{Project}/-/merge_requests/{number}",
+        Forge.Github => $"{Pages}/{Project}/pull/{number}",
+        _ => $"{Pages}/{Project}/pulls/{number}",
+    };
 
     /// <summary>Only GitLab has a word for a run that did nothing. The others would count any other word as a failure.
     /// </summary>

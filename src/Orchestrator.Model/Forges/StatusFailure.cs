@@ -10,6 +10,9 @@ public sealed record StatusFailure(StatusFault Fault, string Reason, TimeSpan As
 {
     public const string Part = "status";
 
+    /// <summary>True if the forge has answered with 404.</summary>
+    public bool IsNotFound { get; init; }
+
     /// <summary>Returns null if the answer means that the forge has the status.</summary>
     /// <param name="status">The HTTP status.</param>
     /// <param name="reason">The status and the start of the body.</param>
@@ -30,27 +33,34 @@ public sealed record StatusFailure(StatusFault Fault, string Reason, TimeSpan As
             408 or 409 or 429 or > 500 => StatusFault.Down,
             _ => StatusFault.Commit,
         };
-        return new StatusFailure(fault, $"the forge answers with {reason}", askedPause ?? TimeSpan.Zero);
+        return new StatusFailure(fault, $"the forge answers with {reason}", askedPause ?? TimeSpan.Zero)
+        {
+            IsNotFound = status == 404,
+        };
     }
 
     /// <summary>Returns null if the source's own problem has the same cause, so that users get only one.</summary>
     public Finding? ToFinding(GitSource source)
     {
-        var sharesToken = GitUrl.Parse(source.Settings.Url) is { IsSsh: false };
-        if ((source.Problem?.Kind, Fault) is (GitProblemKind.Unreachable, StatusFault.Down)
-            || (sharesToken && source.Problem?.Kind == GitProblemKind.Denied))
+        if (RepeatsProblemOf(source))
             return null;
         var set = $"orc git set {source.Name}";
-        var remedy = Fault switch
-        {
-            StatusFault.Token or StatusFault.Commit =>
-                $"give it a token that may write statuses in this repository: `{set} --token-file FILE`",
-            StatusFault.Address => $"name the forge: `{set} --forge github|gitlab|gitea --forge-url URL`",
-            StatusFault.PlainHttp => $"run `{set} --forge-url URL` with HTTPS, or `{set} --allow-http`",
-            _ => $"the cluster tries again; if the forge has another address, run `{set} --forge-url URL`",
-        };
+        var remedy = Fault is StatusFault.Token or StatusFault.Commit
+            ? $"give it a token that may write statuses in this repository: `{set} --token-file FILE`"
+            : AdviseOnAddress(set);
         return SourceFindings.Of(
             source, Part, $"its commits get no status: {Reason}",
             $"{remedy}; `{set} --forge none` turns statuses off");
     }
+
+    internal bool RepeatsProblemOf(GitSource source) =>
+        (source.Problem?.Kind, Fault) is (GitProblemKind.Unreachable, StatusFault.Down)
+        || (GitUrl.Parse(source.Settings.Url) is { IsSsh: false } && source.Problem?.Kind == GitProblemKind.Denied);
+
+    internal string AdviseOnAddress(string set) => Fault switch
+    {
+        StatusFault.Address => $"name the forge: `{set} --forge github|gitlab|gitea --forge-url URL`",
+        StatusFault.PlainHttp => $"run `{set} --forge-url URL` with HTTPS, or `{set} --allow-http`",
+        _ => $"the cluster tries again; if the forge has another address, run `{set} --forge-url URL`",
+    };
 }

@@ -40,6 +40,10 @@ public static class GitRuns
 
     public static bool IsDeployable(this GitStack stack) => stack is { Owned: true, Vanished: false, Obstacle: "" };
 
+    /// <summary>True if the source deploys the stack of the run, or the parent of its preview.</summary>
+    public static bool Deploys(this GitSource source, GitRun run) =>
+        source.FindStack(run.Pull?.Parent ?? run.Stack)?.IsDeployable() == true;
+
     public static bool IsCommitId(string id) => id.Length is 40 or 64 && id.All(char.IsAsciiHexDigitLower);
 
     public static string Shorten(string id) => id[..Math.Min(ShortId, id.Length)];

@@ -7,6 +7,8 @@ internal sealed class RunChanges(SourceEdit edit)
 
     public Refusal? Apply(ChangeSource change) => change.KindCase switch
     {
+        ChangeSource.KindOneofCase.Queue when PreviewNames.IsPreview(change.Queue.Stack) =>
+            new PullChanges(edit).Repeat(change.Queue),
         ChangeSource.KindOneofCase.Queue => Queue(change.Queue),
         ChangeSource.KindOneofCase.Begin => Edit(change.Begin.Run, run => Begin(run, change.Begin)),
         ChangeSource.KindOneofCase.End => Edit(change.End.Run, run => End(run, change.End)),
@@ -67,11 +69,14 @@ internal sealed class RunChanges(SourceEdit edit)
             return null;
         if (run.State != GitRunState.Queued || !SourceSteps.FindDue(_source).Contains(run))
             return Conflict($"run {run.Number} cannot begin now");
-        var plans = _source.Settings.NeedsApproval && run.ApprovedBy.Length == 0;
+        var plans = _source.Settings.NeedsApproval && run is { ApprovedBy: "", Pull: null };
         (run.State, run.Message) = (plans ? GitRunState.Planning : GitRunState.Deploying, "");
         (run.Node, run.Login) = (begin.Node, begin.Login.Id);
         run.Attempts++;
-        if (!run.IsRepair || run.Layout is null)
+        if (run.Pull is not null)
+            run.Layout = SourceLayout.Of(
+                PullRules.ForPreviews(_source.Settings), new GitStack { Directory = run.Directory });
+        else if (!run.IsRepair || run.Layout is null)
             run.Layout = SourceLayout.Of(_source.Settings, _source.FindStack(run.Stack)!);
         if (plans)
             run.BaseRevision = RevisionOf(run);
@@ -87,7 +92,7 @@ internal sealed class RunChanges(SourceEdit edit)
             return null;
         if (end.State != GitRunState.Queued && !run.IsUnderWay() && end.State != GitRunState.Failed)
             return null;
-        run.Log = end.Log.IsEmpty ? run.Log : end.Log;
+        (run.Log, run.Address) = (end.Log.IsEmpty ? run.Log : end.Log, end.Address);
         if (end.State == GitRunState.Succeeded && _source.FindStack(run.Stack) is { } stack)
         {
             (stack.Deployed, stack.Layout) = (run.Commit, run.Layout);

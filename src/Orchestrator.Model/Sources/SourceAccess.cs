@@ -39,6 +39,7 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
             PausedByRestore = source.PausedByRestore,
             Stacks = { source.Stacks.Where(stack => SeesStack(stack.Name)).Select(Show) },
             Runs = { source.Runs.Where(SeesRun).Select(Show) },
+            Pulls = { source.Pulls.Where(pull => SeesEach || source.RunsOf(pull.Number).Any(SeesRun)) },
             OldKeyFiles = { SeesEach ? source.OldKeyFiles : [] },
         };
         if (!SeesEach)
@@ -51,7 +52,7 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
     }
 
     private bool SeesStack(string stack) =>
-        rights.Has(Right.View, stack) || (SeesAll && source.FindStack(stack)?.Owned != true);
+        rights.Has(Right.View, stack) || (SeesAll && source.FindStack(PreviewNames.RootOf(stack))?.Owned != true);
 
     private bool SeesEach => SeesAll || source.Stacks.All(stack => SeesStack(stack.Name));
 

@@ -13,6 +13,8 @@ internal static class SourceApplies
             || StackOf(operation) is not { } name)
             return null;
         var origin = draft.Accounts.Logins.GetValueOrDefault(actor.Login)?.Run;
+        if (origin?.Pull is not null)
+            return PullPreviews.NoteApply(draft, origin, operation);
         if (draft.Sources.Values.FirstOrDefault(source => source.FindStack(name)?.Owned == true) is not { } known)
             return origin is null ? null : Refuse.Forbidden($"stack {name} does not follow the source any more");
         var edit = new SourceEdit(draft, known);

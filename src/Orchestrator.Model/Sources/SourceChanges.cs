@@ -31,6 +31,8 @@ public static class SourceChanges
         {
             case ChangeSource.KindOneofCase.Edit: return Update(edit, change.Edit);
             case ChangeSource.KindOneofCase.ReadHead: return new HeadChange(edit, change.ReadHead).Apply();
+            case ChangeSource.KindOneofCase.ListPulls: return new PullChanges(edit).List(change.ListPulls);
+            case ChangeSource.KindOneofCase.ReadPull: return new PullChanges(edit).Read(change.ReadPull);
             case ChangeSource.KindOneofCase.Pause: Pause(edit, change.Pause); return null;
             case ChangeSource.KindOneofCase.Accept: edit.Source.Accepted = change.Accept; return null;
             case ChangeSource.KindOneofCase.SetProblem: edit.SetProblem(change.SetProblem); return null;
@@ -69,6 +71,7 @@ public static class SourceChanges
         // Another branch does not build on the old one, and the user has chosen it.
         if ((before.Url, before.Branch, before.Tags) != (next.Settings!.Url, next.Settings.Branch, next.Settings.Tags))
             source.Accepted = AnyCommit;
+        new PullChanges(edit).FollowSettings(before);
         if (!readsAlike)
             edit.Interrupt();
         return ClaimSingle(edit);

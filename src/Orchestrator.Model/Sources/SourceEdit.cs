@@ -8,6 +8,7 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
 {
     public const int RunsOfStack = 10;
     private const int UntoldRunsOfStack = 30, LogBytes = 256 << 10, LogBytesOfStack = 8 << 10;
+    private const int RunsOfPreview = 3, PreviewRunsMost = 200;
 
     public Draft Draft => draft;
 
@@ -37,7 +38,7 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
         (run.State, run.Message, run.Login) = (state, ShortText.Line(message, ShortText.MessageMost), "");
         if (run.Waits() && Source.LastRunOf(run.Stack) is { } last && last.Number > run.Number)
             (run.State, run.Message) = (GitRunState.Skipped, $"run {last.Number} has taken its place");
-        if (run.Waits() && Source.FindStack(run.Stack)?.IsDeployable() != true)
+        if (run.Waits() && !Source.Deploys(run))
             (run.State, run.Message) = (GitRunState.Skipped, "the source does not deploy this stack any more");
         run.FinishedMs = run.HasEnded() ? draft.NowMs : 0;
         if (!run.HasEnded())
@@ -60,15 +61,30 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
 
     public Refusal? Save()
     {
-        var old = Source.Runs.GroupBy(run => run.Stack).SelectMany(FindOld);
+        var old = Source.Runs.Where(run => run.Pull is null).GroupBy(run => run.Stack).SelectMany(FindOld)
+            .Concat(FindOldOfPulls());
         foreach (var run in old.Where(run => run.HasEnded() && !IsNeeded(run)).ToList())
             Source.Runs.Remove(run);
-        var room = LogBytes + (Source.Stacks.Count * LogBytesOfStack);
-        foreach (var run in Source.Runs.Reverse())
-            if ((room -= run.Log.Length) < 0 && run.HasEnded())
-                run.Log = ByteString.Empty;
+        LimitLogs(Source.Runs.Where(run => run.Pull is null), LogBytes + (Source.Stacks.Count * LogBytesOfStack));
+        LimitLogs(Source.Runs.Where(run => run.Pull is not null), LogBytes);
         draft.Sources = draft.Sources.SetItem(Source.Name, Source);
         return null;
+    }
+
+    private static void LimitLogs(IEnumerable<GitRun> runs, int room)
+    {
+        foreach (var run in runs.Reverse())
+            if ((room -= run.Log.Length) < 0 && run.HasEnded())
+                run.Log = ByteString.Empty;
+    }
+
+    // Requests have their own room, so that they never push out the runs of the branch.
+    private IEnumerable<GitRun> FindOldOfPulls()
+    {
+        var runs = Source.Runs.Where(run => run.Pull is not null).ToList();
+        return runs.GroupBy(run => (run.Pull.Number, run.Stack))
+            .SelectMany(same => same.SkipLast(Source.FindPull(same.Key.Number) is null ? 0 : RunsOfPreview))
+            .Where(run => Source.Keys?.HasToken != true || run.Told == run.State).Union(runs.SkipLast(PreviewRunsMost));
     }
 
     private bool IsNeeded(GitRun run) =>

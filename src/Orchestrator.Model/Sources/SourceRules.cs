@@ -68,11 +68,13 @@ public static class SourceRules
         if (settings.Directory != "." && !settings.Directory.Split('/').All(IsDirectoryName))
             return $"directory is {Quote(settings.Directory)}; it must be '.', or a path in the repository such as "
                 + "deploy or stacks/*, with at most one '*' in each name";
-        if (new[] { settings.Files, settings.EnvFiles, settings.Profiles }.Any(list => list.Count > ItemsMost))
+        if (new[] { settings.Files, settings.EnvFiles, settings.PreviewEnvFiles, settings.Profiles }
+            .Any(list => list.Count > ItemsMost))
             return $"a source may have {ItemsMost} files, env-files and profiles each";
         if (settings.Profiles.FirstOrDefault(profile => !IsWord(profile)) is { } bad)
             return $"profile is {Quote(bad)}; it must be one word";
-        return settings.Files.Concat(settings.EnvFiles).Where(file => !IsText(file) || file[0] is '/' or '-' or '~')
+        return settings.Files.Concat(settings.EnvFiles).Concat(settings.PreviewEnvFiles)
+            .Where(file => !IsText(file) || file[0] is '/' or '-' or '~')
             .Select(file => $"file is {Quote(file)}; it must be a path from the stack's directory").FirstOrDefault();
     }
 

@@ -16,7 +16,7 @@ public static class SourceSteps
         if (source.Paused || source.ReadRevision != source.SettingsRevision)
             return busy;
         return busy.Concat(source.Runs.Where(run => run.State == GitRunState.Queued
-            && source.FindStack(run.Stack)?.IsDeployable() == true && !busy.Exists(other => other.Stack == run.Stack)));
+            && source.Deploys(run) && !busy.Exists(other => other.Stack == run.Stack)));
     }
 
     /// <summary>Returns the runs to queue, which repair drift or replace an outdated plan.</summary>
