@@ -10,6 +10,9 @@ public sealed record ServiceBuild
     /// <summary>The name for the built image.</summary>
     public string Image { get; internal set; } = "";
 
+    /// <summary>For a preview: the name of its parent's image, whose node has the cache. Otherwise null.</summary>
+    public string? ParentImage { get; internal set; }
+
     /// <summary>True if the file has a name for the image, so that a registry may have it, too.</summary>
     public bool IsNamed { get; internal set; }
 

@@ -42,6 +42,7 @@ internal static class ServiceWriter
         { "platform", spec.Platform },
         { "pull_policy", container.PullPolicy },
         { "x-orc-update", spec.AutoUpdate is { } update ? AutoUpdate(update) : null },
+        { "x-orc-sleep", spec.StaysAwake ? False : Sleep(spec.Sleep) },
         { "entrypoint", Words(container.Entrypoint, container.EntrypointSet) },
         { "command", Words(container.Command, container.CommandSet) },
         { "working_dir", container.WorkingDir },
@@ -59,6 +60,16 @@ internal static class ServiceWriter
         { "every", Time(update.EveryMs) },
         { "window", update.Window },
         { "time_zone", update.TimeZone },
+    }.OrTrue;
+
+    private static YamlNode? Sleep(SleepSpec? sleep) => sleep is null ? null : new Section
+    {
+        { "after", Time(sleep.AfterMs) },
+        { "timeout", Time(sleep.TimeoutMs) },
+        { "queue", sleep.Queue },
+        { "cpu", Percent(sleep.CpuPercent) },
+        { "ignore", Several(sleep.Ignore) },
+        { "with", Several(sleep.With) },
     }.OrTrue;
 
     private static Section Networking(ServiceSpec spec, ContainerSpec container) => new Section

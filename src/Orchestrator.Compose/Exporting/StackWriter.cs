@@ -23,6 +23,7 @@ internal static class StackWriter
             { "name", spec.Name },
             { StoredParts.Key, true },
             { "x-orc-traefik", If(spec.Services.Any(HasIdleLabels), "ignore") },
+            { "x-orc-preview", spec.Preview is { } preview ? Preview(preview) : null },
             {
                 "services",
                 Map(spec.Services, s => s.Name, s => ServiceWriter.Write(s, stack).Node) ?? new Section().Node
@@ -42,6 +43,12 @@ internal static class StackWriter
     private static bool IsImplied(StackSpec stack, NetworkSpec network) =>
         network.Equals(new NetworkSpec { Name = NetworkReader.Default })
         && stack.Services.Any(service => service.Networks.Any(joined => joined.Network == network.Name));
+
+    private static YamlMapping Preview(PreviewSettings settings) => new Section
+    {
+        { "domain", settings.Domain }, { "tls", settings.Tls }, { "lives", Time(settings.LivesMs) },
+        { "without", Several(settings.Without) }, { "clean", settings.Clean },
+    }.Node;
 
     private static YamlMapping Network(NetworkSpec network)
     {

@@ -4,6 +4,7 @@ using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Stacks;
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Model.PreviewCopies;
 
 namespace Orchestrator.Compose.Loading;
 
@@ -67,6 +68,8 @@ public static class ComposeLoader
             root = new StoredValues(request.Export is { } export ? () => export(name) : null, report).Apply(root);
         if (readable)
             StackReader.Read(new Field("", "", root.At, root, report), draft);
+        if (!report.HasErrors)
+            CheckCleaningJob(draft, new Field("", "", root.At, root, report));
         return report.HasErrors ? new ComposeResult(null, report.Errors, report.Warnings)
             : new ComposeResult(draft.Spec, [], report.Warnings)
             {
@@ -76,5 +79,13 @@ public static class ComposeLoader
                 KeepsStored = draft.KeepsStored,
                 FromRegistry = draft.FromRegistry,
             };
+    }
+
+    // With a misspelt name, the job would run in the parent. An exported file lacks it, because no parent has it.
+    private static void CheckCleaningJob(StackDraft draft, Field root)
+    {
+        if (CleaningJobs.FindError(draft.Spec) is { } error
+            && !(draft.KeepsStored && CleaningJobs.Find(draft.Spec) is null))
+            root.Nearest("x-orc-preview/clean").Refuse(error);
     }
 }

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Compose.Interpolation;
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Model;
+using Orchestrator.Model.Stacks;
 
 namespace Orchestrator.Compose.Loading;
 
@@ -20,7 +22,7 @@ internal static partial class StackName
             // Do not report an error in a variable here, because all values are expanded again later, and the error is
             // reported then.
             return Template.Expand(written.Value, lookup) is { Error: null } name
-                ? FromFile(name.Value, written.At, report) : "";
+                ? FromFile(name.Value, written.At, roots.Any(IsExport), report) : "";
         return FromDirectory(directory, report);
     }
 
@@ -38,20 +40,26 @@ internal static partial class StackName
 
     private static string Checked(string name, Position at, string field, string what, Report report)
     {
-        if (!Valid().IsMatch(name))
+        if (!Valid().IsMatch(PreviewNames.RootOf(name)))
             report.Error(at, field, $"{(what.Length == 0 ? "got" : $"{what} is")} \"{name}\"; expected {Accepted}");
         return name;
     }
 
-    private static string FromFile(string written, Position at, Report report)
+    private static string FromFile(string written, Position at, bool keepsStored, Report report)
     {
-        var name = Adapted(written);
+        var name = NameOfExport(written, keepsStored) ?? Adapted(written);
         if (name.Length > 0 && name != written)
             report.Warn(at, "name",
                 $"the stack is called \"{name}\" instead, because a name can have only lower-case letters, digits, - "
                 + "and _");
         return Checked(name.Length > 0 ? name : written, at, "name", "", report);
     }
+
+    private static bool IsExport(YamlMapping root) => root.Entries.Any(entry => entry.Key == StoredParts.Key);
+
+    // In other files, a name such as "example.com" loses its dot, as in Docker Compose.
+    private static string? NameOfExport(string written, bool keepsStored) =>
+        keepsStored && PreviewNames.IsPreview(written) ? written : null;
 
     // Converts the name of a directory to a valid name for a stack, in the same way as Docker Compose.
     private static string Adapted(string written)

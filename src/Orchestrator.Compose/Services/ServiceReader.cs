@@ -76,6 +76,7 @@ internal static partial class ServiceReader
         { "userns_mode", (f, _) => ModeReader.Read(f) },
         { "pull_policy", ModeReader.ReadPullPolicy },
         { "x-orc-update", UpdateReader.Read },
+        { "x-orc-sleep", SleepReader.Read },
         { "runtime", ModeReader.ReadRuntime },
         { "cpus", LimitReader.Cpus },
         { "cpu_quota", LimitReader.CpuQuota },

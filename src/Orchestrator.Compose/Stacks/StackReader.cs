@@ -18,6 +18,7 @@ internal static class StackReader
         { "secrets", (f, s) => SecretReader.Read(f, s, SecretKind.Secret) },
         { "configs", (f, s) => SecretReader.Read(f, s, SecretKind.Config) },
         { "x-orc-traefik", ReadTraefikMode },
+        { "x-orc-preview", PreviewReader.Read },
         { "x-orc-keep", (f, s) => s.KeepsStored = f.Flag() ?? false },
     };
 

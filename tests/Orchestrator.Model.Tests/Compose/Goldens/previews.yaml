@@ -1,0 +1,11 @@
+name: shop
+x-orc-preview:
+  domain: Preview.example.com
+  tls: auto
+  lives: 3d
+  without: [backup]
+  clean: scrub
+services:
+  web: {image: app}
+  backup: {image: app}
+  scrub: {image: app, restart: "no"}
