@@ -39,6 +39,14 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
             CheckPath(call);
         switch (call.Verb)
         {
+            case VolumeVerb.VolumeCopy:
+                foreach (var path in call.Copied.Select(each => each.Name).Where(DataPaths.IsPath))
+                    CheckPath(new VolumeCall { Name = path });
+                return await CopyCall.AnswerAsync(engine, call, send, stopping);
+            case VolumeVerb.VolumeRead when call.ReadsArrival:
+                return await ReadDirectoryAsync(engine.Volumes.ArrivalPath(call.Arrival));
+            case VolumeVerb.VolumeWrite when call.SparesRoom:
+                return await WriteSparingAsync(call);
             case VolumeVerb.VolumeRead:
                 return await (call.Snapshot.Length > 0 ? ReadSnapshotAsync(call) : ReadAsync(call));
             case VolumeVerb.VolumeListSnapshots:
@@ -225,6 +233,20 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
             return Answer(await engine.Volumes.TakeAsync(call.Name, call.Arrival, TakePassesAsync));
         await using var tar = new ChunkStream(NextAsync);
         return Answer(await engine.Volumes.TakeAsync(call.Name, call.Arrival, tar, stopping));
+    }
+
+    private async Task<VolumeData> WriteSparingAsync(VolumeCall call)
+    {
+        await engine.Volumes.CopyTurn.WaitAsync(stopping);
+        try
+        {
+            engine.Volumes.CheckSpareRoom("the copy", new DiskRoom(call.NeededBytes, call.NeededFiles));
+            return await WriteAsync(call);
+        }
+        finally
+        {
+            engine.Volumes.CopyTurn.Release();
+        }
     }
 
     private async Task TakePassesAsync(TreeCopy copy)

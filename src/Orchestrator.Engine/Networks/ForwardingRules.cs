@@ -81,17 +81,20 @@ internal static class ForwardingRules
     private static string Shared(NetworkPlan plan, Words words, (uint Vni, bool Internal, IPNetwork Subnet, IPNetwork VirtualIps)[] networks)
     {
         var (ip, peers) = (words.Ip, ReturnPaths.Of(plan, words.Ip == "ip6").Select(p => p.Number).ToArray());
+        var closedVnis = plan.Networks.Where(n => n.Closed).Select(n => n.Vni).ToHashSet();
+        var closed = networks.Where(n => closedVnis.Contains(n.Vni)).Select(n => (n.Vni, n.Subnet)).ToArray();
+        var chains = networks.Select(n => FromNetwork(ip, n.Vni, n.Subnet, n.Internal || closedVnis.Contains(n.Vni)));
         return $$"""
               set networks { type {{words.Type}}; flags interval; {{Elements(networks.Select(n => n.Subnet.ToString()))}} }
               set virtual_ips { type {{words.Type}}; flags interval; {{Elements(networks.Select(n => n.VirtualIps.ToString()))}} }
               set closed_ports { type inet_service; {{Elements((plan.Closed ?? []).Select(c => c.Port).Distinct().Order().Select(p => p.ToString(CultureInfo.InvariantCulture)))}} }
-            {{string.Concat(networks.Select(n => FromNetwork(ip, n.Vni, n.Subnet, n.Internal)))}}
+            {{string.Concat(chains)}}{{ClosedChains(words, closed)}}
               map sources { type {{words.Type}} : verdict; flags interval; {{Elements(networks.Select(n => $"{n.Subnet} : goto from_{n.Vni}"))}} }
               chain prerouting {
                 type filter hook prerouting priority mangle;
                 {{Returning(peers, $"iifname \"{Addressing.VethPrefix}*\" ")}}
                 iifname "orc*" {{ip}} daddr {{words.Loopback}} drop
-                iifname "{{Addressing.VethPrefix}}*" fib saddr . iif oif missing drop
+                iifname "{{Addressing.VethPrefix}}*" fib saddr . iif oif missing drop{{ClosedJump(ip, closed)}}
                 ct state established,related accept
                 iifname "orc*" {{ip}} saddr vmap @sources
                 iifname != "lo" iifname != "orc*" {{ip}} daddr @networks drop
@@ -138,6 +141,21 @@ internal static class ForwardingRules
               }
 
         """;
+
+    // The addresses of a machine would lead to its programs, and through published ports to other stacks.
+    private static string ClosedChains(Words words, (uint Vni, IPNetwork Subnet)[] closed) => closed.Length == 0 ? ""
+        : string.Concat(closed.Select(n => $$"""
+              chain closed_{{n.Vni}} {
+                {{words.Ip}} daddr != {{n.Subnet}} drop
+                fib daddr type { local, broadcast, anycast } drop
+              }
+
+            """)) + $"  map closed_sources {{ type {words.Type} : verdict; flags interval; "
+            + $"{Elements(closed.Select(n => $"{n.Subnet} : jump closed_{n.Vni}"))} }}";
+
+    // This comes before known connections are accepted, so that it also ends those from before the network was closed.
+    private static string ClosedJump(string ip, (uint Vni, IPNetwork Subnet)[] closed) =>
+        closed.Length == 0 ? "" : $"\n    iifname \"orc*\" ct direction original {ip} saddr vmap @closed_sources";
 
     // Another node may forward a request from outside the cluster to a container here. The answer must return through
     // that node, because it has replaced the request's destination address. So these requests get a connection tracking

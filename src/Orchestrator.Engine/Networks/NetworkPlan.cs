@@ -93,13 +93,17 @@ public sealed record ClusterNetwork(string Id, uint Vni, IPNetwork Subnet, bool 
     /// use such a network.</summary>
     public bool Encrypted { get; init; }
 
+    /// <summary>True if its containers reach only each other. Those of an internal network also reach their machine.
+    /// </summary>
+    public bool Closed { get; init; }
+
     /// <summary>The largest MTU of containers in a network of this machine. Null means that of the machine.</summary>
     public int? MtuLimit { get; init; }
 
     public bool Equals(ClusterNetwork? other) => other is not null
         && (Id, Vni, Subnet, Internal, IsLocal, VirtualIps, Encrypted, Ipv6)
             == (other.Id, other.Vni, other.Subnet, other.Internal, other.IsLocal, other.VirtualIps, other.Encrypted, other.Ipv6)
-        && (OnDemand, Pool, MtuLimit) == (other.OnDemand, other.Pool, other.MtuLimit)
+        && (OnDemand, Pool, MtuLimit, Closed) == (other.OnDemand, other.Pool, other.MtuLimit, other.Closed)
         && (Ranges ?? []).SequenceEqual(other.Ranges ?? [])
         && (ChosenVirtualIps ?? []).SequenceEqual(other.ChosenVirtualIps ?? []);
 

@@ -115,7 +115,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
         Frozen = clock.Elapsed;
     }
 
-    private static async Task CopyAsync(TreePasses source, TreeCopy copy, bool isLast, CancellationToken cancellation)
+    internal static async Task CopyAsync(TreePasses source, TreeCopy copy, bool isLast, CancellationToken cancellation)
     {
         copy.Remove(source.Begin(isLast));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

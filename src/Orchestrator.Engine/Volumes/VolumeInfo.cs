@@ -23,6 +23,10 @@ public sealed record VolumeInfo(
     /// <summary>The identity of the data, or null if the cluster has given it none yet.</summary>
     public DataStamp? Stamp { get; init; }
 
+    /// <summary>True for a clone without a standby. Outside the pool, it would need room for all its blocks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StaysInPool { get; init; }
+
     private const string FileName = "volume.json";
 
     internal static VolumeInfo Load(string directory)

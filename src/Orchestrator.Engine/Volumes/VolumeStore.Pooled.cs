@@ -47,7 +47,7 @@ public sealed partial class VolumeStore
         {
             if (IsPooled(name))
                 OpenSubvolume(name);
-            if (inPool is { } wanted && wanted != IsPooled(name))
+            if (inPool is { } wanted && wanted != IsPooled(name) && (wanted || Find(name)?.StaysInPool != true))
                 Convert(name, wanted);
             _mountedBy.AddOrUpdate(containerId, [name], (_, names) => names.Add(name));
         }

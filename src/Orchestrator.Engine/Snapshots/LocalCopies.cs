@@ -1,0 +1,105 @@
+using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Volumes;
+
+namespace Orchestrator.Engine.Snapshots;
+
+/// <summary>Copies volumes of this machine into new arrivals, which show all of them at one moment. A database may
+/// have its log in a second volume. Volumes in the pool are cloned, and others are copied in passes.</summary>
+public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder> orders)
+{
+    private static readonly TimeSpan s_longestFreeze = TimeSpan.FromSeconds(10);
+
+    private readonly List<LocalCopy> _copies = [];
+
+    private VolumeStore Volumes => engine.Volumes;
+
+    private string Names => string.Join(", ", orders.Select(order => order.Name));
+
+    private List<Container> Writers =>
+        [.. _copies.Where(copy => copy.IsLive).SelectMany(copy => VolumeUsers.Writers(engine, copy.Name)).Distinct()];
+
+    /// <exception cref="ContainerException">Room is short, or the data changes too fast.</exception>
+    /// <exception cref="IOException">The pool is too full, or a file cannot be copied.</exception>
+    public async Task MakeAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            foreach (var order in orders)
+                _copies.Add(new LocalCopy(Volumes, order));
+            await (_copies.TrueForAll(copy => copy.IsClone) ? FillAsync(cancellation) : FillInTurnAsync(cancellation));
+            _copies.ForEach(copy => copy.Arrive());
+        }
+        finally
+        {
+            _copies.ForEach(copy => copy.Dispose());
+        }
+    }
+
+    private async Task FillInTurnAsync(CancellationToken cancellation)
+    {
+        await Volumes.CopyTurn.WaitAsync(cancellation);
+        try
+        {
+            Volumes.CheckSpareRoom($"a copy of volume {Names}", RoomOf(_copies.Where(copy => !copy.IsClone)));
+            await FillAsync(cancellation);
+        }
+        finally
+        {
+            Volumes.CopyTurn.Release();
+        }
+    }
+
+    private async Task FillAsync(CancellationToken cancellation)
+    {
+        if (_copies.FindAll(copy => copy.IsClone) is [_, ..] clones)
+            PreparePool(RoomOf(clones));
+        foreach (var copy in _copies)
+            await copy.PrepareAsync(cancellation);
+        await (_copies is [{ IsClone: true } only] ? only.CatchUpAsync(cancellation) : EndFrozenAsync(cancellation));
+    }
+
+    // A clone takes its whole size when all blocks have changed. Below twice the reserve, the pool deletes snapshots.
+    private void PreparePool(DiskRoom needed)
+    {
+        Volumes.Pool.CheckWritable();
+        Volumes.Pool.CheckRoom(needed.Bytes + Volumes.Pool.ReserveBytes);
+        // Most data is written while the containers still run, which shortens their pause.
+        if (_copies.Count > 1)
+            Volumes.Pool.Sync();
+    }
+
+    private async Task EndFrozenAsync(CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(s_longestFreeze);
+        var pass = Task.CompletedTask;
+        try
+        {
+            using var frozen = new FrozenContainers(engine, Volumes.NewFreezeRecord());
+            do
+            {
+                await frozen.FreezeAsync(Writers, limit.Token);
+                foreach (var copy in _copies)
+                    await (pass = copy.CatchUpAsync(limit.Token)).WaitAsync(limit.Token);
+            }
+            while (!Writers.TrueForAll(frozen.StandsStill));
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new ContainerException(
+                $"the data of volume {Names} changes so fast that a copy would pause its containers for more than "
+                + $"{s_longestFreeze.TotalSeconds:0} s; x-orc-standby allows copies without a pause");
+        }
+        finally
+        {
+            // A system call cannot be cancelled. The containers run again meanwhile, but its directory must stay.
+            await pass.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static DiskRoom RoomOf(IEnumerable<LocalCopy> copies)
+    {
+        var taken = copies.Select(copy => DiskRoom.TakenBy(copy.Source)).ToList();
+        return new DiskRoom(taken.Sum(room => room.Bytes), taken.Sum(room => room.Files));
+    }
+}

@@ -1,0 +1,68 @@
+using Orchestrator.Engine.Archives;
+using Orchestrator.Engine.Volumes;
+
+namespace Orchestrator.Engine.Snapshots;
+
+/// <summary>The copy of one volume while it is made. It is deleted on disposal unless it has arrived.</summary>
+internal sealed class LocalCopy : IDisposable
+{
+    private readonly VolumeStore _volumes;
+    private readonly CopyOrder _order;
+    private readonly string _directory;
+    private readonly IDisposable? _pin;
+    private readonly TreePasses _passes;
+    private readonly TreeCopy _copy;
+
+    public LocalCopy(VolumeStore volumes, CopyOrder order)
+    {
+        (_volumes, _order, _directory) = (volumes, order, volumes.NewTemporary());
+        if (IsLive)
+            volumes.Settle(order.Name, order.Arrival);
+        Source = IsLive ? volumes.PathOf(order.Name) : volumes.SnapshotPath(order.Name, order.Snapshot);
+        // A snapshot lacks the files of subvolumes, but the passes find them.
+        IsClone = !IsLive || (volumes.IsPooled(order.Name) && volumes.SubvolumesIn(order.Name) is []);
+        _pin = IsLive ? null : volumes.Snapshots.Pin(order.Snapshot);
+        (_passes, _copy) = (new TreePasses(Source), new TreeCopy(Path.Combine(_directory, "_data")));
+    }
+
+    public string Name => _order.Name;
+
+    public string Source { get; }
+
+    /// <summary>True if the copy shares its blocks with the source.</summary>
+    public bool IsClone { get; }
+
+    /// <summary>True if containers may write to the source.</summary>
+    public bool IsLive => _order.Snapshot.Length == 0;
+
+    /// <summary>Does the part of the work during which containers may run.</summary>
+    public async Task PrepareAsync(CancellationToken cancellation)
+    {
+        if (IsClone)
+            return;
+        Directory.CreateDirectory(Path.Combine(_directory, "_data"));
+        while (!_passes.IsReady)
+            await VolumeSnapshot.CopyAsync(_passes, _copy, isLast: false, cancellation);
+    }
+
+    /// <summary>Brings the copy to the present state of its source. It may be called again.</summary>
+    public Task CatchUpAsync(CancellationToken cancellation) => IsClone
+        ? Task.Run(() => _volumes.CloneInto(_directory, Source), cancellation)
+        : Task.Run(() => VolumeSnapshot.CopyAsync(_passes, _copy, isLast: true, cancellation), cancellation);
+
+    /// <exception cref="ContainerException">The source was moved while it was read.</exception>
+    public void Arrive()
+    {
+        if (IsLive && (_volumes.PathOf(Name) != Source || !Directory.Exists(Source)))
+            throw new ContainerException($"the files of volume {Name} were moved during the copy");
+        _volumes.Arrive(_directory, _order.NewArrival);
+    }
+
+    public void Dispose()
+    {
+        _pin?.Dispose();
+        _passes.Dispose();
+        _copy.Dispose();
+        VolumeStore.Discard(_directory);
+    }
+}
