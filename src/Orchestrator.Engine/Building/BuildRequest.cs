@@ -91,6 +91,9 @@ public sealed record BuildRequest
     /// <summary>Null for a user with all rights.</summary>
     public BuildScope? Scope { get; init; }
 
+    /// <summary>Set for a build that may read the cache of its scope, but must not change it.</summary>
+    public CacheBranch? Branch { get; init; }
+
     internal BuildSettings ToSettings() => new()
     {
         Arguments = Arguments,

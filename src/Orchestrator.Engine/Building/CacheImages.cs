@@ -28,9 +28,10 @@ internal sealed class CacheImages(BuildSession session)
     public async Task<StepOutcome?> FindAsync(
         BuildStep step, PreparedStep prepared, StageFiles files, IReadOnlyList<HistoryEntry> history)
     {
+        var key = session.Request.Branch?.KeyFor(prepared.Key) ?? prepared.Key;
         foreach (var source in _sources)
             if (await source.Value is { } image && Find(image.Config, step, prepared, files, history) is { } index
-                && await ImportAsync(image, index, prepared.Key) is { } outcome)
+                && await ImportAsync(image, index, key) is { } outcome)
                 return outcome;
         return null;
     }

@@ -82,10 +82,15 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
             var runs = session.Machine.Runs;
             var work = new StepWork(session, _files, !IgnoresCache, reporter) { Platform = _platform };
             var prepared = await work.PrepareAsync(step, config);
-            var found = IgnoresCache ? null : runs.Find(prepared.Key, session.Holds)
+            var branch = session.Request.Branch;
+            var ownKey = branch?.KeyFor(prepared.Key) ?? prepared.Key;
+            if (branch is not null && step is RunStep shared)
+                step = branch.Separate(shared);
+            var found = IgnoresCache ? null : runs.Find(ownKey, session.Holds)
+                ?? (branch is null ? null : runs.Find(prepared.Key, session.Holds))
                 ?? await session.CacheImages.FindAsync(step, prepared, _files, _history);
-            var outcome = found ?? await ExecuteAsync(step, prepared, reporter);
-            if (prepared.QuickKey is { } quick)
+            var outcome = found ?? await ExecuteAsync(step, prepared, ownKey, reporter);
+            if (branch is null && prepared.QuickKey is { } quick)
                 runs.Record(quick, outcome);
             Note(step, outcome);
             _keys.Add(prepared.Key.Hex);
@@ -96,7 +101,8 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
         });
     }
 
-    private async Task<StepOutcome> ExecuteAsync(BuildStep step, PreparedStep prepared, StepReporter reporter)
+    private async Task<StepOutcome> ExecuteAsync(
+        BuildStep step, PreparedStep prepared, Digest ownKey, StepReporter reporter)
     {
         var run = step as RunStep;
         if (run is not null && IgnoresCache)
@@ -104,7 +110,7 @@ internal sealed class StageBuild(BuildSession session, PlannedStage stage)
         if (run is not null)
             await _fillers.PrepareAsync(run, session, reporter);
         var outcome = await session.Machine.Runs.RunAsync(
-            prepared.Key, session.Holds, !IgnoresCache && StepWork.CanBeShared(step), session.Epoch, reporter,
+            ownKey, session.Holds, !IgnoresCache && StepWork.CanBeShared(step), session.Epoch, reporter,
             prepared.Work, session.Stop);
         if (run is not null && outcome.DiffId is null)
             CacheFillers.NoteRun(run, prepared, session.Machine.Commands.Caches);

@@ -125,7 +125,7 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
         RunKey.AddTo(key, step, sources, session.Request);
         var request = new RunRequest
         {
-            Step = step,
+            Step = session.Request.Branch?.Separate(step) ?? step,
             Layers = files.DirectoriesIn(Images),
             Platform = Platform,
             Sources = sources,

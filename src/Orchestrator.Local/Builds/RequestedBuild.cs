@@ -48,9 +48,15 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             CacheImages = [.. options.CacheFrom.Select(Source)],
             WritesCache = options.InlineCache,
             FindRegistryAsync = (image, _) => Task.FromResult(FindRegistry(image)),
-            Scope = options.Scope is null ? null : new(options.Scope.Stack, FindRefusal),
+            Scope = options.Scope is null ? null : new(CacheOwner, FindRefusal),
+            Branch = Preview is { } preview ? new CacheBranch(preview) : null,
         };
     }
+
+    private string CacheOwner => options.Scope.Parent.Length > 0 ? options.Scope.Parent : options.Scope.Stack;
+
+    private string? Preview => options.Tags.Select(PreviewNames.StackOfImage).Prepend(options.Scope?.Stack)
+        .FirstOrDefault(stack => stack is not null && PreviewNames.IsPreview(stack));
 
     private string? FindRefusal(string step, string kind, string value) =>
         (kind == "image" ? options.Scope.NeedToUse(step, value) : new Need(step, kind, value)) is { } need
