@@ -17,6 +17,8 @@ internal sealed class ContextExchange(HttpContext context, Gateway gateway, Forw
     private ContextBody? _body;
     private Task? _sending;
 
+    protected override bool HasClientLeft => context.RequestAborted.IsCancellationRequested;
+
     /// <summary>
     /// Waits until no code reads the request's body any more. Kestrel forbids such reads after the end of the request.
     /// </summary>

@@ -24,6 +24,8 @@ internal sealed class Http1Exchange(Client client, Gateway gateway, ForwardingHe
 
     protected override bool NeedsHttp2 => false;
 
+    protected override bool HasClientLeft => client.HasLeft;
+
     private bool IsOld => Request.Head.Minor == 0;
 
     /// <summary>

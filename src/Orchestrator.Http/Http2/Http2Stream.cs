@@ -68,6 +68,8 @@ internal sealed class Http2Stream : Exchange
     /// <summary>True if the client has exceeded a time limit. The object is not reused then.</summary>
     public bool IsLate { get; private set; }
 
+    protected override bool HasClientLeft => _isReset;
+
     private Http2Output Output => _connection.Output;
 
     private long StallMs => (long)Gateway.Settings.StallTimeout.TotalMilliseconds;

@@ -32,11 +32,27 @@ internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
     private readonly Uri _url = new(auth.Url);
     private readonly HeaderEdit[] _removals = [.. auth.CopyHeaders.Select(name => HeaderEdit.Set(name, ""))];
 
-    public override async ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
+    public override ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits) =>
+        edits.Destination.Auth is { Sleeper: { } sleeper } service
+            ? WakeAndCheckAsync(sleeper, service.ServiceId, request, edits)
+            : CheckAsync(edits.Destination.Auth, request, edits);
+
+    private async ValueTask<OwnAnswer?> WakeAndCheckAsync(Sleeper sleeper, string id, Request request, RouteEdits edits)
+    {
+        Destination<HttpBackend>? found = null;
+        Destination<HttpBackend>? Find() => found =
+            sleeper.Routes.Find(request.Host, request.Path)?.Auth is { } now && now.ServiceId == id ? now : null;
+        using var visit = new SleeperVisit(sleeper, isMonitor: false, Find, edits.HasClientLeft);
+        if (!await visit.AwaitReplicaAsync())
+            return visit.Answer ?? s_down;
+        return await CheckAsync(found, request, edits);
+    }
+
+    private async ValueTask<OwnAnswer?> CheckAsync(Destination<HttpBackend>? service, Request request, RouteEdits edits)
     {
         using var limit = new CancellationTokenSource(s_patience);
         // A name without a dot is that of a service. The node's DNS must not answer for one that is missing.
-        using var answer = edits.Destination.Auth is not null ? await AskServiceAsync(request, edits, limit.Token)
+        using var answer = service is not null ? await AskServiceAsync(service, request, edits, limit.Token)
             : _url.Host.AsSpan().ContainsAny('.', ':') ? await AskAsync(null, request, edits, limit.Token) : null;
         if (answer is null or { StatusCode: < HttpStatusCode.OK })
             return s_down;
@@ -48,11 +64,12 @@ internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
         return null;
     }
 
-    private async Task<HttpResponseMessage?> AskServiceAsync(Request request, RouteEdits edits, CancellationToken limit)
+    private async Task<HttpResponseMessage?> AskServiceAsync(
+        Destination<HttpBackend> service, Request request, RouteEdits edits, CancellationToken limit)
     {
         var selection = new BackendSelection();
         while (selection.Attempts < AttemptsMax && !limit.IsCancellationRequested
-            && selection.TryEnter(() => edits.Destination.Auth))
+            && selection.TryEnter(() => service))
         {
             var answer = await AskAsync(selection.Backend, request, edits, limit);
             selection.Leave();

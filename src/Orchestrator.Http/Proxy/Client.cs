@@ -54,6 +54,9 @@ internal sealed class Client : IDisposable
     /// <summary>Checks the time limits of HTTP/2 streams. <see cref="Check"/> calls it with the time.</summary>
     public Action<long>? Checking { get; set; }
 
+    /// <summary>True if the client has closed its side of the connection, even if some data is unread.</summary>
+    public bool HasLeft => _connection.HasPeerEnded();
+
     public ValueTask<int> ReadAsync(Memory<byte> buffer) => IsTls ? Stream.ReadAsync(buffer) : Raw.ReadAsync(buffer);
 
     public ValueTask WriteAsync(ReadOnlyMemory<byte> data) => IsTls ? Stream.WriteAsync(data) : Raw.WriteAsync(data);

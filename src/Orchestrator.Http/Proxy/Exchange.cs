@@ -32,6 +32,9 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     /// <summary>True if the request must go to the replica by HTTP/2, whatever its route says.</summary>
     protected virtual bool NeedsHttp2 => Request.IsGrpc;
 
+    /// <summary>True if the client no longer waits for the response.</summary>
+    protected abstract bool HasClientLeft { get; }
+
     protected Gateway Gateway => gateway;
 
     protected ByteWriter Writer { get; } = new();
@@ -61,8 +64,20 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     /// <param name="arrived">The part of the request's body that has already arrived.</param>
     /// <returns>An error response that the caller must send; null if the client has got the replica's
     /// response.</returns>
+    public ValueTask<OwnAnswer?> RunAsync(ReadOnlyMemory<byte> arrived)
+    {
+        _find ??= FindAgain;
+        return Destination?.Sleeper is { } sleeper ? VisitAsync(sleeper, arrived) : PassAsync(arrived, null);
+    }
+
+    private async ValueTask<OwnAnswer?> VisitAsync(Sleeper sleeper, ReadOnlyMemory<byte> arrived)
+    {
+        using var visit = new SleeperVisit(sleeper, sleeper.IsMonitor(Request), _find!, () => HasClientLeft);
+        return await PassAsync(arrived, visit);
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<OwnAnswer?> RunAsync(ReadOnlyMemory<byte> arrived)
+    private async ValueTask<OwnAnswer?> PassAsync(ReadOnlyMemory<byte> arrived, SleeperVisit? visit)
     {
         var protocol = Request.Edits?.Protocol ?? default;
         BackendSelection.Begin(
@@ -70,11 +85,13 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
             Request.Edits?.Preferred);
         if (Request.Edits?.BodyLimit is { } limit && !limit.TryCount(arrived.Span))
             return limit.Refusal;
-        _find ??= FindAgain;
         for (var broken = 0; broken < BrokenMax; broken++)
         {
-            if (await BackendSelection.ConnectAsync(_find, MayRepeat, isFresh: broken > 0) is not { } connection)
-                return ExplainNoReplica();
+            var connection = await (visit is null
+                ? BackendSelection.ConnectAsync(_find!, MayRepeat, isFresh: broken > 0)
+                : visit.ConnectAsync(BackendSelection, MayRepeat, isFresh: broken > 0));
+            if (connection is null)
+                return visit is { IsAbandoned: true } ? EndWithoutClient() : visit?.Answer ?? ExplainNoReplica();
             var error = await TryAsync(connection, arrived);
             if (error is null || !MayRepeat || !_isSilent)
                 return error;
@@ -131,7 +148,7 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     private async ValueTask<OwnAnswer?> RunStepsAsync(Destination<HttpBackend> destination, bool isTls)
     {
         var own = await gateway.AnswerAsync(Request, destination, isTls);
-        Request.Edits = _edits ??= new RouteEdits(forwarding);
+        Request.Edits = _edits ??= new RouteEdits(forwarding) { HasClientLeft = () => HasClientLeft };
         _edits.Begin(Request, destination, isTls);
         for (var i = 0; own is null && i < destination.Steps.Length; i++)
             own = await destination.Steps[i].RunAsync(Request, _edits);

@@ -11,6 +11,9 @@ internal sealed class RouteEdits(ForwardingHeaders forwarding)
 
     public ForwardingHeaders Forwarding => forwarding;
 
+    /// <summary>Tells a step that waits whether the client still does.</summary>
+    public required Func<bool> HasClientLeft { get; init; }
+
     public Destination<HttpBackend> Destination { get; private set; } = null!;
 
     /// <summary>The client's address behind all trusted proxies; null if it is unknown.</summary>

@@ -35,6 +35,7 @@ public sealed class HttpIngress : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly CertificateStore _certificates;
     private readonly RouteSteps _steps;
+    private readonly Sleepers _sleepers;
     private readonly ILogger _logger;
     private readonly HttpPort _plain, _tls;
     private readonly Http3Port _http3;
@@ -67,6 +68,7 @@ public sealed class HttpIngress : IAsyncDisposable
         var contexts = new ContextServer(gateway);
         var clientsMax = (int)Math.Clamp((FileDescriptors.ReadLimit() - OwnFiles) / FilesForEach, 1,
             settings.ConnectionsMax);
+        _sleepers = new Sleepers(() => _routes, Math.Max(1, clientsMax / 2), service => Wanted(service));
         var handshake = new TlsHandshake(ChooseAsync, records);
         _tls = new HttpPort(
             () => tlsPort, listen, clientsMax,
@@ -91,6 +93,12 @@ public sealed class HttpIngress : IAsyncDisposable
 
     /// <summary>The numbers of the open ports; 0 for closed ones.</summary>
     public (int Plain, int Tls, int Http3) Ports => (_plain.Bound, _tls.Bound, _http3.Bound);
+
+    /// <summary>Gets the id of a service with <c>x-orc-sleep</c> when a request begins to wait for it.</summary>
+    public Action<string> Wanted { get; set; } = _ => { };
+
+    /// <summary>Returns the services with <c>x-orc-sleep</c> that have had requests since the last call.</summary>
+    public IngressUse Look() => _sleepers.Look();
 
     /// <summary>True if this node serves HTTP routes on this port.</summary>
     public bool IsOpen(bool udp, int port) => udp ? port == _http3.Bound : port == _plain.Bound || port == _tls.Bound;
@@ -117,6 +125,7 @@ public sealed class HttpIngress : IAsyncDisposable
             var next = new RouteTable<HttpBackend>(endpoints, networks, address => _backends.GetOrAdd(address, a => new HttpBackend(a)));
             _steps.Attach(next);
             _versions.Attach(endpoints, next);
+            var sleepers = _sleepers.Attach(endpoints, next);
             var secrets = next.Destinations.SelectMany(d => d.Route.SecretVersions()).ToHashSet();
             // Requests run meanwhile, so the secrets of both tables must be there when the table is replaced.
             _certificates.Load(secrets);
@@ -126,6 +135,8 @@ public sealed class HttpIngress : IAsyncDisposable
             foreach (var (address, backend) in _backends)
                 if (!kept.Contains(backend) && _backends.TryRemove(address, out _))
                     backend.Dispose();
+            foreach (var sleeper in sleepers)
+                sleeper.Announce();
             if (_changed.CurrentCount == 0)
                 _changed.Release();
         }

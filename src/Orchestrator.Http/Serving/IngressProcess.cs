@@ -47,14 +47,20 @@ public sealed class IngressProcess : IAsyncDisposable
     public IngressProcess(SafeFileHandle control, string logDirectory, string program, IReadOnlyList<string> settings, ILoggerFactory loggers)
     {
         (_control, _logger) = (control, loggers.CreateLogger("http"));
-        _hello = new IngressHello { Program = program, Settings = { settings }, Pid = ProcessImage.Pid };
+        _hello = new IngressHello
+        {
+            Program = program, Settings = { settings }, Pid = ProcessImage.Pid, AnswersLooks = true,
+        };
         _log = new AccessLog(Path.Combine(logDirectory, "access.log"), _logger);
         var http = IngressSettings.Parse(settings).Http;
         _endTimeout = http.EndTimeout;
         _records = new RequestRecords(_log, Metrics.WithCustomRegistry(_registry));
         _ingress = new HttpIngress(
             _records, new CertificateStore(_certificates.GetAsync, _certificates.KeepOnly, _logger), AskAsync, loggers,
-            settings: http, listen: _ports.Listen);
+            settings: http, listen: _ports.Listen)
+        {
+            Wanted = service => _agent?.Send(new IngressMessage { Wanted = service }),
+        };
         _status = new Timer(_ => SendStatus(), null, s_statusInterval, s_statusInterval);
         new Thread(AcceptAgents) { IsBackground = true, Name = "agents" }.Start();
     }
@@ -147,6 +153,11 @@ public sealed class IngressProcess : IAsyncDisposable
                 break;
             case IngressMessage.KindOneofCase.Ask:
                 link.Send(new IngressMessage { Status = Status(message.Ask.Metrics) });
+                break;
+            case IngressMessage.KindOneofCase.Look:
+                var use = _ingress.Look();
+                use.Number = message.Look;
+                link.Send(new IngressMessage { Use = use });
                 break;
             case IngressMessage.KindOneofCase.Retire:
                 _retired.Cancel();
