@@ -15,6 +15,15 @@ internal sealed record AccessPath(string Map, string Refused, string Backends)
     public static readonly AccessPath AddressPort =
         new("address_ports", "refused_address_ports", "address_port_backends");
 
+    /// <summary>The set of destinations without a backend whose service has <c>x-orc-sleep</c>.</summary>
+    public string Sleeping => $"sleeping_{Map}";
+
+    /// <summary>The set in which the kernel records the sleeping destinations that clients have called.</summary>
+    public string Called => $"called_{Map}";
+
+    /// <summary>The chain for connections to a destination without a backend.</summary>
+    public string Unserved => $"unserved_{Map}";
+
     public static AccessPath Of(Element route) =>
         route.Set == VirtualIp.Map ? VirtualIp : route.Set == Port.Map ? Port : AddressPort;
 

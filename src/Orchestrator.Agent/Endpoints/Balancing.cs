@@ -62,6 +62,8 @@ public static class Balancing
         }
         foreach (var (network, address) in service?.Guarded ?? container.IsGuarded ? container.Addresses : new Dictionary<string, IPAddress>())
             rules.Guard(address, service?.Networks.FirstOrDefault(n => n.NetworkId == network)?.Callers ?? []);
+        foreach (var address in container.IsStarting ? container.Addresses.Values : [])
+            rules.Hush(address);
         return rules.ToRules();
     }
 
@@ -72,7 +74,7 @@ public static class Balancing
     /// </summary>
     public static Rules OfService(ServiceEndpoint endpoint, NodeView node, int turns = 0)
     {
-        var rules = new Builder();
+        var rules = new Builder { HoldsClients = endpoint.SleepState is { Phase: not SleepPhase.Failed } };
         var known = endpoint.Networks.Where(n => node.Networks.ContainsKey(n.NetworkId)).ToArray();
         foreach (var network in known)
             AddVirtualIp(rules, network, BackendsOf(endpoint, ForContainers(network), node, turns));
@@ -193,11 +195,16 @@ public static class Balancing
         private readonly Dictionary<Element, Choice> _routes = [];
         private readonly Dictionary<Element, string> _elements = [];
 
+        /// <summary>True if connections to a destination without a backend wait instead of being refused.</summary>
+        public bool HoldsClients { get; init; }
+
         public Rules ToRules() => _routes.Count + _elements.Count == 0 ? Rules.None : new(_routes, _elements);
 
         public void AddRoute(AccessPath path, string key, Turns turns, Func<IPAddress, string> value)
         {
             _routes[new(path.Map, key)] = new Choice(turns.Count, turns.ByClient);
+            if (turns.Count == 0 && HoldsClients)
+                _elements[new Element(path.Sleeping, key)] = "";
             for (var i = 0; i < turns.Count; i++)
                 _elements[new(path.Backends, $"{key} . {i}")] = value(turns.Backends[i % turns.Backends.Count]);
         }
@@ -229,6 +236,8 @@ public static class Balancing
                 if (IPAddress.TryParse(caller, out var address))
                     _elements[new("callers", $"{address} . {container}")] = "";
         }
+
+        public void Hush(IPAddress container) => _elements[new Element(WakeRules.Starting, $"{container}")] = "";
 
         public void GuardPort(Protocol protocol, int published) =>
             _elements[new("guarded_ports", $"{Ports.Name(protocol)} . {published}")] = "";

@@ -203,7 +203,7 @@ public sealed class DnsServer : IAsyncDisposable
     {
         var networks = _networks.Networks;
         var ids = _networks.NetworksOf(asker) ?? [.. networks.Where(n => n.Gateway.Equals(gateway)).Select(n => n.Network.Id)];
-        var mayLeave = networks.Any(n => !n.Network.Internal && ids.Contains(n.Network.Id));
+        var mayLeave = networks.Any(n => n.Network is { Internal: false, Closed: false } && ids.Contains(n.Network.Id));
         return new DnsAsker(ids, mayLeave, _stacks.GetValueOrDefault(asker, ""))
         {
             Ipv6 = _networks.Ipv6, Replica = _replicas.GetValueOrDefault(asker),

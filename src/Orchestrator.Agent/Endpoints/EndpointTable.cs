@@ -27,6 +27,7 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
     private readonly CancellationTokenSource _closing = new();
     private bool _evening;
     private ListenerSocket? _listeners;
+    private PacketLog? _notices;
     private ClusterPorts? _clusterPorts;
 
     // True if the kernel has the IPv6 table. Null means unknown, because an earlier agent may have left the table
@@ -90,6 +91,36 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
             : counts;
     });
 
+    /// <summary>Lists the open and the recent TCP connections to these containers, with their IPv4 addresses.</summary>
+    public Task<IReadOnlyList<TrackedConnection>> ListConnectionsAsync(IReadOnlySet<IPAddress> containers) =>
+        host.RunAsync<IReadOnlyList<TrackedConnection>>(() =>
+        {
+            IPAddress ToIpv4(IPAddress address) => networks.Ipv6.ToIpv4(address) ?? address;
+            var others = containers.Select(networks.Ipv6.ToIpv6).OfType<IPAddress>().ToHashSet();
+            return
+            [
+                .. _ipv4.Connections.ListTcp(containers),
+                .. (others.Count == 0 ? [] : _ipv6.Connections.ListTcp(others)).Select(c => c with
+                {
+                    Client = ToIpv4(c.Client), Called = ToIpv4(c.Called), AnsweredBy = ToIpv4(c.AnsweredBy),
+                }),
+            ];
+        });
+
+    /// <summary>Calls <paramref name="called"/> when a client calls a sleeping service. Repeat this from time to time,
+    /// because a table that is written anew lacks the rule.</summary>
+    /// <exception cref="IOException">The kernel cannot send such notices.</exception>
+    public Task NoticeCallsAsync(Action called) => host.RunAsync(() =>
+    {
+        _notices ??= new PacketLog(WakeRules.LogGroup, called);
+        _ipv4.AskForNotices();
+        _ipv6.AskForNotices();
+    });
+
+    /// <summary>Returns the ids of the sleeping services that clients have called since the last time.</summary>
+    public Task<IReadOnlyList<string>> TakeCalledAsync() => host.RunAsync<IReadOnlyList<string>>(() =>
+        [.. _ipv4.TakeCalled().Union(_ipv6.TakeCalled()).Select(owner => owner["service ".Length..])]);
+
     /// <summary>Resets TCP connections through this machine to containers in these address ranges, which are no longer
     /// reachable. Clients would otherwise wait forever for an answer.</summary>
     public Task ResetConnectionsAsync(IReadOnlyCollection<IPNetwork> gone) => host.RunAsync(() =>
@@ -116,6 +147,7 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
         _ipv4.Dispose();
         _ipv6.Dispose();
         _listeners?.Dispose();
+        _notices?.Dispose();
     }
 
     private void Take(EndpointChange change)

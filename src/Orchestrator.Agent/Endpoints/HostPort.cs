@@ -27,6 +27,9 @@ public sealed record PublishedContainer(IReadOnlyList<HostPort> Ports, IReadOnly
     /// value is used until the leader has sent the service's own setting.
     /// </summary>
     public bool IsGuarded { get; init; }
+
+    /// <summary>True for a new replica of a service with `x-orc-sleep`. Its clients wait until it listens.</summary>
+    public bool IsStarting { get; init; }
 }
 
 /// <summary>The facts about this machine from which <see cref="Balancing"/> computes the rules for services.</summary>

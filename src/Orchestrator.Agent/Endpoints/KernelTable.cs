@@ -13,12 +13,14 @@ internal sealed class KernelTable(bool ipv6) : IDisposable
     private readonly string _name = $"{(ipv6 ? IpVersion.Six : IpVersion.Four).Name} {Ruleset.Table}";
     private NetlinkSocket? _nftables;
     private ConntrackSocket? _conntrack;
-    private bool _known;
+    private bool _known, _notices;
 
     /// <summary>The wanted rules of the table.</summary>
     public Ruleset Rules { get; } = new(ipv6);
 
     public ConntrackSocket Connections => _conntrack ??= new ConntrackSocket(ipv6);
+
+    private IpVersion Ip => ipv6 ? IpVersion.Six : IpVersion.Four;
 
     private NetlinkSocket Netfilter => _nftables ??= NftablesTransaction.OpenSocket();
 
@@ -33,6 +35,35 @@ internal sealed class KernelTable(bool ipv6) : IDisposable
         if (!isFirst)
             ForgetFlows(left);
         Rules.MarkApplied();
+    }
+
+    /// <summary>Makes the kernel send a notice to the log group when a client calls a sleeping service.</summary>
+    /// <exception cref="NftablesException">The kernel lacks the log. This is tried once for each new table.</exception>
+    public void AskForNotices()
+    {
+        if (!_known || _notices)
+            return;
+        _notices = true;
+        using var nftables = new Nftables();
+        nftables.Run(WakeRules.Notice(Ip));
+    }
+
+    /// <summary>Returns the owners of the sleeping destinations that were called since the last time.</summary>
+    public IReadOnlyList<string> TakeCalled()
+    {
+        var (owners, transaction) = (new List<string>(), new NftablesTransaction(Ruleset.Table, ipv6));
+        foreach (var path in _known ? WakeRules.Paths : [])
+        {
+            var keys = NftablesTransaction.ListKeys(Netfilter, Ruleset.Table, path.Called, ipv6);
+            if (keys.Count == 0)
+                continue;
+            transaction.DeleteElements(path.Called, keys.Select(key => new NftablesElement(key)));
+            var (called, set) = (keys.Select(Convert.ToHexString).ToHashSet(StringComparer.Ordinal), path.Sleeping);
+            owners.AddRange(Rules.Owners.Where(owner => Rules.Of(owner).Elements.Keys.Any(element =>
+                element.Set == set && called.Contains(Convert.ToHexString(WakeRules.Encode(Ip, path, element.Key))))));
+        }
+        transaction.Commit(Netfilter);
+        return owners;
     }
 
     public void Remove()
@@ -52,7 +83,7 @@ internal sealed class KernelTable(bool ipv6) : IDisposable
 
     private void Replace()
     {
-        _known = false;
+        (_known, _notices) = (false, false);
         WholeTable.Replace(Rules, Netfilter);
         var transaction = new NftablesTransaction(Ruleset.Table, ipv6);
         transaction.AddElements(Ruleset.UdpReached, Connections.UdpAnswerers().Select(a => new NftablesElement(a.GetAddressBytes())));

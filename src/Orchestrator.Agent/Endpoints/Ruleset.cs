@@ -61,6 +61,7 @@ public sealed class Ruleset(bool ipv6 = false)
         new(MachinePorts.Set, [ElementPart.Protocol, ElementPart.Port]),
         new(MachinePorts.AddressSet, [ElementPart.Address, ElementPart.Protocol, ElementPart.Port]),
         .. SmallNetworks.Sets,
+        .. WakeRules.Sets,
     ];
 
     private static readonly Dictionary<string, ElementSet> s_byName = s_sets.ToDictionary(s => s.Name);
@@ -211,15 +212,16 @@ public sealed class Ruleset(bool ipv6 = false)
                 {{version.RefuseSctp}}
                 reject
               }
+            {{WakeRules.Chains(version)}}
               chain refuse_port {
             {{OfMachine(ip)}}
                 iifname "orcv*" meta l4proto . th dport @guarded_ports goto refuse
-                {{ip}} daddr . meta l4proto . th dport @refused_address_ports goto refuse
-                meta l4proto . th dport @refused_ports goto refuse
+                {{ip}} daddr . meta l4proto . th dport @refused_address_ports goto {{AccessPath.AddressPort.Unserved}}
+                meta l4proto . th dport @refused_ports goto {{AccessPath.Port.Unserved}}
               }
               chain refusing {
                 {{version.PassBy}}
-                {{ip}} daddr @refused_ips goto refuse
+                {{ip}} daddr @refused_ips goto {{AccessPath.VirtualIp.Unserved}}
                 {{ip}} daddr != @gateways meta l4proto { tcp, udp, sctp } fib daddr type local goto refuse_port
               }
               chain refusing_vanished {
@@ -258,6 +260,7 @@ public sealed class Ruleset(bool ipv6 = false)
                 type filter hook prerouting priority -110;
                 ct state new jump refusing
                 ct state new tcp flags & (fin | syn | rst | ack) != syn jump refusing_vanished
+                {{WakeRules.Hush(version)}}
               }
               chain refuse_own { type filter hook output priority -110; ct state new jump refusing; }
               chain balance_forwarded { type nat hook prerouting priority dstnat; jump balancing; }

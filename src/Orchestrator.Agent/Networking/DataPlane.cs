@@ -96,7 +96,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     public async Task RecoverAsync(IEnumerable<(Assignment Replica, Attachment Attachment)> replicas)
     {
         foreach (var (replica, attachment) in replicas)
-            Put(replica, attachment);
+            Put(replica, attachment, isStarting: false);
         (NodeNumber, var kept) = _kept.Load();
         foreach (var assignments in kept)
             _assigned.Merge(assignments);
@@ -236,9 +236,16 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     /// so that callers which are not allowed never reach it.</summary>
     public Task PublishOnNodeAsync(Assignment replica, Attachment attachment)
     {
-        Put(replica, attachment);
+        Put(replica, attachment, isStarting: FindEndpoint(replica.ServiceId)?.Sleep is not null);
         return Publisher.PublishAsync(whole: false, [], [replica.ReplicaId]);
     }
+
+    /// <summary>Lets a replica refuse connections, see <see cref="PublishedContainer.IsStarting"/>.</summary>
+    public Task EndStartAsync(string replicaId) =>
+        _containers.EndStart(replicaId) ? Publisher.PublishAsync(whole: false, [], [replicaId]) : Task.CompletedTask;
+
+    /// <summary>Returns the service as the leader has sent it, or null if it has no endpoint.</summary>
+    public ServiceEndpoint? FindEndpoint(string serviceId) => _assigned.Find(serviceId);
 
     /// <summary>Stops sending requests from this node to an ended replica. The leader may not know yet that the replica
     /// has ended, and still list it as a backend.</summary>
@@ -279,7 +286,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         _planning.Dispose();
     }
 
-    private void Put(Assignment replica, Attachment attachment)
+    private void Put(Assignment replica, Attachment attachment, bool isStarting)
     {
         var servers = ReplicaAddresses.NameServers(replica);
         _dns.Serve(attachment);
@@ -290,7 +297,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
             if (servers.Count > 0)
                 _dns.SetServers(address, servers);
         }
-        _containers.Put(replica, attachment);
+        _containers.Put(replica, attachment, isStarting);
     }
 
     private IReadOnlySet<(string NetworkId, string Address)> ChosenVirtualIps(IEnumerable<string> services) =>

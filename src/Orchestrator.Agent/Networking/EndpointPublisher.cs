@@ -89,7 +89,7 @@ internal sealed class EndpointPublisher(
     public void Dispose() => _one.Dispose();
 
     private ServiceEndpoint WithUsable(ServiceEndpoint endpoint) =>
-        SilentPeers.Avoid(containers.WithoutEnded(endpoint), _avoided);
+        SilentPeers.Avoid(containers.WithoutEnded(SleepingBackends.Remove(endpoint)), _avoided);
 
     private async Task ApplyAsync(EndpointChange change)
     {

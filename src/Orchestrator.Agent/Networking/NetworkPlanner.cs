@@ -72,6 +72,7 @@ internal static class NetworkPlanner
         var plan = new ClusterNetwork(network.Id, network.Vni, IPNetwork.Parse(network.Subnet), network.Internal)
         {
             Encrypted = network.Encrypted,
+            Closed = network.Closed,
             Ipv6 = network.Ipv6Subnet.Length > 0 && hasIpv6 ? IPNetwork.Parse(network.Ipv6Subnet) : null,
         };
         var subnet = Subnet.Of(network);

@@ -21,13 +21,17 @@ internal sealed class NodeContainers
 
     public PublishedContainer? Find(string id) => _containers.GetValueOrDefault(id);
 
-    public void Put(Assignment replica, Attachment attachment) => _containers[replica.ReplicaId] =
+    public void Put(Assignment replica, Attachment attachment, bool isStarting) => _containers[replica.ReplicaId] =
         new PublishedContainer([.. ReplicaAddresses.HostPorts(replica, attachment.Outward)], attachment.Addresses)
         {
-            ServiceId = replica.ServiceId, IsGuarded = replica.Spec.Allow is not null,
+            ServiceId = replica.ServiceId, IsGuarded = replica.Spec.Allow is not null, IsStarting = isStarting,
         };
 
     public void Put(string id, PublishedContainer container) => _containers[id] = container;
+
+    /// <returns>False if the container is gone, or was not marked as starting.</returns>
+    public bool EndStart(string id) =>
+        Find(id) is { IsStarting: true } known && _containers.TryUpdate(id, known with { IsStarting = false }, known);
 
     public bool Remove(string id) => _containers.TryRemove(id, out _);
 

@@ -64,6 +64,18 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
             .Where(flow => flow.Protocol == Tcp && flow.TcpState is >= Established and <= CloseWait && addresses.Contains(flow.AnsweredBy))
             .CountBy(flow => flow.AnsweredBy).ToDictionary();
 
+    /// <summary>Lists the TCP connections that these addresses answer, including those that have just ended.</summary>
+    public IReadOnlyList<TrackedConnection> ListTcp(IReadOnlySet<IPAddress> addresses)
+    {
+        // Each request searches the whole table. But for a few addresses, that is cheaper than reading all entries.
+        const int few = 4;
+        IEnumerable<NetlinkMessage> dumps =
+            addresses.Count <= few ? addresses.Select(address => AnsweredBy(address, Tcp)) : [Of(Tcp)];
+        TrackedConnection? Choose(byte[] payload) =>
+            Parse(payload) is { Protocol: Tcp } flow && addresses.Contains(flow.AnsweredBy) ? Track(flow) : null;
+        return [.. dumps.SelectMany(dump => _socket.Dump(dump, "list connections", Choose))];
+    }
+
     /// <summary>Deletes the kernel's records of UDP flows to this destination port. With such a record, all packets of
     /// a client go to the same server. Without it, the kernel chooses a server again for the next packet.</summary>
     /// <returns>The number of deleted entries.</returns>
@@ -111,6 +123,14 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
         return number.Length == 1 && port.Length == 2 && source.Length == (ipv6 ? 16 : 4)
             ? new Flow(original.ToArray(), NetlinkAttributes.Find(payload.AsSpan(4), Identity).ToArray(), number[0], BinaryPrimitives.ReadUInt16BigEndian(port), new IPAddress(source), state.Length == 1 ? state[0] : (byte)0)
             : null;
+    }
+
+    private TrackedConnection Track(Flow flow)
+    {
+        var connection = ConnectionOf(flow);
+        return new TrackedConnection(
+            BitConverter.ToUInt32(flow.Id), connection.Client.Address, connection.Server.Address, flow.AnsweredBy,
+            IsOpen: flow.TcpState is > 0 and <= CloseWait);
     }
 
     private TcpConnection ConnectionOf(Flow flow)

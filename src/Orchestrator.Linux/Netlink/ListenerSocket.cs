@@ -24,6 +24,9 @@ public sealed class ListenerSocket : IDisposable
         .. List(Ipv4, PortProtocol.Udp), .. List(Ipv6, PortProtocol.Udp), .. SctpListeners.List(),
     ];
 
+    /// <inheritdoc cref="List()"/>
+    public IReadOnlyList<Listener> ListTcp() => [.. List(Ipv4, PortProtocol.Tcp), .. List(Ipv6, PortProtocol.Tcp)];
+
     public void Dispose() => _socket.Dispose();
 
     private IReadOnlyList<Listener> List(byte family, PortProtocol protocol)

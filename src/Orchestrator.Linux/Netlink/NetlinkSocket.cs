@@ -139,6 +139,20 @@ public sealed unsafe class NetlinkSocket : IDisposable
         }
     }
 
+    /// <summary>Waits for a message that the kernel sends by itself, and discards it.</summary>
+    /// <returns>False if none has come in time.</returns>
+    public bool AwaitNotice(int timeoutMs)
+    {
+        const int doNotWait = 0x40;
+        var socket = (int)_socket.DangerousGetHandle();
+        if (FileDescriptors.Poll(socket, PollEvents.Readable, timeoutMs) == PollEvents.None)
+            return false;
+        // The only error is that messages were lost, which is a notice, too.
+        fixed (byte* p = _buffer)
+            _ = Libc.recv(socket, p, (nuint)_buffer.Length, doNotWait);
+        return true;
+    }
+
     public void Dispose() => _socket.Dispose();
 
     private static bool Succeeded((int Errno, string Text) answer, string what, params ReadOnlySpan<int> tolerated) =>

@@ -34,6 +34,13 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
                 .Nest(Elements, list => list.Nest(ListElement, item => Write(item, new NftablesElement(key)))),
             $"element of {set}", payload => payload, Errno.ENOENT) is not null;
 
+    /// <summary>Returns the keys of all elements of a set.</summary>
+    public static IReadOnlyList<byte[]> ListKeys(NetlinkSocket socket, string table, string set, bool ipv6 = false)
+    {
+        var request = Message(ipv6, GetElement, NetlinkFlags.Dump).Text(ElementsTable, table).Text(ElementsSet, set);
+        return [.. socket.Dump(request, $"list {set}", KeysIn).SelectMany(keys => keys)];
+    }
+
     public void AddChain(string name) => _messages.Add(Message(NewChain, NetlinkFlags.Create).Text(ChainTable, table).Text(ChainName, name));
 
     public void DeleteChain(string name) => _messages.Add(Message(DelChain, NetlinkFlags.None).Text(ChainTable, table).Text(ChainName, name));
@@ -83,6 +90,14 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
                 foreach (var element in some)
                     list.Nest(ListElement, item => Write(item, element));
             }));
+    }
+
+    private static List<byte[]> KeysIn(byte[] payload)
+    {
+        var keys = new List<byte[]>();
+        foreach (var element in new NetlinkAttributes(NetlinkAttributes.Find(payload.AsSpan(4), Elements)))
+            keys.Add(NetlinkAttributes.Find(NetlinkAttributes.Find(element.Value, ElementKey), DataValue).ToArray());
+        return keys;
     }
 
     private static void Write(NetlinkMessage item, NftablesElement element)
