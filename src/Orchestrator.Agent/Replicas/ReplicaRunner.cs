@@ -312,8 +312,12 @@ internal sealed class ReplicaRunner : IDisposable
     // The replica gets no traffic before its hooks have succeeded. After a restart of the agent they run again.
     private async Task CompleteStartAsync(CancellationToken cancellationToken)
     {
-        if (Assignment.Spec.Container.PostStart.Count == 0 || await RunPostStartAsync(Container!, cancellationToken))
-            NoteRunning();
+        if (Assignment.Spec.Container.PostStart.Count > 0 && !await RunPostStartAsync(Container!, cancellationToken))
+            return;
+        await _machine.AwaitListeningAsync(
+            Assignment, message => Observe(Observed.At(ReplicaState.Starting).Saying(message)),
+            () => _ending.Task.IsCompleted || MustEnd || Container?.State != ContainerState.Running, cancellationToken);
+        NoteRunning();
     }
 
     private async Task<bool> RunPostStartAsync(IContainer container, CancellationToken cancellationToken)

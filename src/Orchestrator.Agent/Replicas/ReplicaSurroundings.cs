@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -35,6 +36,7 @@ internal sealed class ReplicaSurroundings(
     // images are not limited, so a pull that hangs blocks no other replica.
     private readonly SemaphoreSlim _turns = new(8 + Environment.ProcessorCount);
 
+    private readonly ConcurrentDictionary<string, ReplicaCpu> _cpus = new(StringComparer.Ordinal);
     private readonly FileIdentities _identities = new FileIdentities(engine.Volumes);
 
     public ContainerEngine Engine { get; } = engine;
@@ -142,6 +144,7 @@ internal sealed class ReplicaSurroundings(
         if (Engine.Find(replicaId) is { } container)
             await Engine.RemoveAsync(container);
         dataPlane.Forget(replicaId);
+        _cpus.TryRemove(replicaId, out _);
         Events.Note(replicaId, null);
         Paths.Forget(replicaId);
         Files.Release(replicaId);
@@ -251,6 +254,23 @@ internal sealed class ReplicaSurroundings(
         KeepVolumes(replica);
     }
 
+    // The wait outlasts that of requests, so that the leader sees that the service could not be woken.
+    public Task AwaitListeningAsync(
+        Assignment replica, Action<string> report, Func<bool> isOver, CancellationToken stop)
+    {
+        if (dataPlane.FindEndpoint(replica.ServiceId) is not { Sleep: { } sleep, Http.Count: > 0 }
+            || Networks.Find(replica.ReplicaId) is not { } attachment)
+            return Task.CompletedTask;
+        int[] ports = [.. replica.Spec.Http.Select(route => route.ContainerPort()).Where(port => port > 0)];
+        var limit = TimeSpan.FromMilliseconds(sleep.TimeoutMs) + TimeSpan.FromSeconds(5);
+        return new ListenerWait(attachment.NetnsPath, report, Time).RunAsync(ports, limit, isOver, stop);
+    }
+
+    /// <returns>Null unless the replica runs, and its service has <c>x-orc-sleep</c>.</returns>
+    public ReplicaCpu? FindCpu(Assignment replica) => dataPlane.FindEndpoint(replica.ServiceId)?.Sleep is not null
+        && Engine.Find(replica.ReplicaId) is { State: ContainerState.Running } container
+            ? _cpus.GetOrAdd(replica.ReplicaId, _ => new ReplicaCpu(Engine.CgroupOf(container).CpuNs)) : null;
+
     private async Task<Attachment?> AttachAsync(
         Assignment replica, Action<string> report, CancellationToken cancellationToken)
     {
@@ -347,9 +367,10 @@ internal sealed class ReplicaSurroundings(
         return ProbePlan.Of(spec, image?.Config.Execution);
     }
 
-    public IHealthProbe ProbeOf(Assignment replica, ProbeKind kind, HealthCheck check) =>
+    public IHealthProbe ProbeOf(Assignment replica, ProbeKind kind, HealthCheck check) => new MeteredProbe(
         check.Network is { } probe ? new NetworkProbe(probe, TargetOf(replica))
-            : new CommandProbe(Engine, Engine.Find(replica.ReplicaId)!, check.Command, Logger);
+            : new CommandProbe(Engine, Engine.Find(replica.ReplicaId)!, check.Command, Logger),
+        () => FindCpu(replica));
 
     private ProbeTarget TargetOf(Assignment replica)
     {

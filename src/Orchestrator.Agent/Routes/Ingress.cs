@@ -81,6 +81,9 @@ internal sealed class Ingress : IAsyncDisposable
     /// <summary>Called after each change of routes, with the versions of the certificates that they use now.</summary>
     public Action<IReadOnlySet<string>> CertificatesNamed { get; init; } = _ => { };
 
+    /// <summary>Gets the id of a sleeping service for which a request has begun to wait.</summary>
+    public Action<string> Wanted { get; set; } = _ => { };
+
     private IngressClient? Current
     {
         get
@@ -138,6 +141,20 @@ internal sealed class Ingress : IAsyncDisposable
 
     /// <summary>Returns the metrics in Prometheus' text format.</summary>
     public async Task<ByteString> MetricsAsync() => Current is { } current ? await current.MetricsAsync() : ByteString.Empty;
+
+    /// <summary>Asks which services with <c>x-orc-sleep</c> have had requests since the last call.</summary>
+    /// <returns>Null if a process has not answered.</returns>
+    public async Task<IngressUse?> LookAsync()
+    {
+        var (all, processes) = (new IngressUse(), _processes);
+        foreach (var use in await Task.WhenAll(processes.Where(p => !p.Ended.IsCompleted).Select(p => p.LookAsync())))
+        {
+            if (use is null)
+                return null;
+            all.MergeFrom(use);
+        }
+        return all;
+    }
 
     public IEnumerable<RouteCounters> Routes => Current?.Status.Routes ?? [];
 
@@ -273,6 +290,7 @@ internal sealed class Ingress : IAsyncDisposable
 
     private void Add(IngressClient process)
     {
+        process.Wanted = service => Wanted(service);
         lock (_lock)
             _processes = [.. _processes, process];
         _ = RemoveAsync(process);

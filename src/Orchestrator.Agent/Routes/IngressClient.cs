@@ -21,7 +21,9 @@ internal sealed class IngressClient : IDisposable
     private volatile TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile TaskCompletionSource<ByteString> _metrics = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IngressStatus _status = new();
+    private volatile IngressUse _use = new IngressUse();
     private volatile bool _isLeft;
+    private ulong _looks;
 
     /// <param name="path">The Unix socket on which the process accepts connections of agents.</param>
     /// <param name="child">The process, or null if an earlier agent started it.</param>
@@ -51,6 +53,9 @@ internal sealed class IngressClient : IDisposable
 
     public IngressStatus Status => _status;
 
+    /// <summary>Gets the id of a sleeping service for which a request has begun to wait.</summary>
+    public Action<string>? Wanted { get; set; }
+
     /// <summary>Completes when the process has ended, or when this agent has disconnected from it.</summary>
     public Task Ended => _ended.Task;
 
@@ -77,6 +82,17 @@ internal sealed class IngressClient : IDisposable
         var answer = _metrics.Task;
         await Task.Run(() => Send(new IngressMessage { Ask = new IngressQuestion { Metrics = true } }));
         return await Task.WhenAny(answer, _ended.Task, Task.Delay(s_patience)) == answer ? await answer : ByteString.Empty;
+    }
+
+    /// <summary>Asks which services with <c>x-orc-sleep</c> have requests. Only one call may run at a time.</summary>
+    /// <returns>Null if the process has not answered in time.</returns>
+    public async Task<IngressUse?> LookAsync()
+    {
+        if (!Hello.AnswersLooks)
+            return new IngressUse();
+        var number = ++_looks;
+        await Task.Run(() => Send(new IngressMessage { Look = number }));
+        return await AwaitStatusAsync(_ => _use.Number == number) && _use.Number == number ? _use : null;
     }
 
     /// <summary>Disconnects from the process, which continues to run.</summary>
@@ -123,14 +139,25 @@ internal sealed class IngressClient : IDisposable
     {
         if (message.KindCase == IngressMessage.KindOneofCase.Challenge)
             _ = AnswerAsync(message.Challenge);
+        if (message.KindCase == IngressMessage.KindOneofCase.Wanted)
+            Wanted?.Invoke(message.Wanted);
+        if (message.Use is { } use)
+        {
+            _use = use;
+            Announce();
+        }
         if (message.KindCase != IngressMessage.KindOneofCase.Status)
             return;
         if (message.Status.Metrics.Length > 0)
             Interlocked.Exchange(ref _metrics, new TaskCompletionSource<ByteString>(TaskCreationOptions.RunContinuationsAsynchronously))
                 .TrySetResult(message.Status.Metrics);
         _status = message.Status;
-        Interlocked.Exchange(ref _news, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
+        Announce();
     }
+
+    private void Announce() => Interlocked
+        .Exchange(ref _news, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
+        .TrySetResult();
 
     private async Task AnswerAsync(string token) =>
         Send(new IngressMessage { Answer = new ChallengeAnswer { Token = token, Answer = await _challenge(token) ?? "" } });
