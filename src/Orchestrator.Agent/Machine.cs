@@ -32,6 +32,7 @@ internal static class Machine
             RelaysCalls = true,
             KnowsWireguard = true,
             RunsHooks = true,
+            KnowsPreviews = true,
             ReadsGit = true,
             OutboundOnly = options.IsOutboundOnly,
             OwnAddresses = { NodeAddress.All().Select(a => a.ToString()).Order(StringComparer.Ordinal) },

@@ -11,6 +11,7 @@ using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Sleeping;
 using Orchestrator.Agent.Sources;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
@@ -46,6 +47,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
     private SurroundingsLook _surroundings = null!;
     private StandbyNode _standby = null!;
+    private SleepWatch _sleep = null!;
     private volatile OrderlyStop? _orderlyStop;
 
     /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
@@ -111,7 +113,6 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Path.Combine(options.DataDirectory, "local"), engine, images, dataPlane, host,
             loggers.CreateLogger<LocalTable>(), cancellationToken)
         { ProvideSockets = docker.Sockets.ProvideToLocal });
-        local.Load();
         await RecoverAsync(around, replicas, local, dataPlane, logger);
         var listed = new ReplicaList(replicas, membership.Identity.Current.Id, options.Hostname);
         using var builder = await OpenBuilderAsync(images, engine, dataPlane);
@@ -124,6 +125,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new(replicas, engine, logs, http, options), new NodeGitEndpoint(sources), loggers);
         var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
+        WatchSleep(new UseSearch(http, table, dataPlane, replicas, around, options.Time), http, reports, logger);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var ended = await Task.WhenAny(
             around.Events.RunAsync(local.Around.Events, listed.WithContainers, cancellationToken),
@@ -133,6 +135,12 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
                 membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
                 reports, lease, around.Paths, kept, machine, logger, cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
+    }
+
+    private void WatchSleep(UseSearch use, Ingress http, ObservedReports reports, ILogger logger)
+    {
+        _sleep = new SleepWatch(use, reports.Nudge, options.Time, logger);
+        http.Wanted = _sleep.Want;
     }
 
     private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership)
@@ -255,7 +263,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Engine = engine,
             Paths = paths,
             Standby = _standby,
-            Data = data,
+            Data = data, Sleepers = _sleep,
             Process = new AgentProcess(membership.Directory),
             Surroundings = _surroundings, Relays = new RelayWatch(dataPlane, options.Time, logger),
             Peers = new PeerWatch(dataPlane, options.Time, logger),
@@ -272,7 +280,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
             Mending.RunAsync(dataPlane, logger, cancellationToken), node.Relays.RunAsync(cancellationToken),
-            node.Peers.RunAsync(cancellationToken),
+            node.Peers.RunAsync(cancellationToken), _sleep.RunAsync(cancellationToken),
             disks.RunAsync(cancellationToken), data.RunAsync(cancellationToken),
             _standby.RunAsync(
                 Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),
@@ -397,6 +405,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private static async Task RecoverAsync(ReplicaSurroundings around, ReplicaTable replicas, LocalTable local, DataPlane dataPlane, ILogger logger)
     {
+        local.Load();
         var records = around.Load();
         around.Secrets.RemoveOthers(records.Select(r => r.Assignment.ReplicaId).ToHashSet(StringComparer.Ordinal));
         around.Files.Recover(records.Select(r => r.Assignment));

@@ -30,6 +30,7 @@ internal sealed class AgentSession(
     private Ping? _ping;
     private MachineReport _machine = new();
     private StandbyReport _standbys = new();
+    private SleepReport _sleep = new SleepReport();
     private bool _hasToldImages;
 
     /// <summary>True once a server has accepted the node.</summary>
@@ -145,6 +146,7 @@ internal sealed class AgentSession(
             {
                 if (Interlocked.Exchange(ref _ping, null) is { } pong)
                     await call.RequestStream.WriteAsync(new AgentMessage { Pong = pong }, cancellationToken);
+                await TellSleepAsync(call, cancellationToken);
                 await Task.Delay(s_batching, time, cancellationToken);
                 if (reports.Take() is var report && HasNews(report))
                     await call.RequestStream.WriteAsync(new AgentMessage { Observed = report }, cancellationToken);
@@ -153,6 +155,7 @@ internal sealed class AgentSession(
                 await TellGuestsAsync(call, cancellationToken);
                 await TellImagesAsync(call, cancellationToken);
             }
+            await TellSleepAsync(call, cancellationToken);
             if (node.Standbys() is var standbys && !standbys.Equals(_standbys))
                 await call.RequestStream.WriteAsync(new() { Standbys = _standbys = standbys }, cancellationToken);
             if (time.NowMs() < nextBeat)
@@ -176,6 +179,13 @@ internal sealed class AgentSession(
     {
         if (node.Guests() is var now && (now.FullNetworks.Count > 0 || !now.Equals(_guests)))
             await call.RequestStream.WriteAsync(new AgentMessage { Guests = _guests = now }, cancellationToken);
+    }
+
+    private async Task TellSleepAsync(
+        AsyncDuplexStreamingCall<AgentMessage, ServerMessage> call, CancellationToken cancellationToken)
+    {
+        if (node.Sleep() is var now && !now.Equals(_sleep))
+            await call.RequestStream.WriteAsync(new AgentMessage { Sleep = _sleep = now }, cancellationToken);
     }
 
     // Reports new images at once, because the user who made an image may use it in `orc apply` next.

@@ -48,6 +48,9 @@ internal interface ISessionNode
 
     StandbyReport Standbys();
 
+    /// <summary>Returns the services with <c>x-orc-sleep</c> that are idle or wanted on this node.</summary>
+    SleepReport Sleep();
+
     /// <summary>Returns the images of this node that the server does not know yet. Returns null if it knows all of
     /// them.</summary>
     /// <param name="isFirst">True for the first report of a session, because the server then knows no images of this

@@ -3,6 +3,7 @@ using Orchestrator.Agent.Doctor;
 using Orchestrator.Agent.Images;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Sleeping;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
@@ -41,6 +42,8 @@ internal sealed class SessionNode(
 
     public required PeerWatch Peers { get; init; }
 
+    public required SleepWatch Sleepers { get; init; }
+
     public string TunnelKey => dataPlane.Networks.TunnelKey ?? "";
 
     public IEnumerable<string> Troubles =>
@@ -66,6 +69,7 @@ internal sealed class SessionNode(
             options.ImagePort == 0 ? "its agent has --image-port 0" : Engine.Volumes.Pool.FindObstacle() ?? "";
         register.Description.KeepsStandbys = register.Description.StandbyObstacle.Length == 0;
         register.Description.ExtendsLeases = true;
+        register.Description.WakesServices = true;
         Process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
         Data.BeginSession();
@@ -113,7 +117,7 @@ internal sealed class SessionNode(
     {
         foreach (var assignments in all)
             Registry.Apply(assignments);
-        return dataPlane.ApplyAsync(all, cancellationToken);
+        return Sleepers.FollowAsync(all, () => dataPlane.ApplyAsync(all, cancellationToken));
     }
 
     public void Serve(OpenStream stream) => streams.Serve(stream);
@@ -132,6 +136,8 @@ internal sealed class SessionNode(
     public void Apply(DataOrders orders) => Data.Apply(orders);
 
     public StandbyReport Standbys() => Standby.Report();
+
+    public SleepReport Sleep() => Sleepers.Report;
 
     public ImageReport? Images(bool isFirst) => images.Next(isFirst);
 
