@@ -8,6 +8,7 @@ using Orchestrator.Model.Changes;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Reconciling;
+using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -38,6 +39,9 @@ internal class Rules
     public virtual ChangeAlerts? Alerts(
         AlertRounds rounds, ClusterState state, IReadOnlyList<Finding> findings, IReadOnlyList<Finding> unserved,
         long nowMs) => rounds.Next(state, findings, unserved, nowMs);
+
+    public virtual IReadOnlyList<Operation> Sleep(ClusterState state, SleepFacts facts, long nowMs) =>
+        new SleepPlan(state, facts, nowMs).Next();
 
     /// <summary>Returns the facts by which the leader decides about standbys.</summary>
     public virtual StandbyFacts Seen(StandbyFacts facts) => facts;

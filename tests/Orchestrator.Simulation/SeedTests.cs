@@ -33,6 +33,7 @@ public sealed class SeedTests
     [InlineData(StandbyStory.FirstSeed, 200)]
     [InlineData(LeaseStory.FirstSeed, 200)]
     [InlineData(DataStory.FirstSeed, 200)]
+    [InlineData(SleepStory.FirstSeed, 200)]
     public void Everything_holds_whatever_happens(ulong offset, int seeds)
     {
         var first = offset + FirstSeed.New();
@@ -57,6 +58,7 @@ public sealed class SeedTests
     [InlineData(StandbyStory.FirstSeed)]
     [InlineData(LeaseStory.FirstSeed)]
     [InlineData(DataStory.FirstSeed)]
+    [InlineData(SleepStory.FirstSeed)]
     public void Everything_holds_for_fixed_seeds(ulong first) => Assert.All(
         Sweep.Of(first, 10, () => new Rules(), stopsAtFailure: true),
         outcome => Assert.True(outcome.Failure is null, $"make sim SEED={outcome.Seed}: {outcome.Failure}"));

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Session;
+using Orchestrator.Agent.Sleeping;
 using Orchestrator.Agent.Standbys;
 using Orchestrator.Model;
 using Orchestrator.Simulation.Machines;
@@ -71,6 +72,8 @@ internal sealed class SimulatedAgent
 
     public KeptFiles Files => field ??= new KeptFiles(this);
 
+    public SleepWatch Sleep => field ??= new SleepWatch(_machine.Routes, Reports.Nudge, Time, Logger);
+
     public ReplicaTable Replicas => _replicas;
 
     /// <summary>The stop that the agent has announced. Null: it has not begun to stop.</summary>
@@ -89,6 +92,7 @@ internal sealed class SimulatedAgent
             _machine.Forget(stray);
         _replicas.Resume([.. _machine.Records.Values]);
         _ = _cluster.Rules.FenceAsync(_replicas, Lease, Time);
+        _ = Sleep.RunAsync(CancellationToken.None);
         _ = new SessionLoop(
             _servers, new SimulatedNode(this, _servers), _replicas, _pulls, Reports, Lease, Time,
             new Random(_cluster.Dice.Between(0, int.MaxValue - 1)), Logger).RunAsync(CancellationToken.None);

@@ -40,7 +40,10 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
         return Task.CompletedTask;
     }
 
-    public async Task<bool> ApplyAsync(IReadOnlyList<Assignments> all, CancellationToken cancellationToken)
+    public Task<bool> ApplyAsync(IReadOnlyList<Assignments> all, CancellationToken cancellationToken) =>
+        agent.Sleep.FollowAsync(all, () => ChangeRulesAsync(all, cancellationToken));
+
+    private async Task<bool> ChangeRulesAsync(IReadOnlyList<Assignments> all, CancellationToken cancellationToken)
     {
         await agent.WorkAsync(agent.Cluster.Dice.Between(1, 8), cancellationToken);
         foreach (var assignments in all)
@@ -48,6 +51,7 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
             agent.Plane.Merge(assignments);
             agent.Kept.Apply(assignments);
         }
+        agent.Machine.Routes.Follow(agent.Plane.Endpoints);
         if (agent.Machine.IsDiskFull)
             throw new IOException("no space left on device");
         agent.Machine.Plane = agent.Plane.ToWhole();
@@ -66,6 +70,8 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
     public void Apply(DataOrders orders) => agent.Files.Apply(orders);
 
     public StandbyReport Standbys() => agent.Copies.Report();
+
+    public SleepReport Sleep() => agent.Sleep.Report;
 
     public ImageReport? Images(bool isFirst) => null;
 

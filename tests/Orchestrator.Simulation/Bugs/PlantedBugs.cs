@@ -58,6 +58,8 @@ internal static class PlantedBugs
         Plant<VolumesNotAdopted, KeptData>("a restored cluster ignores newer volumes", DataStory.FirstSeed + 49),
         Plant<NeededFilesRemoved, KeptData>("a prune deletes the last copy", DataStory.FirstSeed + 14),
         Plant<ChoiceIgnored, WaitingServices>("the named command does not work", DataStory.FirstSeed + 2),
+        Plant<SleepNotConfirmed, SleepingServices>("a drowsy service stops at once", SleepStory.FirstSeed + 1),
+        Plant<WaitingRequestsIgnored, SleepingServices>("a request wakes nothing", SleepStory.FirstSeed + 1),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

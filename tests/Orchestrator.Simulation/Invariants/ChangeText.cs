@@ -21,6 +21,7 @@ internal static class ChangeText
             $"put image {operation.PutManifest.Manifest.Size} of {operation.PutManifest.NodeId}",
         Operation.KindOneofCase.SetCopies => Copies(operation.SetCopies),
         Operation.KindOneofCase.ReportCopy => Copy(operation.ReportCopy),
+        Operation.KindOneofCase.SetSleep => $"{operation.SetSleep.ServiceId} is {operation.SetSleep.Phase}",
         _ => operation.ToString(),
     };
 

@@ -42,6 +42,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new ImagesFirst(cluster),
         new RegistryImages(cluster),
         new Outages(cluster),
+        new SleepingServices(cluster),
     ];
 
     // The other invariants assume that the state never goes back.

@@ -54,9 +54,9 @@ internal sealed class Outages(SimulatedCluster cluster) : Invariant(cluster)
                 throw Violation($"a message says '{item.Summary}', but it serves nobody");
     }
 
-    // A program that ends successfully may be meant to rest.
-    private bool IsDown(Service service) =>
-        service is { Removing: false, Run: null, Spec: { Mode: ServiceMode.Replicated, Replicas: > 0, Job: null } }
+    // A program that ends successfully may be meant to rest. SleepingServices checks that a wanted service wakes.
+    private bool IsDown(Service service) => !service.IsAsleep()
+        && service is { Removing: false, Run: null, Spec: { Mode: ServiceMode.Replicated, Replicas: > 0, Job: null } }
         && Cluster.Log.Newest.ReplicasOf(service.Id).All.All(replica => replica.State() != ReplicaState.Complete)
         && !Cluster.Machines.Where(machine => machine.IsOn).SelectMany(machine => machine.Containers.Values)
             .Any(container => container.Assignment.ServiceId == service.Id && Serves(container));

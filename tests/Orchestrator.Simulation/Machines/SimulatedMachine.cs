@@ -89,6 +89,8 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
     /// <summary>Whether the machine has lost the content of its disk.</summary>
     public bool WasWiped { get; private set; }
 
+    public SimulatedRoutes Routes => field ??= new SimulatedRoutes(cluster, this);
+
     public SimulatedPool Pool { get; private set; } = new();
 
     /// <summary>Whether the leader has accepted the planned stop of the last agent.</summary>
@@ -164,6 +166,7 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
         (OffSinceMs, _boot) = (cluster.Time.NowMs, _boot + 1);
         Agent?.Die(orderly: false);
         Agent = null;
+        Routes.LosePower();
         cluster.Network.Lose(name);
         foreach (var container in Running.ToList())
             container.NoteEnd(new ContainerExit(-1, 0, false, WallMs, "the machine restarted"));

@@ -24,9 +24,10 @@ internal sealed class SimulatedCluster
     {
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
         Seed = seed;
-        HasStandbys = seed >= StandbyStory.FirstSeed;
-        ExtendsLeases = seed >= LeaseStory.FirstSeed;
-        KeepsData = seed >= DataStory.FirstSeed;
+        Sleeps = seed >= SleepStory.FirstSeed;
+        HasStandbys = !Sleeps && seed >= StandbyStory.FirstSeed;
+        ExtendsLeases = !Sleeps && seed >= LeaseStory.FirstSeed;
+        KeepsData = !Sleeps && seed >= DataStory.FirstSeed;
         LosesOnlyServers = ExtendsLeases && !KeepsData && Dice.Chance(20);
         Records = new WrittenRecords(this);
         Network = new(Time, Dice);
@@ -57,6 +58,9 @@ internal sealed class SimulatedCluster
     /// <summary>Whether agents' reports may arrive twice in this run.</summary>
     public bool Repeats { get; }
 
+    /// <summary>Whether services sleep in this run, and get requests.</summary>
+    public bool Sleeps { get; }
+
     public bool HasStandbys { get; }
 
     public bool ExtendsLeases { get; }
@@ -79,7 +83,7 @@ internal sealed class SimulatedCluster
         {
             NanoCpus = Dice.Between(1, 4) * 1_000_000_000L, MemoryBytes = Dice.Between(1, 6) * (1L << 30), Os = "linux", Architecture = "amd64",
             Address = $"192.168.0.{_machines.Count + 1}", PullsAhead = !Dice.Chance(5), KeepsStandbys = HasStandbys,
-            ExtendsLeases = ExtendsLeases,
+            ExtendsLeases = ExtendsLeases, WakesServices = Sleeps,
         };
         var machine = new SimulatedMachine(this, $"n{_machines.Count + 1}", description) { Labels = { ["zone"] = Dice.Of(SpecChoice.Zones) } };
         _machines.Add(machine);
@@ -123,7 +127,8 @@ internal sealed class SimulatedCluster
         }
         foreach (var machine in _machines)
             Calm(machine);
-        if (!LosesOnlyServers && Dice.Chance(25) && Dice.Of(_machines, m => m.IsOn) is { } gone)
+        if (!LosesOnlyServers && !SleepStory.IsGentle(this) && Dice.Chance(25)
+            && Dice.Of(_machines, m => m.IsOn) is { } gone)
         {
             gone.IsLostForGood = true;
             gone.PowerOff();

@@ -79,12 +79,16 @@ internal static class SimulationRun
             new LeaseStory(cluster, trouble *= 3).Begin();
         else if (cluster.HasStandbys)
             StandbyStory.Begin(cluster, trouble *= 2);
+        else if (cluster.Sleeps)
+            SleepStory.Begin(cluster, trouble *= 2);
         cluster.Start();
-        if (cluster.ExtendsLeases)
+        if (cluster.ExtendsLeases || SleepStory.IsGentle(cluster))
             return trouble;
-        cluster.Time.After(1500, () => cluster.Use(trouble, cluster.Dice.Of(1500, 4000)));
+        // A service sleeps only in a quiet moment.
+        var slower = cluster.Sleeps ? 2 : 1;
+        cluster.Time.After(1500, () => cluster.Use(trouble, cluster.Dice.Of(1500, 4000) * slower));
         cluster.Time.After(2000, () => cluster.Pushes.Push(trouble, cluster.Dice.Of(2000, 8000)));
-        cluster.Time.After(3000, () => cluster.Trouble(trouble, cluster.Dice.Of(800, 2500, 6000)));
+        cluster.Time.After(3000, () => cluster.Trouble(trouble, cluster.Dice.Of(800, 2500, 6000) * slower));
         return trouble;
     }
 

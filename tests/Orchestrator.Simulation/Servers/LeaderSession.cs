@@ -36,6 +36,8 @@ internal sealed class LeaderSession(SimulatedCluster cluster, LeaderWork work, R
             Send(new ServerMessage { Standbys = _orders = orders });
     }
 
+    public SleepReport Sleep { get; set; } = new SleepReport();
+
     public MachineReport Machine { get; set; } = new MachineReport();
 
     /// <summary>Receives the machine's answer after a restore. Null: none is awaited.</summary>

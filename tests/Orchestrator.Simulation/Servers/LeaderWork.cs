@@ -59,6 +59,8 @@ internal sealed class LeaderWork
         _registry.Look();
         if (_cluster.HasStandbys)
             AfterReturns(new SimulatedStandbyLoop(_cluster, _server, this).Look);
+        if (_cluster.Sleeps)
+            AfterReturns(new SimulatedSleepLoop(_cluster, _server, this).Look);
         LookForLife();
         ReleaseLater();
     }
@@ -143,6 +145,7 @@ internal sealed class LeaderWork
                 },
             });
         session.Standbys = message.Standbys ?? session.Standbys;
+        session.Sleep = message.Sleep ?? session.Sleep;
         session.Machine = message.Machine ?? session.Machine;
         if (message.Holdings is { } holdings)
             session.AwaitsHoldings?.Invoke(holdings);

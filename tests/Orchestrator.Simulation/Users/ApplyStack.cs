@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.State;
+using Orchestrator.Simulation.Faults;
 using Orchestrator.Simulation.Running;
 
 namespace Orchestrator.Simulation.Users;
@@ -7,8 +8,9 @@ namespace Orchestrator.Simulation.Users;
 internal sealed class ApplyStack(StackSpec spec) : UserAction
 {
     public static UserAction? Choose(SimulatedCluster cluster, ClusterState seen) =>
-        new ApplyStack(Reduced(SpecChoice.Stack(cluster.Dice, cluster.Dice.Of(
-            "shop", "blog")), cluster.Rules.FirstLevel));
+        new ApplyStack(Reduced(
+            SleepStory.WithSleep(cluster, SpecChoice.Stack(cluster.Dice, cluster.Dice.Of("shop", "blog"))),
+            cluster.Rules.FirstLevel));
 
     public override string Text => $"apply {spec.Name}: {string.Join(", ", spec.Services.Select(SpecChoice.Describe))}";
 
