@@ -46,7 +46,9 @@ internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string co
         foreach (var module in entries.Where(entry => entry.IsSubmodule))
         {
             var written = addresses.GetValueOrDefault(Encoding.UTF8.GetString(module.Path.AsSpan(prefix.Length)), "");
-            if (SubmoduleAddress.Resolve(copy.Address, written) is { } address)
+            if (git.Purpose == GitPurpose.Fork)
+                checkout.Unreadable[module.Name] = $"{module.Name} is a submodule, which a fork does not get";
+            else if (SubmoduleAddress.Resolve(copy.Address, written) is { } address)
                 await WriteSubmoduleAsync(module, address, stop);
             else
                 checkout.Unreadable[module.Name] = $"the submodule {module.Name} has no address on {git.Url.Host} in "

@@ -39,6 +39,10 @@ internal sealed class Decryption(Sandbox sandbox, SourceOptions options, GitRemo
     {
         if (file.Name.Contains('\ufffd', StringComparison.Ordinal))
             return Refuse(file, "is encrypted, and such a file needs a name in UTF-8");
+        if (remote.Purpose == GitPurpose.Fork)
+            return Refuse(file, "is encrypted with SOPS, and a fork gets no key");
+        if (remote is { Purpose: GitPurpose.Pull, AgeRecipients.Count: 0 })
+            return Refuse(file, "is encrypted with SOPS, and previews get no key without `orc git set --preview-sops`");
         var text = File.ReadAllText(Path.Combine(checkout.Files, file.Name), Encoding.UTF8);
         var key = remote.AgeRecipients.ToList().FindIndex(each => text.Contains(each, StringComparison.Ordinal));
         if (key > 0)

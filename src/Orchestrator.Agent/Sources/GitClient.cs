@@ -35,6 +35,8 @@ internal sealed partial class GitClient
 
     public string Address => _remote.Settings.Url;
 
+    public GitPurpose Purpose => _remote.Purpose;
+
     public SourceLimits Limits => _options.Limits;
 
     /// <summary>The size that further downloads of this call may have.</summary>

@@ -41,6 +41,7 @@ internal sealed partial class OrcStep(Sandbox sandbox, SourceOptions options, Gi
     {
         var step = OrderOf([new ReadStack { Directory = order.Directory, Name = order.Stack }]);
         (step.Token, step.OnlyPlans, step.CaPem) = (order.Token, order.OnlyPlans, options.Authorities());
+        step.Preview = order.Preview;
         step.Servers.Add(options.Servers());
         await using var sockets = new ServerSockets(Path.GetDirectoryName(checkout.Plain)!);
         foreach (var server in step.Servers)

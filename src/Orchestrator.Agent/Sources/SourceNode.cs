@@ -12,7 +12,7 @@ internal sealed partial class SourceNode : IAsyncDisposable
     private const int PollsAtOnce = 64, ReadsAtOnce = 4, DeploysAtOnce = 16, OldKeyFilesMost = 100;
 
     private readonly SemaphoreSlim _polls = new SemaphoreSlim(PollsAtOnce), _reads = new SemaphoreSlim(ReadsAtOnce),
-        _deploys = new SemaphoreSlim(DeploysAtOnce);
+        _deploys = new SemaphoreSlim(DeploysAtOnce), _pulls = new SemaphoreSlim(2 * ReadsAtOnce);
 
     private readonly CancellationTokenSource _stop = new CancellationTokenSource();
     private readonly SourceOptions _options;
@@ -75,7 +75,8 @@ internal sealed partial class SourceNode : IAsyncDisposable
     {
         var read = new ReadOrder { Remote = order.Remote, Ref = order.Ref, Commit = order.Commit };
         Check(read);
-        if (!OrcStep.PlainName().IsMatch(order.Stack) || order.Token.Length == 0)
+        if (!OrcStep.PlainName().IsMatch(order.Stack) || order.Token.Length == 0
+            || (order.Preview.Length > 0 && !OrcStep.PlainName().IsMatch(order.Preview)))
             throw new InvalidDataException("the order lacks a valid name or a token");
         var (answer, checkout) = (new DeployResult(), (Checkout?)null);
         try
@@ -99,7 +100,7 @@ internal sealed partial class SourceNode : IAsyncDisposable
         await _stop.CancelAsync();
         await _cleaning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Clear();
-        foreach (var part in new IDisposable[] { _polls, _reads, _deploys, _stop })
+        foreach (var part in new IDisposable[] { _polls, _reads, _deploys, _pulls, _stop })
             part.Dispose();
     }
 
@@ -119,6 +120,7 @@ internal sealed partial class SourceNode : IAsyncDisposable
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, _stop.Token);
         await _cleared;
+        turns = remote.Purpose == GitPurpose.Branch ? turns : _pulls;
         await turns.WaitAsync(limit.Token);
         try
         {

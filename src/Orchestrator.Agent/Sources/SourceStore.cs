@@ -27,7 +27,7 @@ internal sealed class SourceStore(Sandbox sandbox, SourceOptions options)
     /// <param name="found">Gets the commit as soon as it is known.</param>
     public async Task<Checkout> OpenAsync(ReadOrder order, Action<GitCommit> found, CancellationToken stop)
     {
-        var (source, turn) = (order.Remote.SourceId, TurnOf(order.Remote.SourceId));
+        var (source, turn) = (NameOf(order.Remote), TurnOf(NameOf(order.Remote)));
         var key = string.Join(' ', [order.Commit, order.Remote.Settings.Url, .. order.Remote.AgeRecipients]);
         await turn.WaitAsync(stop);
         try
@@ -87,6 +87,10 @@ internal sealed class SourceStore(Sandbox sandbox, SourceOptions options)
         }
     }
 
+    // A request must neither hold up the branch, nor find the files that were decrypted for it.
+    private static string NameOf(GitRemote remote) =>
+        remote.Purpose == GitPurpose.Branch ? remote.SourceId : $"{remote.SourceId}.{(int)remote.Purpose}";
+
     private SemaphoreSlim TurnOf(string source) => _turns.GetOrAdd(source, _ => new SemaphoreSlim(1));
 
     private Checkout? Take(string source, string key)
@@ -114,7 +118,7 @@ internal sealed class SourceStore(Sandbox sandbox, SourceOptions options)
     private async Task<Checkout> MakeAsync(ReadOrder order, Action<GitCommit> found, CancellationToken stop)
     {
         Directory.CreateDirectory(Top, OwnerOnly);
-        var copies = Path.Combine(Copies, order.Remote.SourceId);
+        var copies = Path.Combine(Copies, NameOf(order.Remote));
         // A new beginning takes the place of git's garbage collection.
         if (Directory.Exists(copies) && HasGrown(copies))
             RepositoryCopy.Remove(copies);

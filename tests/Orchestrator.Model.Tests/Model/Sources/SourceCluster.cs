@@ -106,7 +106,7 @@ internal sealed class SourceCluster
             Login = new Login
             {
                 Id = $"login{++_logins}", Kind = LoginKind.Git, Name = "infra", ExpiresMs = long.MaxValue / 2,
-                Run = new GitOrigin { Source = "infra", Run = run.Number, Commit = run.Commit },
+                Run = new GitOrigin { Source = "infra", Run = run.Number, Commit = run.Commit, Pull = run.Pull },
             },
         },
     });
