@@ -28,10 +28,16 @@ internal static class ChangeText
         Operation.KindOneofCase.PutStack => $"apply stack {operation.PutStack.Spec?.Name}",
         Operation.KindOneofCase.UpdateImage => $"update the image of service {operation.UpdateImage.ServiceId}",
         Operation.KindOneofCase.RemoveStack => $"remove stack {operation.RemoveStack.Name}",
+        Operation.KindOneofCase.ExpirePreview => $"end preview {operation.ExpirePreview.Stack}",
+        Operation.KindOneofCase.ForgetPreview => $"forget preview {operation.ForgetPreview.Stack}",
+        Operation.KindOneofCase.NotePreviewData =>
+            $"set the data of preview {operation.NotePreviewData.Stack} to {Word(operation.NotePreviewData.Phase, "")}",
         Operation.KindOneofCase.SwitchStack =>
             $"{(operation.SwitchStack.Stopped ? "stop" : "start")} stack {operation.SwitchStack.Name}",
         Operation.KindOneofCase.ScaleService => $"scale service {operation.ScaleService.ServiceId} to "
             + operation.ScaleService.Replicas.ToString(CultureInfo.InvariantCulture),
+        Operation.KindOneofCase.SetSleep =>
+            $"set service {operation.SetSleep.ServiceId} to {Word(operation.SetSleep.Phase, "")}",
         Operation.KindOneofCase.RemoveService => $"remove service {operation.RemoveService.ServiceId}",
         Operation.KindOneofCase.SteerRollout =>
             $"{Word(operation.SteerRollout.Verb, "Rollout")} rollout of service {operation.SteerRollout.ServiceId}",

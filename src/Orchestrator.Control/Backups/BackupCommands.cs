@@ -13,6 +13,18 @@ internal sealed class BackupCommands(AgentStreams streams, Replica replica)
 {
     private const int ShownMost = 300;
 
+    /// <summary>Returns the id of a service that can sleep and must be awake for the commands, or null.</summary>
+    public static string? FindSleeper(ClusterState state, VolumeSchedule schedule)
+    {
+        if (schedule.Before.Count + schedule.After.Count == 0)
+            return null;
+        var (volume, _, node) = VolumeLookup.Copy(state, schedule.Volume, schedule.Node);
+        var users = (volume.On(node.Id)?.Users ?? []).Select(user => user.ServiceId).Distinct()
+            .Select(id => state.Services.GetValueOrDefault(id)).OfType<Service>()
+            .Where(s => schedule.Service.Length == 0 || schedule.Service == s.Name || schedule.Service == s.Id);
+        return users.FirstOrDefault(user => user.Sleep is not null)?.Id;
+    }
+
     /// <summary>Chooses the replica. Returns null if the schedule has no commands.</summary>
     /// <exception cref="RpcException">No replica runs, or those of several services do.</exception>
     public static BackupCommands? For(ClusterState state, VolumeSchedule schedule, AgentStreams streams)

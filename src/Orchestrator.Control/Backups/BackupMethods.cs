@@ -21,7 +21,8 @@ internal static class BackupMethods
         var changes = new VolumeProposals(work.Settings.Proposals, work, Actors.Leader);
         var snapshots = new VolumeSnapshots(work.Store, changes, work.Streams);
         var ofVolumes = new VolumeBackupLoop(
-            work.Store, work.Proposals, work.Streams, snapshots, work.Key, work.Clock, logger, work.Lost);
+            work.Store, work.Proposals, work.Streams, snapshots, work.Sessions.Sleep, work.Key, work.Clock, logger,
+            work.Lost);
         work.AddLoop(new BackupLoop(work.Store, work.Proposals, work.Key, work.Clock, logger).RunAsync);
         work.AddLoop(work.Keep(ofVolumes).RunAsync);
     }

@@ -13,7 +13,7 @@ namespace Orchestrator.Control.Backups;
 /// <summary>Makes the scheduled backups of volumes, and those for which users ask.</summary>
 internal sealed class VolumeBackupLoop(
     ReplicatedStore store, LeaderProposals proposals, AgentStreams streams, VolumeSnapshots snapshots,
-    Func<DataKey?> key, TimeProvider time, ILogger logger, CancellationToken lost)
+    SleepSignals sleep, Func<DataKey?> key, TimeProvider time, ILogger logger, CancellationToken lost)
 {
     // The data of all backups passes through the leader. Two at a time keep one slow volume from delaying all others.
     private const int ParallelMost = 2;
@@ -64,9 +64,11 @@ internal sealed class VolumeBackupLoop(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lost);
         try
         {
+            using var awake = BackupCommands.FindSleeper(state, schedule) is { } sleeper
+                ? await sleep.KeepAwakeAsync(sleeper, stop.Token) : null;
             var backup = new VolumeBackup(
                 state.Cluster!, schedule, BackupSecrets.Of(schedule, key()), snapshots,
-                BackupCommands.For(state, schedule, streams), now);
+                BackupCommands.For(store.State, schedule, streams), now);
             return BackupReports.Of(report, await backup.MakeAsync(report, isFirst, stop.Token, lost));
         }
         catch (Exception e) when (!stop.IsCancellationRequested && e is not NotLeaderException)

@@ -21,6 +21,8 @@ internal sealed class AgentMessages(
 
     public MachineReports Machines { get; } = new();
 
+    public SleepSignals Sleep { get; } = new SleepSignals(store);
+
     public SharedImages Images { get; } = new(() => store.State, TimeProvider.System);
 
     /// <param name="session">The agent's session.</param>
@@ -65,6 +67,11 @@ internal sealed class AgentMessages(
             FollowMachine(session);
         if (message.Standbys is { } standbys)
             session.Standbys = StandbyCheck.Check(standbys);
+        if (message.Sleep is { } sleep)
+        {
+            session.Sleep = SleepCheck.Check(store.State, sleep);
+            Sleep.Notify();
+        }
         if (message.Images is { } images)
             Images.Put(session.NodeId, images);
         if (message.Guests is { } guests)

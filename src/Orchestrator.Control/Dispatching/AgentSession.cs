@@ -62,6 +62,9 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     /// <summary>The node's newest report on its snapshots, or null if it never had any.</summary>
     public StandbyReport? Standbys { get; set; }
 
+    /// <summary>The node's newest report on services that can sleep, or null if it has sent none.</summary>
+    public SleepReport? Sleep { get; set; }
+
     /// <summary>Sends the orders unless the agent has them. If too many messages wait, a later call sends them.
     /// </summary>
     public void Order(StandbyOrders orders)

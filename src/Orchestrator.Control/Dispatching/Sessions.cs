@@ -4,6 +4,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
+using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 
@@ -78,6 +79,17 @@ internal sealed class Sessions(
             return new(
                 _sessions.Values.Where(s => s.Standbys is not null).ToDictionary(s => s.NodeId, s => s.Standbys!),
                 clock.ClusterMs, heartbeats.SilenceOf);
+    }
+
+    public SleepSignals Sleep => _messages.Sleep;
+
+    /// <summary>Returns what is known about the use of services that can sleep.</summary>
+    public SleepFacts ReadSleepFacts()
+    {
+        lock (_lock)
+            return new SleepFacts(
+                _sessions.Values.Where(s => s.Sleep is not null).ToDictionary(s => s.NodeId, s => s.Sleep!),
+                Sleep.Held);
     }
 
     /// <summary>Returns the containers that users started by hand on the connected nodes.</summary>

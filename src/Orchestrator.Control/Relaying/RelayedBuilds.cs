@@ -38,7 +38,7 @@ internal sealed class RelayedBuilds(NodeRelay relay)
         foreach (var tag in options.Tags)
             confinement.Demand(() => [options.Scope.NeedToBuild(ImageReference.Complete(tag))]);
         confinement.Demand(() => [NeedOfNetwork(options.Network, options.Scope.Stack, state)]);
-        var quota = state.Accounts.PolicyOf(options.Scope.Stack).Quota ?? new();
+        var quota = state.Accounts.PolicyOf(PreviewNames.RootOf(options.Scope.Stack)).Quota ?? new();
         options.MemoryBytes = (long)Limit(options.MemoryBytes, quota.MemoryBytes);
         options.Cpus = Limit(options.Cpus * 1e9, quota.NanoCpus) / 1e9;
         return options;

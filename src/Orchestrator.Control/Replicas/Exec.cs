@@ -20,9 +20,11 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
         if (start.Command.Count == 0)
             throw Refusals.Invalid("exec: the command is empty");
         var work = await leader.CurrentAsync(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        var meant = Lookup.Replica(await store.ReadAsync(caller, cancellation), start.Replica);
+        using var awake = await work.Sessions.Sleep.KeepAwakeAsync(meant.ServiceId, stop.Token);
         var replica = RunningReplicas.FindOne(await store.ReadAsync(caller, cancellation), start.Replica);
         new Confinement(caller, store.State, null).CheckShell(replica);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         using var stream = await OpenAsync(work, replica, start, stop.Token);
         await Together.RunAsync(stop.Token, ended => OutputAsync(stream, responses, ended), ended => InputAsync(requests, stream, ended));
     }

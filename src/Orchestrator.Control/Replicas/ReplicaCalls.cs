@@ -37,7 +37,11 @@ internal static class ReplicaCalls
         ClusterState state, Replica replica, long nowMs, IReadOnlyDictionary<string, string>? troubles) =>
         HeldReplica.Explain(state, replica, nowMs) is { } held ? Saying(replica, ReplicaReason.SilentNode, held)
         : TroubleOf(replica, troubles) is { } trouble ? Saying(replica, ReplicaReason.Trouble, trouble)
+        : HasWoken(state, replica) ? Saying(replica, ReplicaReason.Other, "it was idle")
         : replica;
+
+    private static bool HasWoken(ClusterState state, Replica replica) => replica.Reason == ReplicaReason.Sleeps
+        && state.Services.GetValueOrDefault(replica.ServiceId)?.IsAsleep() != true;
 
     private static string? TroubleOf(Replica replica, IReadOnlyDictionary<string, string>? troubles) =>
         replica.State() != ReplicaState.Running || troubles?.GetValueOrDefault(replica.Id) is not { } trouble ? null

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
+using Orchestrator.Model.Sleeping;
 
 namespace Orchestrator.Control.Replicas;
 
@@ -16,7 +17,7 @@ internal static class ReplicaMethods
             ReplicaCalls.List(state, request, parts.Time.GetUtcNow().ToUnixTimeMilliseconds(), nodes.ReplicaTroubles));
         // The room on a node depends on all stacks.
         api.Read<WhyReplicaRequest, WhyReplicaResponse>(
-            "Api/WhyReplica", (seen, request) => ReplicaCalls.Why(store.State, Lookup.Replica(seen, request.Replica)));
+            "Api/WhyReplica", (seen, request) => Why(parts, Lookup.Replica(seen, request.Replica)));
         api.Unary<ListEndpointsRequest, ListEndpointsResponse>(
             "Api/ListEndpoints", new Endpoints(store, leader).ListAsync);
         api.Stream<LogsRequest, LogLine>("Api/Logs", new Logs(store, leader).StreamAsync);
@@ -26,10 +27,22 @@ internal static class ReplicaMethods
     public static void Lead(LeaderWork work)
     {
         var reconciling = new ReconcilingLoop(work.Store, work.Proposals, work.Clock, work.Settings.Metrics);
+        var sleep = new SleepLoop(work.Store, work.Proposals, work.Sessions, work.Clock);
         work.AddLoop(async cancellation =>
         {
             await work.Returns.RunAsync(cancellation);
-            await reconciling.RunAsync(cancellation);
+            await Together.RunAsync(cancellation, reconciling.RunAsync, sleep.RunAsync);
         });
+    }
+
+    private static WhyReplicaResponse Why(ServerParts parts, Replica replica)
+    {
+        var state = parts.Store.State;
+        var answer = ReplicaCalls.Why(state, replica);
+        if (state.Services.GetValueOrDefault(replica.ServiceId) is not { Sleep: not null } service)
+            return answer;
+        var facts = parts.Leader.Current?.Sessions.ReadSleepFacts() ?? SleepFacts.None;
+        answer.Sleep = new SleepPlan(state, facts, parts.Time.GetUtcNow().ToUnixTimeMilliseconds()).Explain(service);
+        return answer;
     }
 }

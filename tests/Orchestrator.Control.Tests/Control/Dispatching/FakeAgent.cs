@@ -64,6 +64,8 @@ internal sealed class FakeAgent : IDisposable
         Observed = new() { Replicas = { replicaIds.Select(id => new SetObservedReport { ReplicaId = id, Observed = new() { State = state } }) } },
     });
 
+    public Task ReportAsync(SleepReport sleep) => _session.RequestStream.WriteAsync(new AgentMessage { Sleep = sleep });
+
     /// <summary>Reports a container that a user started by hand.</summary>
     public Task HostAsync(string network, string container, bool isFull = false) => _session.RequestStream.WriteAsync(new AgentMessage
     {
