@@ -30,7 +30,8 @@ internal sealed class NodeToNode(VolumeStreams streams, Node from, Node to, Tran
         {
             Name = Name ?? read.Name, Verb = VolumeVerb.VolumeWrite, Arrival = arrival, Passes = read.Passes,
             NeededBytes = size.NeededBytes, NeededFiles = size.NeededFiles,
-            Replaces = Replaces, KeepsFiles = read.ReplacedId.Length > 0,
+            Replaces = Replaces, KeepsFiles = read.ReplacedId.Length > 0 || read.ReadsArrival,
+            SparesRoom = read.ReadsArrival,
         };
         using var target = await streams.OpenAsync(to, write, cancellation);
         var answer = VolumeStreams.AnswerAsync(to, target, cancellation);

@@ -39,7 +39,8 @@ internal sealed class VolumeStreams(AgentStreams streams)
         await using var chunks = stream.ReadAsync(cancellation).GetAsyncEnumerator(cancellation);
         while (await NextAsync(node, chunks, cancellation))
             if (chunks.Current.Volume is { } data)
-                yield return data.KindCase == VolumeData.KindOneofCase.Error ? throw Refusals.Precondition($"node {node.Hostname}: {data.Error}") : data;
+                yield return data.KindCase == VolumeData.KindOneofCase.Error
+                    ? throw new NodeRefusalException($"node {node.Hostname}: {data.Error}") : data;
     }
 
     /// <summary>Returns whether the agent knows neither paths as volumes nor names that are not UTF-8.</summary>
