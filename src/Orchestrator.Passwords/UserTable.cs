@@ -38,6 +38,9 @@ public sealed partial record UserTable(IReadOnlyDictionary<string, string> Hashe
         return new UserTable(hashes, problems);
     }
 
+    /// <summary>Hashes a long random password, for which the lowest cost is enough.</summary>
+    public static string Hash(string password) => BCrypt.Net.BCrypt.HashPassword(password, workFactor: 4);
+
     private static string? Problem(string line, int colon, bool acceptsWeak) =>
         colon < 1 ? "expected NAME:HASH"
         : line[..colon].Any(char.IsControl) ? "the name has control characters"

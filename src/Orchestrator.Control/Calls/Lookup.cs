@@ -18,6 +18,9 @@ internal static class Lookup
     public static Service Service(ClusterState state, string name, string stack = "")
     {
         var found = state.Services.Values.Where(s => Is(s, name) && (stack.Length == 0 || s.Stack == stack)).ToList();
+        // A preview must not break the commands that name a service of its parent.
+        if (found.Exists(service => !PreviewNames.IsPreview(service.Stack)))
+            found.RemoveAll(service => PreviewNames.IsPreview(service.Stack));
         return found switch
         {
             [var only] => only,

@@ -15,6 +15,8 @@ using Orchestrator.Control.Membership;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Networks;
 using Orchestrator.Control.Nodes;
+using Orchestrator.Control.PreviewCopies;
+using Orchestrator.Control.Previews;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Replicas;
 using Orchestrator.Control.Roles;
@@ -48,7 +50,7 @@ public sealed class ControlServer : IAsyncDisposable
     private static readonly Action<LeaderWork>[] s_leading =
     [
         ReplicaMethods.Lead, NodeMethods.Lead, StackMethods.Lead, ImageMethods.Lead, BackupMethods.Lead,
-        RouteMethods.Lead, VolumeMethods.Lead, ForgeMethods.Lead,
+        RouteMethods.Lead, VolumeMethods.Lead, ForgeMethods.Lead, PreviewCopyLoop.Lead,
     ];
 
     private readonly ServerDirectory _directory;
@@ -89,7 +91,8 @@ public sealed class ControlServer : IAsyncDisposable
         DataKey? FindKey() => directory.DataKey.Find(store.State.Cluster);
         _leader = new Leader(
             new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers),
-            [.. s_leading, work => _sources!.Lead(work), work => UpdateMethods.Lead(work, _lookups!)]);
+            [.. s_leading, work => _sources!.Lead(work), work => UpdateMethods.Lead(work, _lookups!),
+                work => PreviewMethods.Lead(work, Parts.Leader)]);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
         _upkeep = new Upkeep(directory, settings, identity, store, time, _logger);
         var calls = new OpenCalls(time);
@@ -277,6 +280,7 @@ public sealed class ControlServer : IAsyncDisposable
         ImageMethods.Bind(api, parts, images.Fetched);
         NetworkMethods.Bind(api, parts);
         NodeMethods.Bind(api, parts, logins);
+        PreviewMethods.Bind(api, parts);
         RelayMethods.Bind(api, parts, relay);
         ReplicaMethods.Bind(api, parts);
         RouteMethods.Bind(api, parts);

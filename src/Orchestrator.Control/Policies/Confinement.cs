@@ -16,7 +16,8 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
 
     public bool IsOn => !caller.Rights.OwnsCluster;
 
-    public StackScope Scope => field ??= ImageScope.Create(state, caller.Stack, NodeImages, ImageReference.Complete);
+    public StackScope Scope =>
+        field ??= ImageScope.Create(state, caller.Stack, NodeImages, ImageReference.Complete, caller.Login);
 
     private IEnumerable<NodeImage> NodeImages => nodes?.Values.SelectMany(node => node.Images) ?? [];
 
@@ -90,7 +91,7 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
             throw Refusals.Denied(string.Join('\n', lacks.Select(need => need.Explain(caller.Stack))));
     }
 
-    private bool Allows(Need need) => Permits.Allow(state.Accounts.PolicyOf(caller.Stack).Permits, need);
+    private bool Allows(Need need) => Permits.Allow(PreviewPermits.Of(state, caller.Stack, caller.Login), need);
 
     private StackSpec Alone(ServiceSpec service) => new() { Name = caller.Stack, Services = { service } };
 

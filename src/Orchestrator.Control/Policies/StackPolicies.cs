@@ -20,10 +20,17 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
     {
         caller.Actor.Call?.Stack = request.Stack;
+        var early = request.Allow.FirstOrDefault(permit => Permits.PreviewKinds.ContainsKey(permit.Split(':')[0]));
+        if (early is not null && store.State.FormatLevel < FormatLevel.Fourth)
+            throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {early}"));
         await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { UpdatePolicy = request });
         return StatusOf(request.Stack);
     }
 
     private PolicyStatus StatusOf(string stack) =>
-        new() { Policy = store.State.Accounts.PolicyOf(stack), Used = StackUse.Of(store.State, stack).Total };
+        new()
+        {
+            Policy = store.State.Accounts.PolicyOf(stack),
+            Used = StackUse.Of(store.State, stack, withPreviews: true).Total,
+        };
 }

@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.History;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
@@ -29,6 +30,9 @@ internal static class MethodTable
     [
         List("Api/ListStacks"), List("Api/ListServices"), List("Api/ListEndpoints"), List("Api/WatchCluster"),
         List("Api/ListPolicies"), List("Api/ListOutdated"),
+        List("Api/ListPreviews"),
+        OnStack<GetPreviewLoginRequest>("Api/GetPreviewLogin", Deploy, (r, _) => r.Stack,
+            r => $"read the password of preview {r.Stack}"),
         OnStack<WatchStackRequest>("Api/WatchStack", View, (r, _) => r.Stack),
         OnStack<AwaitStackRequest>("Api/AwaitStack", View, (r, _) => r.Stack),
         OnStack<ListAppliesRequest>("Api/ListApplies", View, (r, _) => r.Stack),
@@ -52,6 +56,8 @@ internal static class MethodTable
             r => $"remove service {r.Service}"),
         OnStack<UpdateImageRequest>("Api/UpdateImage", Deploy, (r, of) => of.Service(r.Service),
             r => $"update service {r.Service}"),
+        OnStack<WakeServiceRequest>("Api/WakeService", Operate, (r, of) => of.Service(r.Service),
+            r => $"wake service {r.Service}"),
         OnStack<ScaleServiceRequest>("Api/ScaleService", Operate, (r, of) => of.Service(r.Service),
             r => $"scale service {r.Service} to {r.Replicas}"),
         OnStack<SteerRolloutRequest>("Api/SteerRollout", Operate, (r, of) => of.Service(r.Service),
@@ -60,7 +66,8 @@ internal static class MethodTable
             r => $"run {r.Service}{r.Spec?.Container?.Image} {Program(r.Spec?.Container?.Command)}".TrimEnd()),
         OnStack<StopRunRequest>("Api/StopRun", Operate, (r, _) => r.Run.Split('/')[0], r => $"stop run {r.Run}"),
         OnStack<WatchRunRequest>("Api/WatchRun", View, (r, _) => r.Run.Split('/')[0]),
-        OnCluster<UpdatePolicyRequest>("Api/UpdatePolicy", Own, r => $"change the policy {r}"),
+        OnStack<UpdatePolicyRequest>("Api/UpdatePolicy", Own, (r, _) => DataPermits.AreAllOf(r) ? r.Stack : null,
+            r => $"change the policy {r}"),
     ];
 
     private static MethodRow[] Replicas() =>

@@ -40,7 +40,10 @@ internal sealed class Targets(ClusterState state, Caller caller)
     public string Images(IEnumerable<string> names)
     {
         var images = names.Select(ImageReference.Complete).ToList();
-        var users = state.Services.Values.Where(s => images.Contains(ImageReference.Complete(s.Spec.Container.Image)));
+        if (images.Select(PreviewNames.StackOfImage).FirstOrDefault(stack => stack is not null) is { } preview)
+            return preview;
+        var users = state.Services.Values.Where(s => !PreviewNames.IsPreview(s.Stack))
+            .Where(s => images.Contains(ImageReference.Complete(s.Spec.Container.Image)));
         if (caller.Rights.OwnsCluster)
             return users.FirstOrDefault()?.Stack ?? Rights.Cluster;
         var stacks = users.Select(service => service.Stack).Concat(caller.Rights.Grants.Select(grant => grant.Stack))

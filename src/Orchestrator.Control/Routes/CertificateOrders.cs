@@ -66,7 +66,7 @@ internal sealed class CertificateOrders(
                 continue;
             var state = store.State;
             var hosts = state.Services.Values.Where(s => !s.Removing)
-                .SelectMany(HostsOf).DistinctBy(h => h.Host).ToList();
+                .SelectMany(HostsOf).Select(h => Widen(state, h)).DistinctBy(h => h.Host).ToList();
             routes.Update(hosts.Select(h => h.Host), state.Revision);
             var confirmed = sessions.ConfirmedEverywhere();
             foreach (var (host, version) in hosts.Where(h => routes.IsOver(h.Host, confirmed)))
@@ -89,6 +89,14 @@ internal sealed class CertificateOrders(
 
     private static IEnumerable<(string Host, string Version)> HostsOf(Service service) =>
         HttpRoutes.OrderedHosts(service).Select(h => (h, service.Certificates.TryGetValue(h, out var version) ? version : ""));
+
+    // A preview may have the wildcard certificate of its domain, which must then be renewed as that.
+    private static (string Host, string Version) Widen(ClusterState state, (string Host, string Version) used)
+    {
+        var wildcard = HttpRoutes.WildcardOf(used.Host);
+        return state.Secrets.GetValueOrDefault(used.Version)?.Name == HttpRoutes.CertificateName(wildcard)
+            ? (wildcard, used.Version) : used;
+    }
 
     private async Task VisitAsync(string host, string version, DataKey sealing, CancellationToken cancellation)
     {

@@ -59,6 +59,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         return new()
         {
             Revision = done.Revision, Actions = { done.Actions }, Warnings = { WarningsOf(loaded), done.Warnings },
+            Preview = done.Preview,
             Verdict = project.Wait ? await watches.JudgeAsync(wait, cancellation).LastAsync(cancellation) : null,
         };
     }
@@ -139,7 +140,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
 
     private static Dictionary<string, string> FilesOf(ComposeProject project)
     {
-        if (AccountRules.StackError(project.Stack) is { } error)
+        if (!PreviewNames.IsPreview(project.Stack) && AccountRules.StackError(project.Stack) is { } error)
             throw Refusals.Invalid(error);
         if (project.Files.Count + project.Overrides.Count > FilesMost || project.CalculateSize() > BytesMost)
             throw Refusals.Invalid($"a project may have {FilesMost} files, with {Amount.Bytes(BytesMost)} together");

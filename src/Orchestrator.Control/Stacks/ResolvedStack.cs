@@ -22,6 +22,10 @@ internal sealed record ResolvedStack(
     /// <summary>The specs that a client of Docker has sent for services of the part.</summary>
     public Dictionary<string, string> DockerSpecs { get; init; } = [];
 
+    public PreviewOptions? Preview { get; init; }
+
+    public PreviewData? PreviewData { get; init; }
+
     public ApplyWay Way { get; init; }
 
     /// <summary>True if the spec comes from an exported file.</summary>

@@ -107,6 +107,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         spec.DependsOn.Clear();
         spec.Constraints.AddRange(own.Constraints);
         (spec.Job, spec.Autoscale, spec.MinAvailable) = (own.Job, null, 0);
+        spec.Sleep = null;
         // The run executes another command than the service, and the service's health checks and hooks are not made for
         // it. So remove them.
         (spec.Container.Healthcheck, spec.Container.Probes) = (null, null);

@@ -43,6 +43,27 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         return result.Refusal is null ? new ScaleServiceResponse { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
     }
 
+    public async Task<WakeServiceResponse> WakeAsync(
+        WakeServiceRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
+        if (service.Sleep is null)
+            throw Refusals.Precondition($"service {service.Id} does not sleep: {WhyNotSleeping(service)}");
+        var wake = new Operation { SetSleep = new SetSleep { ServiceId = service.Id, Phase = SleepPhase.Waking } };
+        var result = await proposals.ProposeAsync(wake, request.RequestId, caller.Actor, cancellation);
+        return result.Refusal is null
+            ? new WakeServiceResponse { Revision = result.Revision, Stack = service.Stack, Name = service.Name }
+            : throw Refusals.Of(result.Refusal);
+    }
+
+    private static string WhyNotSleeping(Service service) => service switch
+    {
+        { Removing: true } => "it is being removed",
+        { Stopped: true } => $"it is stopped; run `orc stack start {service.Stack}`",
+        { Spec: { Sleep: not null, Replicas: 0 } } => $"it is scaled to 0; run `orc service scale {service.Id} 1`",
+        _ => "it has no x-orc-sleep",
+    };
+
     public async Task<RemoveServiceResponse> RemoveAsync(
         RemoveServiceRequest request, Caller caller, CancellationToken cancellation)
     {

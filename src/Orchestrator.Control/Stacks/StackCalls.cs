@@ -4,6 +4,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Planning;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -21,7 +22,8 @@ internal sealed class StackCalls(
         var hints = FollowedStacks.Hold(
             new ImageHints([], request.FromRegistry, request.Unbuilt) { KeepsStored = request.KeepsStored },
             store.State, caller);
-        var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        var stack = await resolver.ResolveAsync(
+            request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
         stack = stack with { IsEdit = request.KeepsStored };
         var actions = await new FollowedStacks(proposals).PlanAsync(stack, request.Unbuilt, caller, cancellation);
         var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
@@ -51,7 +53,8 @@ internal sealed class StackCalls(
         var hints = FollowedStacks.Hold(
             new ImageHints(request.BuiltImages, request.FromRegistry, []) { KeepsStored = request.KeepsStored },
             store.State, caller);
-        var stack = await resolver.ResolveAsync(request.Spec, request.Files, hints, caller, cancellation);
+        var stack = await resolver.ResolveAsync(
+            request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
         stack = stack with
         {
             Way = way,
@@ -116,6 +119,8 @@ internal sealed class StackCalls(
         {
             Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
             Resolved = UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts),
+            Preview = store.State.Stacks.GetValueOrDefault(stack.Spec.Name) is { Preview: not null } preview
+                ? PreviewStatuses.Of(store.State, preview) : null,
         };
     }
 
@@ -127,6 +132,7 @@ internal sealed class StackCalls(
             ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
             Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
             DockerSpecs = { stack.DockerSpecs }, Origin = stack.Reverts ? stack.EarlierOrigin : caller.Login?.Run,
+            Preview = stack.Preview, PreviewData = stack.PreviewData,
         };
         if (stack.State.FormatLevel >= FormatLevel.Fourth)
             (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);

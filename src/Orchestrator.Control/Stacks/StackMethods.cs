@@ -63,6 +63,7 @@ internal static class StackMethods
         api.Read<ListServicesRequest, ListServicesResponse>(
             "Api/ListServices", (state, request) => services.List(state, request.Stack));
         api.Unary<ScaleServiceRequest, ScaleServiceResponse>("Api/ScaleService", services.ScaleAsync);
+        api.Unary<WakeServiceRequest, WakeServiceResponse>("Api/WakeService", services.WakeAsync);
         api.Unary<RemoveServiceRequest, RemoveServiceResponse>("Api/RemoveService", services.RemoveAsync);
         api.Unary<SteerRolloutRequest, SteerRolloutResponse>("Api/SteerRollout", services.SteerAsync);
     }

@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
+using Orchestrator.Control.Previews;
 using Orchestrator.Control.ProjectFiles;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
@@ -10,6 +11,8 @@ using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -25,17 +28,19 @@ internal sealed class StackResolver(
 {
     public async Task<ResolvedStack> ResolveAsync(
         StackSpec? sent, ProjectOffer? offer, ImageHints hints, Caller caller, CancellationToken cancellation,
-        bool isPart = false)
+        bool isPart = false, PreviewOptions? options = null)
     {
         if (sent is null)
             throw Refusals.Invalid("stack: spec is missing");
         await store.ReadBarrierAsync(cancellation);
+        var preview = PreviewRequest.Of(store.State, sent.Name, caller, options);
         var stored = new StoredParts(store.State, sent.Name, hints.KeepsStored);
         // Without an offer, the mounts have their files during all checks.
         offer = hints.KeepsStored && offer is { Paths.Count: 0 } ? null : offer;
-        var spec = Accept(sent, offer, hints, stored, caller);
-        List<string> warnings = [.. FreePorts.Choose(spec, store.State)];
-        Validate(spec, store.State);
+        offer = preview is null ? offer : PreviewMounts.Reduce(offer);
+        var spec = Accept(preview?.Rewrite(sent, hints.Built, isPart) ?? sent, offer, hints, stored, caller, preview);
+        List<string> warnings = [.. preview?.Warnings ?? [], .. FreePorts.Choose(spec, store.State)];
+        Validate(preview is null ? spec : PreviewMounts.WithoutOffered(spec, offer), store.State);
         hints = hints with { Kept = stored.FindImages(spec) };
         warnings.AddRange(await images.ResolveAsync(spec, store.State, cancellation, hints: hints));
         await store.ReadBarrierAsync(cancellation);
@@ -51,15 +56,20 @@ internal sealed class StackResolver(
             warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
         warnings.AddRange(StandbyRules.Warnings(spec, state));
         var confinement = Confine(caller, state);
-        var project = await files.ResolveAsync(spec, offer, state, confinement.MayReadOnNodes, cancellation);
+        bool MayReadOnNodes(string path) => preview is null && confinement.MayReadOnNodes(path);
+        var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
         RefuseAny(StoredParts.FindWritableCopies(spec, offer));
         if (hints.KeepsStored)
-            PrivateFiles.Move(spec, confinement.MayReadOnNodes);
+            PrivateFiles.Move(spec, MayReadOnNodes);
+        RefuseAny(preview is null ? [] : PreviewRules.Errors(spec));
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
         warnings.AddRange(ImportWarnings.Of(state, spec));
-        return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer);
+        return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
+        {
+            Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
+        };
     }
 
     public Confinement Confine(Caller caller, ClusterState state) => new(caller, state, images.Nodes());
@@ -80,16 +90,23 @@ internal sealed class StackResolver(
             throw Refusals.Invalid(string.Join('\n', errors));
     }
 
-    private StackSpec Accept(StackSpec sent, ProjectOffer? offer, ImageHints hints, StoredParts stored, Caller caller)
+    private StackSpec Accept(
+        StackSpec sent, ProjectOffer? offer, ImageHints hints, StoredParts stored, Caller caller,
+        PreviewRequest? preview)
     {
         var confinement = Confine(caller, store.State);
         var spec = confinement.Copy(sent, StackSpec.Parser);
+        if (preview is null)
+            CleaningJobs.Drop(spec);
         confinement.LimitDigests(spec, hints.Built);
         foreach (var service in spec.Services)
             SpecPlatforms.Clear(service);
         if (spec.Services.Count <= SpecRules.ServicesMax)
         {
             RefuseAny(stored.Prepare(spec, offer));
+            preview?.FillSecrets(spec, stored.Keeps, key);
+            // These errors come first, because no permit would help.
+            RefuseAny(preview is null ? [] : PreviewRules.Errors(PreviewMounts.WithoutOffered(spec, offer)));
             confinement.CheckEarly(spec, offer);
         }
         TimeZones.Resolve(spec);

@@ -24,7 +24,8 @@ internal sealed class OutdatedImages(ServerParts parts, ImageLookups lookups)
         var (state, nodes) = (parts.Store.State, work.Sessions.Images.Nodes);
         var images = await Task.WhenAll(seen.Services.Values
             .Where(service => service is { Removing: false, Run: null })
-            .Where(service => request.Stack.Length == 0 || service.Stack == request.Stack)
+            .Where(service =>
+                request.Stack.Length == 0 ? !PreviewNames.IsPreview(service.Stack) : service.Stack == request.Stack)
             .Select(service => DescribeAsync(state, new ImageSource(state, service, nodes, lookups), work, stop)));
         return new ListOutdatedResponse { Images = { images } };
     }

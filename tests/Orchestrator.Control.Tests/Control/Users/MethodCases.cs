@@ -16,7 +16,7 @@ internal static class MethodCases
           Api/ListVolumes; Api/ListVolumeBackups; Api/ListNetworks; Api/ListPolicies; Api/WatchCluster; Auth/WhoAmI
           Api/GetClusterInfo; LocalContainers/Stats; Accounts/ListLogins; Accounts/RevokeLogin; Auth/CreateLink
           Histories/ListUsage; Histories/ListEvents; Alerting/ListAlerts; Alerting/ListCertificates; Api/ListOutdated
-          GitSources/ListSources; GitSources/ReadRunLog
+          GitSources/ListSources; GitSources/ReadRunLog; Api/ListPreviews
         viewer shop
           Api/WatchStack 'stack':'shop'; Api/AwaitStack 'stack':'shop'; Api/ListApplies 'stack':'shop'
           Api/ExportStack 'stack':'shop'
@@ -33,7 +33,7 @@ internal static class MethodCases
           Api/ScaleService 'service':'shop/web','replicas':1; Api/SteerRollout 'service':'shop/web'
           Api/StartRun 'service':'shop/web'; Api/StopRun 'run':'shop/web@1'; Api/BackupVolume 'volume':'shop_data'
           Api/MoveVolume 'name':'shop_data','to':'none'; Api/VerifyVolumeBackup 'schedule':{'volume':'shop_data'}
-          Api/StopStack 'name':'shop'; Api/StartStack 'name':'shop'
+          Api/StopStack 'name':'shop'; Api/StartStack 'name':'shop'; Api/WakeService 'service':'shop/web'
         operator cluster
           Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
         deployer any
@@ -42,7 +42,7 @@ internal static class MethodCases
         deployer shop
           Api/PlanStack 'spec':{'name':'shop'}; Api/ApplyStack 'spec':{'name':'shop','services':[{}]}
           Api/ApplyStackPart 'spec':{'name':'shop','services':[{}]}; Api/RemoveStackPart 'stack':'shop'
-          Api/CheckCompose 'stack':'shop'
+          Api/CheckCompose 'stack':'shop'; Api/GetPreviewLogin 'stack':'shop.pr-1'
           Api/PlanCompose 'stack':'shop'; Api/ApplyCompose 'stack':'shop'; Api/RevertStack 'stack':'shop','number':99
           ProjectUploads/Upload 'stack':'shop'; LocalBuilds/Build 'options':{'tags':['shop-web']}
           LocalImages/Inspect 'name':'shop-web'; LocalImages/Push 'reference':'shop-web'

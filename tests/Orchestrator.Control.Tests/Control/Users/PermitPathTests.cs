@@ -16,6 +16,9 @@ public sealed class PermitPathTests
     // It needs a stopped stack, so it has its test in DailyWorkTests.
     private const string StartOfStack = "Api/StartStack";
 
+    // Any request for the service does the same, so it needs no permit.
+    private const string WakeOfService = "Api/WakeService";
+
     // It needs a tag that has moved, so it has its test in UpdateLoopTests.
     private const string UpdateOfImage = "Api/UpdateImage";
 
@@ -25,7 +28,7 @@ public sealed class PermitPathTests
     // These methods start nothing. Builds and images have their own tests.
     private const string Harmless = """
         Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun Api/StopStack
-        Api/CheckCompose
+        Api/CheckCompose Api/GetPreviewLogin
         ProjectUploads/Upload Api/MoveVolume Api/BackupVolume Api/VerifyVolumeBackup Alerting/SetSilence
         LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage LocalImages/Join
         """;
@@ -57,7 +60,7 @@ public sealed class PermitPathTests
         MethodTable.Rows.Where(row => row is { StackOf: not null, Right: Right.Operate or Right.Deploy or Right.Shell })
             .Select(row => row.Name).Order(),
         s_entries.Concat(s_returns).Concat(s_starts).Select(path => path.Method).Union(s_applies)
-            .Append(StartOfStack).Append(UpdateOfImage).Append(RunOfSource)
+            .Append(StartOfStack).Append(WakeOfService).Append(UpdateOfImage).Append(RunOfSource)
             .Concat(Harmless.Split([' ', '\n'])).Order());
 
     [Theory]

@@ -1,0 +1,61 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Relaying;
+using Orchestrator.Model;
+using Orchestrator.Model.Previews;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Previews;
+
+/// <summary>The methods for previews, and the loops that end them.</summary>
+internal static class PreviewMethods
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    public static void Bind(MethodBinder api, ServerParts parts)
+    {
+        api.Unary<ListPreviewsRequest, ListPreviewsResponse>(
+            "Api/ListPreviews", (request, caller, stop) => ListAsync(parts, request, caller, stop));
+        api.Unary<GetPreviewLoginRequest, PreviewLogin>(
+            "Api/GetPreviewLogin", (request, _, stop) => GetLoginAsync(parts, request.Stack, stop));
+    }
+
+    public static void Lead(LeaderWork work, Leader leader)
+    {
+        work.AddLoop(stop => ExpireAsync(work, stop));
+        work.AddLoop(new PreviewRemoval(work, new NodeRelay(work.Store, leader)).RunAsync);
+    }
+
+    private static async Task<ListPreviewsResponse> ListAsync(
+        ServerParts parts, ListPreviewsRequest request, Caller caller, CancellationToken stop)
+    {
+        await parts.Store.ReadBarrierAsync(stop);
+        var seen = PreviewStatuses.Of(parts.Store.State).Where(preview => caller.Rights.Has(Right.View, preview.Stack));
+        return new ListPreviewsResponse
+        {
+            Previews = { seen.Where(preview => request.Parent.Length == 0 || preview.Parent == request.Parent) },
+        };
+    }
+
+    private static async Task<PreviewLogin> GetLoginAsync(ServerParts parts, string stack, CancellationToken stop)
+    {
+        await parts.Store.ReadBarrierAsync(stop);
+        var state = parts.Store.State;
+        if (state.Stacks.GetValueOrDefault(stack)?.Preview is null)
+            throw Refusals.NotFound($"there is no preview {stack}; `orc preview ls` lists them");
+        return new PreviewSecrets(state, stack, isTrusted: false, parts.Key).FindLogin()
+            ?? throw Refusals.Precondition($"preview {stack} has no routes, and so no password");
+    }
+
+    private static async Task ExpireAsync(LeaderWork work, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(s_pause, work.Clock, stop);
+            var nowMs = work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+            foreach (var stack in work.Store.State.Stacks.Values.Where(stack => stack.Preview?.EndsMs <= nowMs))
+                await work.Proposals.ProposeAsync(
+                    [new Operation { ExpirePreview = new ExpirePreview { Stack = stack.Name } }], stop);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Model;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Previews;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Validation;
+
+namespace Orchestrator.Control.Previews;
+
+/// <summary>Rewrites and checks the spec that any client sends for a preview.</summary>
+internal sealed class PreviewRequest(ClusterState state, string stack, Caller caller, PreviewOptions? options)
+{
+    private readonly List<string> _warnings = [];
+    private PreviewData _data = new PreviewData();
+    private IReadOnlyList<string> _shared = [];
+
+    public IReadOnlyList<string> Warnings => _warnings;
+
+    public bool IsTrusted => options?.Untrusted != true && PreviewPermits.IsTrusted(state, stack, caller.Login);
+
+    /// <summary>Returns null if the stack is no preview.</summary>
+    public static PreviewRequest? Of(ClusterState state, string stack, Caller caller, PreviewOptions? options)
+    {
+        if (PreviewNames.IsPreview(stack))
+            return new PreviewRequest(state, stack, caller, options);
+        return options is null ? null
+            : throw Refusals.Invalid($"stack {stack} is no preview; the stack of one is called {stack}.NAME");
+    }
+
+    /// <param name="built">The digests of the images that the client has built.</param>
+    public StackSpec Rewrite(StackSpec sent, IReadOnlyCollection<string> built, bool isPart)
+    {
+        if (state.FormatLevel < FormatLevel.Fourth)
+            throw Refusals.Precondition(LevelErrors.TooEarly("a preview"));
+        if (isPart)
+            throw Refusals.Invalid($"stack {stack} is a preview, which changes only as a whole; apply its file with "
+                + "`orc apply --preview`");
+        if (sent.Services.Count > SpecRules.ServicesMax || sent.Services.Any(service => service.Container is null))
+            throw Refusals.Invalid($"preview {stack}: expected up to {SpecRules.ServicesMax} services with images");
+        var preview = PreviewSpec.Of(sent, state.Stacks.GetValueOrDefault(stack)?.Spec);
+        foreach (var service in preview.Spec.Services)
+            LimitDigest(service, built);
+        var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
+        _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
+        _warnings.AddRange([.. preview.Notes, .. grant.Warnings]);
+        return preview.Spec;
+    }
+
+    public void FillSecrets(StackSpec spec, Func<SecretSpec, bool> isKept, Func<DataKey> key)
+    {
+        var secrets = new PreviewSecrets(state, stack, IsTrusted, key) { HasData = _data.Volumes.Count > 0 };
+        _warnings.AddRange(secrets.Fill(spec, isKept));
+        _shared = secrets.Shared;
+    }
+
+    /// <summary>Returns what the preview gets from its parent. The secrets must have their versions.</summary>
+    public PreviewData DataOf(StackSpec spec) => new PreviewData(_data)
+    {
+        SharedSecrets =
+        {
+            spec.Secrets.Where(secret => secret.Kind == SecretKind.Secret && _shared.Contains(secret.Name))
+                .ToDictionary(secret => secret.Version, secret => secret.Name),
+        },
+    };
+
+    // Nodes give an image the name that it has in the spec, so the preview's code could replace that of the parent.
+    private void LimitDigest(ServiceSpec service, IReadOnlyCollection<string> built)
+    {
+        if (!built.Contains(service.Container.ImageDigest))
+            service.Container.ImageDigest = "";
+        else if (PreviewNames.StackOfImage(service.Container.Image) != stack)
+            throw Refusals.Invalid($"service {service.Name}: a built image of a preview must be called "
+                + $"{PreviewNames.ImageOf(stack, service.Name)}; `orc apply --preview` gives it this name");
+    }
+}

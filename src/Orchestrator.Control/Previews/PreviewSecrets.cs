@@ -1,0 +1,120 @@
+using System.Security.Cryptography;
+using System.Text;
+using Google.Protobuf;
+using Orchestrator.Control.Calls;
+using Orchestrator.Model;
+using Orchestrator.Model.Policies;
+using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Previews;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Previews;
+
+/// <summary>Keeps the secrets of production out of a preview's containers, and makes the password of its routes.
+/// </summary>
+/// <param name="isTrusted">False if the preview gets no secret of its parent, whatever the owner shares.</param>
+internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTrusted, Func<DataKey> key)
+{
+    private const string User = "preview", RandomLabel = "orc.preview.random";
+    private const string Letters = "abcdefghijkmnpqrstuvwxyz23456789", Comment = "# ";
+    private const int RandomLength = 32, PasswordLength = 24;
+
+    private readonly string _parent = PreviewNames.RootOf(stack);
+    private readonly List<string> _shared = [];
+
+    /// <summary>True if the preview has or gets a copy of its parent's data.</summary>
+    public bool HasData { get; init; }
+
+    /// <summary>The names of the secrets to which <see cref="Fill"/> has given the parent's content.</summary>
+    public IReadOnlyList<string> Shared => _shared;
+
+    // Earlier versions count, too, because a service of the parent may return to them.
+    private List<byte[]> OfParent => field ??=
+    [
+        .. state.Secrets.Values.Where(secret => secret.Kind == SecretKind.Secret && secret.Stack == _parent)
+            .Select(secret => key().Open(secret)).OfType<byte[]>(),
+        .. (state.Stacks.GetValueOrDefault(_parent)?.Spec.Secrets ?? [])
+            .Where(secret => secret is { Kind: SecretKind.Secret, ExternalName.Length: > 0 }).Select(Open)
+            .OfType<byte[]>(),
+    ];
+
+    /// <summary>Gives the secrets of the spec their contents.</summary>
+    /// <param name="isKept">Tells the secrets that have their stored version already.</param>
+    /// <returns>The warnings.</returns>
+    public IReadOnlyList<string> Fill(StackSpec spec, Func<SecretSpec, bool> isKept)
+    {
+        var replaced = new List<string>();
+        foreach (var secret in spec.Secrets.Where(s => s.Kind == SecretKind.Secret && !isKept(s)).ToList())
+            if (secret.Name == PreviewRoutes.Secret)
+                Set(secret, Open(Find(stack, secret.Name)) ?? CreateUsers());
+            else if (PreviewRules.IsMounted(spec, secret) && !TryShare(secret) && IsOfProduction(secret))
+                replaced.Add(Replace(spec, secret));
+        return replaced.ConvertAll(name => $"secret {name}: the preview gets a random value in place of that of "
+            + $"production; send another one, or share it with `orc stack allow {_parent} {PermitsFor(name)}`");
+    }
+
+    /// <summary>Returns null if the preview has no routes.</summary>
+    public PreviewLogin? FindLogin() => Open(Find(stack, PreviewRoutes.Secret)) is not { } users ? null
+        : new PreviewLogin { User = User, Password = Encoding.UTF8.GetString(users, Comment.Length, PasswordLength) };
+
+    // Nodes skip the comment, from which the servers read the password.
+    private static byte[] CreateUsers()
+    {
+        var password = RandomNumberGenerator.GetString(Letters, PasswordLength);
+        return Encoding.UTF8.GetBytes($"{Comment}{password}\n{User}:{Passwords.UserTable.Hash(password)}\n");
+    }
+
+    private static void Set(SecretSpec secret, byte[] content) =>
+        (secret.Content, secret.ExternalName, secret.Version) = (ByteString.CopyFrom(content), "", "");
+
+    private string PermitsFor(string name) => string.Join(' ', NeedsToShare(name).Select(need => need.Permit));
+
+    // The stack's own owner may share its secrets, but he may have no right to read one of the cluster.
+    private IEnumerable<Need> NeedsToShare(string name)
+    {
+        yield return new Need("", DataPermits.SecretKind, name);
+        if (Find(_parent, name) is { ExternalName.Length: > 0 } external)
+            yield return new Need("", "secret", external.ExternalName);
+    }
+
+    private bool IsShared(string name) =>
+        isTrusted && NeedsToShare(name).All(need => Permits.Allow(state.Accounts.PolicyOf(_parent).Permits, need));
+
+    private bool TryShare(SecretSpec secret)
+    {
+        if (!IsShared(secret.Name) || (FindWithCopy(secret.Name) ?? Find(_parent, secret.Name)) is not { } shared
+            || Open(shared) is not { } content)
+            return false;
+        Set(secret, content);
+        secret.Template = state.Secrets[shared.Version].Template;
+        secret.Labels.Remove(RandomLabel);
+        _shared.Add(secret.Name);
+        return true;
+    }
+
+    // A copied database keeps its password when the parent changes its own.
+    private SecretSpec? FindWithCopy(string name) =>
+        HasData && state.Stacks.GetValueOrDefault(stack)?.PreviewData is { } data && !data.AwaitsCopy()
+        && Find(stack, name) is { } own && data.SharedSecrets.ContainsKey(own.Version) ? own : null;
+
+    private bool IsOfProduction(SecretSpec secret) => secret.ExternalName.Length > 0
+        || (!secret.Content.IsEmpty && OfParent.Exists(content => secret.Content.Span.SequenceEqual(content)));
+
+    // The value must stay, because a database keeps the password with which it began.
+    private string Replace(StackSpec spec, SecretSpec secret)
+    {
+        if (spec.Services.SelectMany(service => service.Http).Any(route => route.Certificate == secret.Name))
+            throw Refusals.Invalid($"secret {secret.Name}: a container of a preview cannot get the key of a route; "
+                + "write `x-orc-preview: {tls: auto}`, or give the container another secret");
+        var known = Find(stack, secret.Name) is { } found && found.Labels.ContainsKey(RandomLabel) ? Open(found) : null;
+        Set(secret, known ?? Encoding.UTF8.GetBytes(RandomNumberGenerator.GetString(Letters, RandomLength)));
+        (secret.Template, secret.Labels[RandomLabel]) = (false, "true");
+        return secret.Name;
+    }
+
+    private SecretSpec? Find(string owner, string name) => state.Stacks.GetValueOrDefault(owner)?.Spec.Secrets
+        .FirstOrDefault(secret => secret.Kind == SecretKind.Secret && secret.Name == name);
+
+    private byte[]? Open(SecretSpec? secret) =>
+        state.Secrets.GetValueOrDefault(secret?.Version ?? "") is { } stored ? key().Open(stored) : null;
+}
