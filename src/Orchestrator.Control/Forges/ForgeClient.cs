@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
@@ -7,10 +8,10 @@ using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Forges;
 
-/// <summary>Posts statuses to the forge of one source. It follows no redirect, so the token stays with one server.
-/// </summary>
+/// <summary>Calls the forge of one source. It follows no redirect, so the token stays with one server.</summary>
 internal sealed class ForgeClient(GitSettings settings) : IDisposable
 {
+    private const int AnswerBytesMost = 16 << 20;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
     private static readonly (Forge Kind, string Path)[] s_probes =
         [(Forge.Gitea, "version"), (Forge.Gitlab, "version"), (Forge.Github, "meta")];
@@ -20,8 +21,20 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
     private ForgeSite? _site = ForgeSite.Of(settings);
 
     /// <summary>Returns null if the forge has the status now.</summary>
-    public async Task<StatusFailure?> PostAsync(
-        CommitStatus status, string link, string token, CancellationToken cancellation)
+    public Task<StatusFailure?> PostAsync(
+        CommitStatus status, string link, string token, CancellationToken cancellation) =>
+        CallAsync(token, limit => SendAsync(status, link, token, limit), cancellation);
+
+    /// <summary>Returns null if <paramref name="read"/> has got the answer, and whether a next page exists.</summary>
+    public Task<StatusFailure?> GetAsync(
+        Func<ForgeSite, string> url, string token, Action<ForgeSite, JsonElement, bool> read,
+        CancellationToken cancellation) =>
+        CallAsync(token, limit => ReadAsync(url(_site!), token, read, limit), cancellation);
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<StatusFailure?> CallAsync(
+        string token, Func<CancellationToken, Task<StatusFailure?>> call, CancellationToken cancellation)
     {
         if (FindObstacle(token) is { } obstacle)
             return obstacle;
@@ -29,7 +42,7 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
         limit.CancelAfter(s_patience);
         try
         {
-            return await DetectAsync(limit.Token) ?? await SendAsync(status, link, token, limit.Token);
+            return await DetectAsync(limit.Token) ?? await call(limit.Token);
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
@@ -41,8 +54,6 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
                 StatusFault.Down, $"{_site!.Pages} does not answer within {s_patience.TotalSeconds} s");
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     private StatusFailure? FindObstacle(string token)
     {
@@ -90,9 +101,43 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, _site!.StatusUrl(status.Run.Commit.Id));
         request.Content = new StringContent(BodyOf(status, link), new MediaTypeHeaderValue("application/json"));
+        using var answer = await SendAsync(request, token, cancellation);
+        return await JudgeAsync(answer, token, cancellation);
+    }
+
+    private async Task<StatusFailure?> ReadAsync(
+        string url, string token, Action<ForgeSite, JsonElement, bool> read, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        using var answer = await SendAsync(request, token, cancellation);
+        if (!answer.IsSuccessStatusCode)
+            return await JudgeAsync(answer, token, cancellation);
+        await answer.Content.LoadIntoBufferAsync(AnswerBytesMost, cancellation);
+        var hasNext = answer.Headers.TryGetValues("Link", out var links)
+            && links.Any(link => link.Contains("rel=\"next\"", StringComparison.Ordinal));
+        try
+        {
+            using var json = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellation));
+            read(_site!, json.RootElement, hasNext);
+            return null;
+        }
+        catch (JsonException)
+        {
+            return new StatusFailure(StatusFault.Down, $"the answer of {_site!.Pages} is cut off or invalid");
+        }
+    }
+
+    private Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, string token, CancellationToken cancellation)
+    {
         request.Headers.Authorization =
-            new AuthenticationHeaderValue(_site.Kind == Forge.Gitea ? "token" : "Bearer", token);
-        using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+            new AuthenticationHeaderValue(_site!.Kind == Forge.Gitea ? "token" : "Bearer", token);
+        return _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+    }
+
+    private static async Task<StatusFailure?> JudgeAsync(
+        HttpResponseMessage answer, string token, CancellationToken cancellation)
+    {
         var reason = await OutsideReason.OfAsync(answer, cancellation);
         return StatusFailure.Of(
             (int)answer.StatusCode, reason.Replace(token, "...", StringComparison.Ordinal),
@@ -110,7 +155,8 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
         if (link.Length > 0)
             body["target_url"] = link;
         // GitLab would otherwise choose any branch that has the commit.
-        if (isGitLab && (status.Run.Commit.Tag is { Length: > 0 } tag ? tag : settings.Branch) is { Length: > 0 } name)
+        var name = status.Run.Commit.Tag is { Length: > 0 } tag ? tag : status.Branch ?? settings.Branch;
+        if (isGitLab && name.Length > 0)
             body["ref"] = name;
         return body.ToJsonString();
     }

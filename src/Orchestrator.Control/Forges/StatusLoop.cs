@@ -4,7 +4,8 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Control.Forges;
 
-/// <summary>Runs a <see cref="StatusPoster"/> for each source, so that a dead forge delays no other one.</summary>
+/// <summary>Runs a <see cref="StatusPoster"/> and a <see cref="PullPoller"/> for each source, so that a dead forge
+/// delays no other one.</summary>
 internal sealed class StatusLoop(LeaderWork work)
 {
     private static readonly TimeSpan s_afterFailure = TimeSpan.FromSeconds(30);
@@ -38,25 +39,33 @@ internal sealed class StatusLoop(LeaderWork work)
         {
             var poster = new StatusPoster(work, source.Name, source.Id);
             _posters[source.Id] = (poster, source);
-            _ = Task.Run(() => KeepRunningAsync(poster, source.Name, cancellation), CancellationToken.None);
+            _ = Task.Run(() => ServeAsync(poster, source, cancellation), CancellationToken.None);
         }
     }
 
-    // The failure of one source must not restart all work of the leader.
-    private async Task KeepRunningAsync(StatusPoster poster, string name, CancellationToken cancellation)
+    private async Task ServeAsync(StatusPoster poster, GitSource source, CancellationToken cancellation)
     {
         using var owned = poster;
+        var pulls = new PullPoller(work, source.Name, source.Id);
+        await Task.WhenAll(
+            KeepRunningAsync(poster.RunAsync, $"the statuses of source {source.Name}", cancellation),
+            KeepRunningAsync(pulls.RunAsync, $"the pull requests of source {source.Name}", cancellation));
+    }
+
+    // The failure of one source must not restart all work of the leader.
+    private async Task KeepRunningAsync(Func<CancellationToken, Task> run, string what, CancellationToken cancellation)
+    {
         while (!cancellation.IsCancellationRequested)
         {
             try
             {
-                await poster.RunAsync(cancellation);
+                await run(cancellation);
                 return;
             }
             catch (Exception e)
             {
                 if (!cancellation.IsCancellationRequested)
-                    work.Logger.LogWarning("the statuses of source {Source} must wait: {Reason}", name, e.Message);
+                    work.Logger.LogWarning("{What} must wait: {Reason}", what, e.Message);
             }
             await Task.Delay(s_afterFailure, work.Settings.Time, cancellation)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

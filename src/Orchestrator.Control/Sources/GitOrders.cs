@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Relaying;
@@ -33,6 +34,18 @@ internal sealed class GitOrders(NodeRelay relay, TimeProvider time)
             DigestKey = opensFiles ? secrets.DigestKey : ByteString.Empty,
         },
     };
+
+    /// <summary>The key of the digests is new each time, because they are only compared with each other.</summary>
+    public static GitRemote RemoteOfPull(GitSource source, GitSecrets secrets, bool isFork, bool decrypts)
+    {
+        var remote = RemoteOf(source, secrets, opensFiles: decrypts && !isFork);
+        remote.Purpose = isFork ? GitPurpose.Fork : GitPurpose.Pull;
+        remote.Settings = PullRules.ForPreviews(source.Settings);
+        remote.Secrets.DigestKey = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes));
+        if (remote.Secrets.AgeIdentities.Count == 0)
+            remote.AgeRecipients.Clear();
+        return remote;
+    }
 
     /// <summary>True if another node may do better.</summary>
     public static bool DependsOnNode(GitProblem? problem) =>

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -32,9 +33,18 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
         }
         if (end is null || Now is not { } now || (now.State, now.Message) == (end.State, end.Message))
             return;
+        if (run.Pull is not null && end.State == GitRunState.Succeeded)
+            AddAddress(end);
         log.Add(PrivateText.Show(end.Message));
         (end.Run, end.Log) = (run.Number, log.Pack());
         await parts.ProposeAsync(source, new ChangeSource { End = end }, stop);
+    }
+
+    private void AddAddress(EndGitRun end)
+    {
+        var addresses = parts.State.Stacks.TryGetValue(run.Stack, out var stack) ? PreviewAddresses.Of(stack.Spec) : [];
+        end.Address = addresses.FirstOrDefault(address => address.StartsWith("http", StringComparison.Ordinal)) ?? "";
+        end.Message = $"the preview is {(end.Address.Length > 0 ? $"at {end.Address}" : "up, but has no route")}";
     }
 
     private async Task<EndGitRun?> ResumeAsync(CancellationToken stop)
@@ -49,7 +59,8 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
         var owner = SourceOwner.Of(parts.State, source, parts.NowMs);
         if (owner.FindObstacle(source.Settings, run.Stack) is { } lack)
             return End(GitRunState.Queued, lack);
-        if (SourceSteps.FindDelay(parts.State, run.Stack) is { } delay)
+        if ((SourceSteps.FindDelay(parts.State, run.Stack)
+            ?? (run.Pull is null ? null : PullRules.FindDelay(parts.State, run.Pull))) is { } delay)
             return End(GitRunState.Queued, delay);
         if (parts.Open(source) is not { } secrets)
             return End(GitRunState.Queued, SourceParts.Locked.Message);
@@ -74,20 +85,21 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
 
     private DeployOrder OrderOf(GitRun begun, GitSecrets secrets, AccessToken token) => new DeployOrder
     {
-        Remote = new GitRemote(GitOrders.RemoteOf(source, secrets, opensFiles: true))
-        {
-            Settings = SourceLayout.With(source.Settings, begun.Layout),
-        },
-        Ref = RefChoice.RefOf(source.Settings, run.Commit),
-        Commit = run.Commit.Id, Directory = begun.Layout.Directory, Stack = run.Stack,
-        OnlyPlans = begun.State == GitRunState.Planning, Token = token.Text,
+        Remote = new GitRemote(RemoteOf(secrets)) { Settings = SourceLayout.With(source.Settings, begun.Layout) },
+        Ref = source.FindPull(run.Pull?.Number ?? 0)?.Ref ?? RefChoice.RefOf(source.Settings, run.Commit),
+        Commit = run.Commit.Id, Directory = begun.Layout.Directory, Stack = run.Pull?.Parent ?? run.Stack,
+        OnlyPlans = begun.State == GitRunState.Planning, Token = token.Text, Preview = run.Pull?.Name ?? "",
     };
+
+    private GitRemote RemoteOf(GitSecrets secrets) => run.Pull is { } pull
+        ? GitOrders.RemoteOfPull(source, secrets, pull.IsFork, source.Settings.PreviewsUseSops)
+        : GitOrders.RemoteOf(source, secrets, opensFiles: true);
 
     private Login LoginOf(AccessToken token, SourceOwner owner) => new Login
     {
         Id = token.Id, Hash = ByteString.CopyFrom(token.Hash), Kind = LoginKind.Git, Name = source.Name,
         CreatedMs = parts.NowMs, ExpiresMs = parts.NowMs + (long)s_tokenLife.TotalMilliseconds, CreatedBy = owner.Name,
-        Run = new GitOrigin { Source = source.Name, Run = run.Number, Commit = run.Commit },
+        Run = new GitOrigin { Source = source.Name, Run = run.Number, Commit = run.Commit, Pull = run.Pull },
         Grants =
         {
             new Grant { Stack = run.Stack, Role = UserRole.Deployer, Logs = owner.Rights.Has(Right.Logs, run.Stack) },

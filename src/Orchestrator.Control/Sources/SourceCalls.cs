@@ -64,7 +64,8 @@ internal sealed class SourceCalls(ServerParts parts, SourceLookup lookup)
     public async Task<SourceRunName> DeployAsync(DeployFromSourceRequest request, Caller caller, CancellationToken stop)
     {
         await parts.Store.ReadBarrierAsync(stop);
-        var source = lookup.State.Sources.Values.FirstOrDefault(each => each.FindStack(request.Stack)?.Owned == true)
+        var root = PreviewNames.RootOf(request.Stack);
+        var source = lookup.State.Sources.Values.FirstOrDefault(each => each.FindStack(root)?.Owned == true)
             ?? throw Refusals.NotFound($"stack {request.Stack} follows no source; `orc git ls` lists them");
         var run = new GitRun
         {

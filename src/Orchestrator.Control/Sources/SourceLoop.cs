@@ -10,12 +10,18 @@ namespace Orchestrator.Control.Sources;
 internal sealed class SourceLoop(SourceParts parts)
 {
     private const int PollsOfHost = 4, RunsAtOnce = 16, DoublingsMost = 6;
+    private const int PreviewsAtOnce = 4, PullReadsAtOnce = 2, PullReadsOfSource = 20;
+    private const string AllPulls = "pull requests";
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(2), s_pause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, Task> _polls = [];
     private readonly Dictionary<(string Id, int Run), Task> _runs = [];
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = [];
+    private readonly Dictionary<(string Id, int Number, string Commit), Task> _reads = [];
+
+    // The value is true for a preview. A run that waits for its next attempt takes no room.
+    private readonly ConcurrentDictionary<(string Id, int Run), bool> _attempts = [];
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -25,6 +31,8 @@ internal sealed class SourceLoop(SourceParts parts)
             ForgetEnded();
             foreach (var source in state.Sources.Values)
                 await FollowAsync(source, stop);
+            foreach (var source in state.Sources.Values.Where(source => source.Pulls.Count > 0))
+                ReadPulls(source, stop);
             using var timer = CancellationTokenSource.CreateLinkedTokenSource(stop);
             await Task.WhenAny(
             [
@@ -42,6 +50,18 @@ internal sealed class SourceLoop(SourceParts parts)
             _runs.Remove(key);
         foreach (var id in _polls.Where(poll => poll.Value.IsCompleted).Select(poll => poll.Key).ToList())
             _polls.Remove(id);
+        foreach (var key in _reads.Where(read => read.Value.IsCompleted).Select(read => read.Key).ToList())
+            _reads.Remove(key);
+    }
+
+    private void ReadPulls(GitSource source, CancellationToken stop)
+    {
+        var turns = _turns.GetOrAdd(AllPulls, _ => new SemaphoreSlim(PullReadsAtOnce));
+        var room = PullReadsOfSource - _reads.Keys.Count(key => key.Id == source.Id);
+        foreach (var pull in PullRules.FindUnread(parts.State, source)
+            .Where(pull => !_reads.ContainsKey((source.Id, pull.Number, pull.Commit))).Take(room).ToList())
+            _reads[(source.Id, pull.Number, pull.Commit)] =
+                GuardAsync(source, () => new PullRead(parts, source, pull, turns).RunAsync(stop), stop);
     }
 
     private async Task FollowAsync(GitSource seen, CancellationToken stop)
@@ -52,16 +72,21 @@ internal sealed class SourceLoop(SourceParts parts)
         if (parts.Find(seen) is not { } source)
             return;
         foreach (var run in SourceSteps.FindDue(source).Where(run => !_runs.ContainsKey((source.Id, run.Number))))
-            if (run.IsUnderWay() || HasRoom(source))
+            if (run.IsUnderWay() || HasRoom(source, isPreview: run.Pull is not null))
                 _runs[(source.Id, run.Number)] = GuardAsync(source, () => AttemptAsync(source, run, stop), stop);
         var drifts = source.Settings.RepairsDrift ? parts.Memory.DriftsOf(parts.State, source) : [];
         foreach (var needed in SourceSteps.FindNeeded(parts.State, source, drifts, parts.NowMs).ToList())
             await parts.ProposeAsync(source, new ChangeSource { Queue = needed }, stop);
     }
 
-    // Only attempts have a log, so a run that waits for its next attempt takes no room.
-    private bool HasRoom(GitSource source) => parts.Memory.Logs.Count < RunsAtOnce
-        && parts.Memory.Logs.Keys.Count(key => key.Id == source.Id) < SourceSteps.RunsAtOnce;
+    // Previews have their own room, so that they never delay a commit of the branch.
+    private bool HasRoom(GitSource source, bool isPreview)
+    {
+        var (inAll, ofSource) =
+            isPreview ? (PreviewsAtOnce, PullRules.RunsAtOnce) : (RunsAtOnce, SourceSteps.RunsAtOnce);
+        var alike = _attempts.Where(attempt => attempt.Value == isPreview).ToList();
+        return alike.Count < inAll && alike.Count(attempt => attempt.Key.Id == source.Id) < ofSource;
+    }
 
     private async Task PollAsync(GitSource source, CancellationToken stop)
     {
@@ -73,6 +98,7 @@ internal sealed class SourceLoop(SourceParts parts)
     private async Task AttemptAsync(GitSource source, GitRun run, CancellationToken stop)
     {
         var log = parts.Memory.Logs[(source.Id, run.Number)] = new RunLog(run.Log);
+        _attempts[(source.Id, run.Number)] = run.Pull is not null;
         try
         {
             await Task.Yield();
@@ -81,6 +107,7 @@ internal sealed class SourceLoop(SourceParts parts)
         finally
         {
             parts.Memory.Logs.TryRemove((source.Id, run.Number), out _);
+            _attempts.TryRemove((source.Id, run.Number), out _);
         }
         if (parts.Find(source)?.FindRun(run.Number) is { State: GitRunState.Queued, Message.Length: > 0 } waiting)
             await BackOffAsync(source, waiting, stop);

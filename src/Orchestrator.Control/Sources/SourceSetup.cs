@@ -143,6 +143,8 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
             return error;
         if (token.Length > TokenMost || token.Any(c => c is <= ' ' or > '~'))
             return $"the token must be one word of up to {TokenMost} characters";
+        if (settings.Previews && (token.Length == 0 || settings.Forge == Forge.None))
+            return "previews need the forge's API; give a token with --token-file, and a --forge other than none";
         if (token.Length > 0 && SourceRules.UsesPlainHttp(settings) && !settings.AllowsHttp)
             return "the token would travel without TLS; use https://, or add --allow-http";
         return settings.RootPem.Length == 0 || HasCertificates(settings.RootPem) ? null

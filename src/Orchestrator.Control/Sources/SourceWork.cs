@@ -9,7 +9,7 @@ namespace Orchestrator.Control.Sources;
 /// <summary>Holds the poll requests, live logs and findings of sources. A new leader begins without them.</summary>
 internal sealed class SourceWork(LeaderWork work)
 {
-    private readonly ConcurrentDictionary<string, PollSignal> _signals = [];
+    private readonly ConcurrentDictionary<string, PollSignal> _signals = [], _pullSignals = [];
     private readonly ConcurrentDictionary<(string Id, string Part), Finding> _reported = [];
     private readonly ConcurrentDictionary<string, Comparison> _drifts = [];
 
@@ -17,6 +17,9 @@ internal sealed class SourceWork(LeaderWork work)
     public ConcurrentDictionary<(string Id, int Run), RunLog> Logs { get; } = [];
 
     public PollSignal SignalOf(string sourceId) => _signals.GetOrAdd(sourceId, _ => new PollSignal());
+
+    /// <summary>Asks for the list of pull requests. It has its own task, so that it never delays a commit.</summary>
+    public PollSignal PullSignalOf(string sourceId) => _pullSignals.GetOrAdd(sourceId, _ => new PollSignal());
 
     public void PollSoon(string name)
     {
@@ -38,6 +41,8 @@ internal sealed class SourceWork(LeaderWork work)
     public void Forget(string sourceId)
     {
         _signals.TryRemove(sourceId, out _);
+        if (_pullSignals.TryRemove(sourceId, out var pulls))
+            _ = pulls.Ask(rereads: false);
         _drifts.TryRemove(sourceId, out _);
         foreach (var key in _reported.Keys.Where(key => key.Id == sourceId))
             _reported.TryRemove(key, out _);
