@@ -38,11 +38,13 @@ internal sealed class ScriptedGitNode : IAsyncDisposable
 
     public ConcurrentQueue<IMessage> Orders { get; } = [];
 
-    public string Push(string serviceKeys = "")
+    public string Push(string serviceKeys = "") => _head = Commit(serviceKeys);
+
+    public string Commit(string serviceKeys)
     {
         var id = $"{_commits.Count + 1:x8}".PadRight(40, 'c');
         _commits[id] = serviceKeys;
-        return _head = id;
+        return id;
     }
 
     public async ValueTask DisposeAsync()
@@ -121,7 +123,9 @@ internal sealed class ScriptedGitNode : IAsyncDisposable
         async Task ApplyAsync()
         {
             var method = order.OnlyPlans ? "Api/PlanCompose" : "Api/ApplyCompose";
-            var answer = await _cluster.With(order.Token).TryAsync(method, _cluster.Shop(_commits[order.Commit]));
+            var project = _cluster.Shop(_commits[order.Commit]);
+            project.Stack = order.Preview.Length > 0 ? PreviewNames.StackOf(order.Stack, order.Preview) : project.Stack;
+            var answer = await _cluster.With(order.Token).TryAsync(method, project);
             (status, text) = answer.Status == StatusCode.OK ? (status, text) : answer;
         }
         var code = await (Deploy ?? SucceedAsync)(order, ApplyAsync);

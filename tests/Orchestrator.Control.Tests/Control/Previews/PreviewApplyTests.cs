@@ -1,0 +1,118 @@
+using Grpc.Core;
+using Orchestrator.Model;
+using Orchestrator.Tests.Control.Users;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Previews;
+
+public sealed class PreviewApplyTests
+{
+    private const string Name = "shop.pr-1", Route = "x-orc-http: [{host: shop.test, port: 80}]";
+    private const string Login = $"'stack':'{Name}'";
+
+    [Fact]
+    public async Task A_deployer_of_the_parent_makes_a_preview_whose_password_stays_through_edits()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var user = await cluster.AsAsync("shop=deployer");
+        await user.AskAsync("Api/ApplyCompose", cluster.Shop($"{Route}, volumes: [a:/a]", "volumes: {a: }"));
+        await user.AskAsync("Api/ApplyCompose", Preview(cluster, "volumes: [a:/a]", "volumes: {a: }", "shop.other"));
+
+        var applied = await user.AskAsync(
+            "Api/ApplyCompose", Preview(cluster, $"{Route}, volumes: [a:/a]", "volumes: {a: {name: shop_a}}"));
+        var (login, spec) = (await user.AskAsync("Api/GetPreviewLogin", Login), cluster.State.Stacks[Name].Spec);
+        var export = (string)(await user.AskAsync("Api/ExportStack", Login))["compose"]!;
+        await user.AskAsync("Api/ApplyCompose", cluster.Project(Name, export));
+        await user.AskAsync("Api/RevertStack", $"{Login},'number':1");
+
+        Assert.Equal("http://pr-1--shop.shop.test", (string?)applied["preview"]!["addresses"]![0]);
+        Assert.Equal(spec.Services, cluster.State.Stacks[Name].Spec.Services);
+        Assert.Equal($"{login}", $"{await user.AskAsync("Api/GetPreviewLogin", Login)}");
+        Assert.DoesNotContain((string)login["password"]!, $"{applied}{export}", StringComparison.Ordinal);
+        await user.AskAsync("Api/ScaleService", "'service':'web','replicas':2");
+        Assert.Equal(2, cluster.State.Services["shop/web"].Spec.Replicas);
+    }
+
+    [Fact]
+    public async Task A_role_on_a_preview_reaches_nothing_else_and_other_users_do_not_see_it()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop());
+        var own = cluster.With(await cluster.CreateTokenAsync($"{Name}=deployer", "own"));
+        var other = cluster.With(await cluster.CreateTokenAsync("bank=owner shop.pr-2=owner", "other"));
+
+        await own.AskAsync("Api/ApplyCompose", Preview(cluster, Route));
+
+        await own.RefusedAsync("Api/ApplyCompose", cluster.Shop());
+        await own.RefusedAsync("LocalBuilds/Build", "'options':{'tags':['shop-web']}");
+        await own.RefusedAsync("LocalBuilds/Build", $"'options':{{'tags':['orc-preview/{Name}/web','shop-web']}}");
+        await other.RefusedAsync("Api/GetPreviewLogin", Login);
+        Assert.Empty((await other.AskAsync("Api/ListPreviews"))["previews"]!.AsArray());
+        Assert.Single((await own.AskAsync("Api/ListPreviews"))["previews"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task Not_even_the_owner_gets_around_the_rules_by_another_method()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','allow':['privileged']");
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop("privileged: true"));
+        await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, ""));
+        var web = $"'name':'web','container':{{'image':'{cluster.Image}','imageDigest':'sha256:1'}}";
+        (string Method, object Request, string Words)[] attempts =
+        [
+            ("Api/PlanCompose", Preview(cluster, "privileged: true"), "cannot have privileged"),
+            ("Api/ApplyCompose", Preview(cluster, "volumes: ['/srv:/a:ro']"), "cannot have volumes /srv"),
+            ("Api/ApplyStackPart", $"'spec':{{'name':'{Name}','services':[{{{web}}}]}}", "only as a whole"),
+            ("Api/StartRun", $"'service':'{Name}/web','spec':{{'container':{{'privileged':true}}}}", "privileged"),
+            ("Api/ApplyStack", "'spec':{'name':'shop'},'preview':{'name':'pr-1'}", "is no preview"),
+        ];
+
+        foreach (var (method, request, words) in attempts)
+            Assert.Contains(
+                words, await cluster.Owner.RefusedAsync(method, request, StatusCode.InvalidArgument),
+                StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Secrets_of_production_get_random_values_that_stay()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/CreateSecret", "'name':'outer','content':'YQ=='");
+        ComposeProject Project(string stack, string own) => new ComposeProject(Preview(
+            cluster, "secrets: [outer, same, own]",
+            "secrets: {outer: {external: true}, same: {file: same}, own: {file: own}}", stack))
+        {
+            Files = { ["same"] = "production", ["own"] = own },
+        };
+        await cluster.Owner.AskAsync("Api/ApplyCompose", Project("shop", "live"));
+        var user = await cluster.AsAsync("shop=deployer");
+
+        var applied = await user.AskAsync("Api/ApplyCompose", Project(Name, "test"));
+        var secrets = cluster.State.Stacks[Name].Spec.Secrets;
+        await user.AskAsync("Api/ApplyCompose", Project(Name, "test"));
+
+        Assert.Equal(["outer", "same"], secrets.Where(secret => secret.Labels.Count > 0).Select(s => s.Name));
+        Assert.All(secrets, secret => Assert.Equal(Name, cluster.State.Secrets[secret.Version].Stack));
+        Assert.Equal(secrets, cluster.State.Stacks[Name].Spec.Secrets);
+        Assert.Contains("orc stack allow shop preview-secret:same", $"{applied["warnings"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_next_leader_ends_a_preview_and_nothing_of_it_stays()
+    {
+        await using var cluster = await TeamCluster.StartAsync(servers: 3);
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop());
+        await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, Route, "x-orc-preview: {lives: 1s}"));
+
+        await cluster.Group.StopAsync(await cluster.Group.LeaderAsync());
+
+        await Wait.UntilAsync(() => cluster.State is { Stacks.Count: 1, Cluster.EndedPreviews.Count: 0 });
+        Assert.Equal(["shop/web"], cluster.State.Services.Keys);
+        Assert.Equal(["shop_default"], cluster.State.Networks.Keys);
+        Assert.DoesNotContain(cluster.State.Secrets.Values, secret => secret.Stack == Name);
+    }
+
+    private static ComposeProject Preview(TeamCluster cluster, string keys, string rest = "", string stack = Name) =>
+        new ComposeProject(cluster.Shop(keys, rest)) { Stack = stack };
+}
