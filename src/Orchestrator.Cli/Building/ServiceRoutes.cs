@@ -16,7 +16,7 @@ internal sealed class ServiceRoutes(
     {
         var request = new ChooseBuilderRequest
         {
-            Images = { file.Builds.Select(build => build.Image) },
+            Images = { file.Builds.Select(build => build.ParentImage ?? build.Image) },
             Wishes = { file.Builds.Select(build => WishOf(build, file.Spec)) },
         };
         var sites = await place.ChooseAsync(session, request, needsCluster, cancellation);

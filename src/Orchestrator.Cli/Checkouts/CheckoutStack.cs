@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Orchestrator.Cli.Building;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Stacks;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
@@ -17,6 +18,9 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
     public List<(ServiceBuild Build, DockerfileSource? Dockerfile, IReadOnlyList<ContextFile> Files)> Contexts { get; }
         = [];
 
+    /// <summary>Set if the stack is loaded for a preview.</summary>
+    public PreviewOptions? Preview { get; init; }
+
     /// <summary>Returns the stack, or its errors.</summary>
     /// <param name="traefikLabels">Returns the cluster's default for <c>x-orc-traefik</c>.</param>
     /// <exception cref="RefusedException">The stack reads something that a source cannot have.</exception>
@@ -27,7 +31,7 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
         var request = new ComposeRequest(
             ComposeRequest.DirectoryOf(settings.Files, directory),
             path => files.Open(Path.GetFullPath(path, directory)),
-            new Dictionary<string, string> { ["PWD"] = directory })
+            new Dictionary<string, string>(PreviewFlags.VariablesOf(Preview)) { ["PWD"] = directory })
         {
             Files = settings.Files, EnvFiles = settings.EnvFiles, Profiles = settings.Profiles, StackName = stack.Name,
             TraefikLabels = traefikLabels, IsOfSource = true,

@@ -35,9 +35,10 @@ internal static class SourceStep
             Text.OneLine(mask.Apply(message.Trim().Split('\n')[0])).EnumerateRunes().Take(ErrorCharsMost)));
         var files = new CheckoutFiles(SourceLayout.RootOf(stack.Name), order, mask);
         var logged = new Streams(Stream.Null, log, log, Terminal: false, () => 0) { Failed = Fail };
+        var preview = order.Preview.Length > 0 ? new PreviewOptions { Name = order.Preview } : null;
         var shell = new Shell(logged, _ => ForwardedServers.Open(order))
         {
-            LoadSource = new CheckoutStack(files, order.Settings, stack).Load,
+            LoadSource = new CheckoutStack(files, order.Settings, stack) { Preview = preview }.Load,
         };
         try
         {
@@ -59,6 +60,7 @@ internal static class SourceStep
         if (order.OnlyPlans)
             return ["plan", "--context", "source"];
         string[] timeout = order.Settings.TimeoutMs > 0 ? ["--timeout", $"{order.Settings.TimeoutMs}ms"] : [];
-        return ["apply", "--context", "source", "--progress", "plain", .. timeout];
+        string[] preview = order.Preview.Length > 0 ? ["--preview", order.Preview] : [];
+        return ["apply", "--context", "source", "--progress", "plain", .. timeout, .. preview];
     }
 }

@@ -104,6 +104,7 @@ internal static class CommandTree
         ("service", ServiceCommands.Create),
         ("rollout", RolloutCommands.Create),
         ("stack", StackCommands.Create),
+        ("preview", PreviewCommands.Create),
         ("git", SourceCommands.Create),
         ("node", NodeCommands.Create),
         ("network", NetworkCommands.Create),

@@ -59,7 +59,8 @@ internal static class SourceKeyCommands
                 : DashboardCommand.FindAddress(web, session.ServerAddresses is [var first, ..] ? first : "");
             var request = new RotateSourceKeyRequest { Name = source.Name, Key = SourceKey.Webhook };
             var answer = await client.Api.RotateSourceKeyAsync(request, cancellationToken: stop);
-            session.Error.WriteLine("Enter these at the forge, for pushes. The secret is shown only once.");
+            session.Error.WriteLine(
+                "Enter these at the forge, for pushes and pull requests. The secret is shown only once.");
             return session.Say(answer,
                 $"URL:    {address.TrimEnd('/')}{answer.WebhookPath}\nsecret: {answer.WebhookSecret}");
         });

@@ -30,6 +30,7 @@ internal sealed class SourceOptions
         "-f"),
         _profiles = Flag.Many("--profile", "NAME", "include the services of this profile"),
         _envFiles = Flag.Many("--env-file", "FILE", "file with variables in the stack's directory [.env]"),
+        _previewEnvFiles = Flag.Many("--preview-env-file", "FILE", "file with variables for previews [as --env-file]"),
         _adopt = Flag.Many("--adopt", "STACK", "let the repository take over this stack and its data");
 
     private readonly Option<long?> _every = Flag.Milliseconds("--every", "time between polls [3m]"),
@@ -38,6 +39,9 @@ internal sealed class SourceOptions
     private readonly Option<bool> _approve = Flag.Switch("--approve", "each plan waits for `orc git approve`"),
         _repair = Flag.Switch("--repair", "undo changes that were made by hand, except for rollbacks"),
         _keepFailed = Flag.Switch("--keep-failed", "do not roll back a stack after a commit has failed"),
+        _previews = Flag.Switch("--previews", "make a preview for each pull request; it needs a token"),
+        _previewForks = Flag.Switch("--preview-forks", "also for requests from forks, without data and secrets"),
+        _previewSops = Flag.Switch("--preview-sops", "decrypt the files of requests that come from no fork"),
         _allowHttp = Flag.Switch("--allow-http", "send the token without TLS");
 
     private readonly Option<Forge?> _forge =
@@ -50,6 +54,7 @@ internal sealed class SourceOptions
         [
             _branch, _tags, _directory, _stack, _files, _profiles, _envFiles, _adopt, _approve, _repair, _keepFailed,
             _every, _timeout, _hostKey, _tokenFile, _user, _caFile, _allowHttp, _forge, _forgeUrl, _dashboardUrl,
+            _previews, _previewEnvFiles, _previewSops, _previewForks,
         ];
         Array.ForEach(all, command.Add);
     }
@@ -63,6 +68,7 @@ internal sealed class SourceOptions
         ReadPlace(parse, request.Settings);
         ReadBehaviour(parse, request.Settings);
         ReadForge(parse, request.Settings);
+        ReadPreviews(parse, request.Settings);
         if (parse.GetValue(_tokenFile) is { } file)
             request.Token = file == "-" ? await HiddenLine.ReadAsync(session.Streams, "Token: ", stop)
                 : ReadFile(_tokenFile.Name, file).Trim();
@@ -100,6 +106,14 @@ internal sealed class SourceOptions
         settings.ForgeUrl = parse.GetValue(_forgeUrl) ?? settings.ForgeUrl;
         settings.DashboardUrl = parse.GetValue(_dashboardUrl) ?? settings.DashboardUrl;
         settings.RootPem = parse.GetValue(_caFile) is { } file ? ReadFile(_caFile.Name, file) : settings.RootPem;
+    }
+
+    private void ReadPreviews(ParseResult parse, GitSettings settings)
+    {
+        settings.Previews = Given(parse, _previews) ?? settings.Previews;
+        settings.PreviewsForks = Given(parse, _previewForks) ?? settings.PreviewsForks;
+        settings.PreviewsUseSops = Given(parse, _previewSops) ?? settings.PreviewsUseSops;
+        Replace(settings.PreviewEnvFiles, parse.GetValue(_previewEnvFiles));
     }
 
     private static bool? Given(ParseResult parse, Option<bool> option) =>

@@ -27,7 +27,8 @@ internal static class SourceRunCommands
                 Accept = parse.GetValue(accept) ?? ""
             };
             var source = (await client.Api.SyncSourceAsync(request, cancellationToken: stop)).Source;
-            var open = source.Runs.Where(run => !run.HasEnded() && !parse.GetValue(detach) && source.Problem is null);
+            var open = source.Runs.Where(run =>
+                run.Pull is null && !run.HasEnded() && !parse.GetValue(detach) && source.Problem is null);
             await client.FollowAsync(source.Name, open.Select(run => run.Number));
             return Conclude(session, await client.FindAsync(source.Name), parse.GetValue(detach));
         });

@@ -53,7 +53,8 @@ internal static class SourceText
             stacks.Add(
                 stack.Name, stack.Directory, NameOf(stack.Deployed), $"{source.LastRunOf(stack.Name)?.Number}",
                 StateOf(status, stack));
-        return $"{text}\n{stacks.Render(0)}{string.Concat(status.Findings.Select(f => $"\n{Describe(f)}"))}";
+        var pulls = source.Pulls.Count > 0 ? $"\n{ListPulls(source).Render(0)}" : "";
+        return $"{text}\n{stacks.Render(0)}{pulls}{string.Concat(status.Findings.Select(f => $"\n{Describe(f)}"))}";
     }
 
     public static string Describe(Finding finding) =>
@@ -71,6 +72,21 @@ internal static class SourceText
         return text + $"The cluster deploys by itself. To watch that, run: orc git sync {source.Name}";
     }
 
+    private static Table ListPulls(GitSource source)
+    {
+        var table = new Table("REQUEST", "COMMIT", "PREVIEW", "LAST RUN", "STATE", "TITLE");
+        foreach (var pull in source.Pulls.Reverse())
+            foreach (var run in source.RunsOf(pull.Number).Where(each => each.Commit.Id == pull.Commit)
+                .GroupBy(each => each.Stack).Select(runs => runs.Last()).DefaultIfEmpty())
+                table.Add(
+                    $"{pull.Number}{(pull.IsFork ? " (fork)" : "")}", GitRuns.Shorten(pull.Commit),
+                    run is { Stack.Length: > 0 } ? run.Stack : "-", run is null ? "-" : $"{run.Number}",
+                    run is null ? StateOf(pull) : StateOf(run), pull.Title);
+        return table;
+    }
+
+    private static string StateOf(GitPull pull) => pull.Read == pull.Commit ? "no run" : "not read yet";
+
     private static (string Label, string Value)[] FactsOf(SourceStatus status)
     {
         var (source, settings) = (status.Source, status.Source.Settings);
@@ -79,6 +95,7 @@ internal static class SourceText
             ("repository", settings.Url), ("follows", $"{FollowedBy(settings)}{(source.Paused ? " (paused)" : "")}"),
             ("directory", settings.Directory), ("files", string.Join(", ", settings.Files)),
             ("profiles", string.Join(", ", settings.Profiles)), ("env files", string.Join(", ", settings.EnvFiles)),
+            ("preview env", string.Join(", ", settings.PreviewEnvFiles)),
             ("options", string.Join(", ", SwitchesOf(source))), ("rights of", status.Owner),
             ("polls", $"every {Amount.Time(SourceRules.IntervalOf(settings))}"
                 + (status.PolledMs > 0 ? $", last at {Times.Of(status.PolledMs)}" : "")),
@@ -92,7 +109,8 @@ internal static class SourceText
     {
         (source.Settings.NeedsApproval, "approve"), (source.Settings.RepairsDrift, "repair"),
         (source.Settings.KeepsFailed, "keep failed"), (source.Keys.HasToken, "token"),
-        (source.Keys.HasWebhook, "webhook"),
+        (source.Keys.HasWebhook, "webhook"), (source.Settings.Previews, "previews"),
+        (source.Settings.PreviewsUseSops, "preview sops"), (source.Settings.PreviewsForks, "preview forks"),
     }.Where(each => each.IsOn).Select(each => each.Word);
 
     private static string NameOf(GitCommit? commit) => commit is null ? "-" : GitRuns.NameOf(commit);
@@ -103,7 +121,7 @@ internal static class SourceText
             return "paused";
         if (status.Findings is [var first, ..])
             return $"{first.Problem}{(status.Findings.Count > 1 ? $" (and {status.Findings.Count - 1} more)" : "")}";
-        if (status.Source.Runs.LastOrDefault(run => !run.HasEnded()) is { } open)
+        if (status.Source.Runs.LastOrDefault(run => run.Pull is null && !run.HasEnded()) is { } open)
             return $"run {open.Number}: {StateOf(open)}";
         return status.Source.Head is null ? "reading" : "up to date";
     }

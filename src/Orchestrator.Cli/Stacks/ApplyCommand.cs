@@ -30,9 +30,13 @@ internal static class ApplyCommand
         command.Add(progress);
         command.Add(node);
         waiting.AddTo(command);
+        var previews = new PreviewFlags();
+        previews.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
-            var files = compose.Read(session, parse);
+            var preview = previews.Read(parse);
+            bool? builds = parse.GetValue(noBuild) || parse.GetValue(build) ? !parse.GetValue(noBuild) : null;
+            var files = PreviewFlags.Convert(session, compose.Read(session, parse, preview), preview, builds);
             var revision = ReadRevision(session, files.Spec!.Name, parse.GetValue(expected));
             var built = parse.GetValue(noBuild) ? []
                 : await ServiceBuilds.BuildAsync(
@@ -43,7 +47,7 @@ internal static class ApplyCommand
             {
                 Spec = spec, RequestId = Session.NewRequestId(), BuiltImages = { built },
                 FromRegistry = { files.FromRegistry },
-                KeepsStored = files.KeepsStored,
+                KeepsStored = files.KeepsStored, Preview = preview,
             };
             if (revision is not null)
                 request.ExpectedRevision = revision.Value;
@@ -78,6 +82,8 @@ internal static class ApplyCommand
         session.Warn(answer.Warnings);
         session.Out.Write(
             session.Json ? JsonOutput.Text(JsonOutput.Of(answer)) : PlanCommand.Describe(stack, answer.Actions));
+        if (!session.Json && answer.Preview is { } preview)
+            session.Out.Write(PreviewCommands.Describe(preview));
         return change;
     }
 }

@@ -52,10 +52,10 @@ internal sealed class ComposeOptions
     /// <summary>Reads the files. Warnings go to the error stream.</summary>
     /// <returns>The loaded files. The result contains no errors, because these are thrown as an exception.</returns>
     /// <exception cref="RefusedException">The files are invalid. The message lists all errors.</exception>
-    public ComposeResult Read(Session session, ParseResult parse)
+    public ComposeResult Read(Session session, ParseResult parse, PreviewOptions? preview = null)
     {
         string TraefikLabels() => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "";
-        var result = session.LoadSource?.Invoke(TraefikLabels) ?? LoadNamed(session, parse, TraefikLabels);
+        var result = session.LoadSource?.Invoke(TraefikLabels) ?? LoadNamed(session, parse, TraefikLabels, preview);
         session.Warn(result.Warnings);
         // Servers that cannot export would look up all tags again, and drop the files of the project.
         if (AsksCluster && result is { KeepsStored: true, Spec: { } kept })
@@ -63,7 +63,8 @@ internal sealed class ComposeOptions
         return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
     }
 
-    private ComposeResult LoadNamed(Session session, ParseResult parse, Func<string> traefikLabels)
+    private ComposeResult LoadNamed(
+        Session session, ParseResult parse, Func<string> traefikLabels, PreviewOptions? preview)
     {
         var files = parse.GetValue(_files) ?? [];
         if (files.Count(f => f == "-") > 1)
@@ -72,7 +73,8 @@ internal sealed class ComposeOptions
         // Relative paths in a compose file begin at the directory of the first file. Paths in the options, such as
         // --file, begin at the current directory.
         var directory = ComposeRequest.DirectoryOf(files, Directory.GetCurrentDirectory());
-        return ComposeLoader.Load(new ComposeRequest(directory, path => Open(session, path), ProcessEnvironment())
+        var variables = PreviewFlags.VariablesOf(preview).UnionBy(ProcessEnvironment(), pair => pair.Key);
+        return ComposeLoader.Load(new ComposeRequest(directory, path => Open(session, path), variables.ToDictionary())
         {
             Files = files,
             EnvFiles = parse.GetValue(_environmentFiles) ?? [],

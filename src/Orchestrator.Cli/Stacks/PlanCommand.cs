@@ -13,16 +13,19 @@ internal static class PlanCommand
         var compose = new ComposeOptions { AsksCluster = true };
         var command = new Command("plan", "Show the changes that `orc apply` would make");
         compose.AddTo(command);
+        var previews = new PreviewFlags();
+        previews.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
-            var files = compose.Read(session, parse);
+            var preview = previews.Read(parse);
+            var files = PreviewFlags.Convert(session, compose.Read(session, parse, preview), preview, builds: null);
             var spec = files.Spec!;
             var project = new OfferedProject(files);
             var request = new PlanStackRequest
             {
                 Files = project.Offer,
                 Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
-                KeepsStored = files.KeepsStored,
+                KeepsStored = files.KeepsStored, Preview = preview,
             };
             var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
             plan.Warnings.Add(project.WarningsFor(plan.Files));

@@ -18,8 +18,8 @@ internal static class PolicyCommands
         ChangePermits(shell, new("allow", "Let the deployers of a stack reach beyond it"), request => request.Allow);
 
     public static Command Deny(Shell shell) =>
-        ChangePermits(shell, new("deny", "Take permits back; running services stay as they are"), request =>
-            request.Deny);
+        ChangePermits(shell, new("deny", "Take permits back; running services stay, except in previews"),
+            request => request.Deny);
 
     public static Command Quota(Shell shell)
     {

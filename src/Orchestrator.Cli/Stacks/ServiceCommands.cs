@@ -16,7 +16,10 @@ internal static class ServiceCommands
     public const string Names = "STACK/SERVICE; the name alone is enough if only one stack has it";
 
     public static Command Create(Shell shell) =>
-        new("service", "List, inspect, scale and remove services; run jobs") { List(shell), Inspect(shell), Scale(shell), Run(shell), Remove(shell) };
+        new Command("service", "List, inspect, scale, wake and remove services; run jobs")
+        {
+            List(shell), Inspect(shell), Scale(shell), Wake(shell), Run(shell), Remove(shell),
+        };
 
     private static Command List(Shell shell)
     {
@@ -71,8 +74,28 @@ internal static class ServiceCommands
             var (service, count) = (status.Service, parse.GetValue(replicas));
             var request = new ScaleServiceRequest { Service = service.Id, Replicas = count, RequestId = Session.NewRequestId() };
             var answer = await session.Api.ScaleServiceAsync(request, cancellationToken: cancellation);
-            session.Error.WriteLine($"{service.Stack}/{service.Name}: {(service.Spec?.IsScheduled() == true ? service.Spec.Replicas : status.Asked)} -> {count} replicas");
+            var before = service.Spec?.IsScheduled() == true || service.IsAsleep() ? service.Spec!.Replicas
+                : status.Asked;
+            session.Error.WriteLine($"{service.Stack}/{service.Name}: {before} -> {count} replicas");
             return await waiting.WaitAsync(session, parse, service.Stack, new AppliedChange(answer.Revision), cancellation);
+        });
+    }
+
+    private static Command Wake(Shell shell)
+    {
+        var name = new Argument<string>("SERVICE") { Description = Names };
+        var waiting = new WaitOptions(waitsByDefault: true);
+        var command = new Command("wake", "Wake a sleeping service and the services that it needs") { name };
+        waiting.AddTo(command);
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var request = new WakeServiceRequest
+            {
+                Service = parse.GetRequiredValue(name), RequestId = Session.NewRequestId(),
+            };
+            var answer = await session.Api.WakeServiceAsync(request, cancellationToken: stop);
+            session.Say(answer, $"service {answer.Stack}/{answer.Name} is being woken");
+            return await waiting.WaitAsync(session, parse, answer.Stack, new AppliedChange(answer.Revision), stop);
         });
     }
 
@@ -183,7 +206,14 @@ internal static class ServiceCommands
         return string.Create(CultureInfo.InvariantCulture, $"{status.Running}/{status.Asked}{completed}{failed}");
     }
 
-    private static string DescribeStop(Service service) => service.Stopped ? " (stopped)" : "";
+    private static string DescribeStop(Service service) => service switch
+    {
+        { Stopped: true } => " (stopped)",
+        { Sleep.Phase: SleepPhase.Asleep } => " (sleeping)",
+        { Sleep.Phase: SleepPhase.Waking } => " (waking)",
+        { Sleep.Phase: SleepPhase.Failed } => " (cannot wake)",
+        _ => "",
+    };
 
     private static string Running(ServiceStatus status, List<Service> all)
     {

@@ -72,7 +72,7 @@ internal static class StackCommands
         {
             Description = "wait until their replicas have ended; a missing stack is no error",
         };
-        var command = new Command("rm", "Remove stacks and stop their services; named volumes stay on the nodes")
+        var command = new Command("rm", "Remove stacks and their previews; only the volumes of previews are deleted")
         {
             names, wait,
         };

@@ -19,13 +19,16 @@ internal static class WhyCommand
         {
             var answer = await session.Api.WhyReplicaAsync(new WhyReplicaRequest { Replica = parse.GetRequiredValue(replica) }, cancellationToken: cancellation);
             if (!session.Json)
-                session.Out.Write(Headline(answer) + "\n");
+                session.Out.Write(Headline(answer) + "\n" + Sleep(answer));
             session.Show(() => JsonOutput.Of(answer), () => Table(answer));
             if (!session.Json)
                 session.Out.Write(Remedies(answer));
             return ExitCode.Done;
         });
     }
+
+    private static string Sleep(WhyReplicaResponse answer) =>
+        answer.Sleep.Length > 0 ? Text.OneLine(answer.Sleep) + "\n" : "";
 
     private static string Remedies(WhyReplicaResponse answer) => string.Concat(
         from node in answer.Nodes
