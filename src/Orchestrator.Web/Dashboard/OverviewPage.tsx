@@ -1,10 +1,13 @@
 import { useState } from "preact/hooks";
 import { Problems, Silences } from "./alerts/Problems";
 import { clusterStore, listServices, listStacks, type Service } from "./api/cluster";
+import { parentOf } from "./api/names";
 import { may } from "./api/session";
 import { type Metric, type UsageOf, useUsage } from "./api/usage";
 import { useCall } from "./api/useCall";
 import { MachineTable } from "./machines/MachineTable";
+import { PreviewList } from "./previews/PreviewList";
+import { type Preview, previewsOf } from "./previews/previews";
 import { StateBadge, stateOfService } from "./services/states";
 import { NextSteps } from "./steps/NextSteps";
 import { formatBytes, formatCount, formatNumber } from "./ui/format";
@@ -14,12 +17,14 @@ import type { Tone } from "./ui/marks";
 import { linkTo } from "./ui/route";
 
 const urgency: Record<Tone, number> = { bad: 0, warn: 1, info: 2, good: 2, idle: 2 };
+const previewsShown = 3;
 
 export function OverviewPage() {
   const usage = useUsage();
   const book = useCall("Alerting/ListAlerts", {}, 3000);
   const [filter, setFilter] = useState("");
-  const ranked = listServices().map((service) => ({ service, rank: urgency[stateOfService(service)[0]] }));
+  const previews = useCall("Api/ListPreviews", {}, 3000).data?.previews ?? [];
+  const ranked = listOwnServices().map((service) => ({ service, rank: urgency[stateOfService(service)[0]] }));
   const services = ranked.sort((a, b) => a.rank - b.rank).map(({ service }) => service);
   const troubled = ranked.filter(({ rank }) => rank < urgency.good).length;
   const isFound = (name: string) => name.toLowerCase().includes(filter.toLowerCase());
@@ -62,7 +67,7 @@ export function OverviewPage() {
       )}
       <div class="stacks">
         {[...stacks].map(([stack, own]) => (
-          <Stack key={stack} stack={stack} services={own} usage={usage} />
+          <Stack key={stack} stack={stack} services={own} previews={previewsOf(previews, stack)} usage={usage} />
         ))}
       </div>
       <Card title="Machines">
@@ -71,6 +76,12 @@ export function OverviewPage() {
       {services.length > 0 && steps}
     </Page>
   );
+}
+
+// A preview is shown below its stack, unless the user may see only the preview.
+function listOwnServices(): Service[] {
+  const stacks = new Set(listStacks());
+  return listServices().filter(({ stack }) => !stacks.has(parentOf(stack) ?? ""));
 }
 
 // The watch has only services, so it does not know the stacks that have none.
@@ -89,7 +100,9 @@ function Totals({ services, troubled, usage }: { services: Service[]; troubled: 
   return (
     <div class="tiles">
       <Tile label="Services" value={`${services.length}`}>
-        {troubled ? `${troubled} in trouble` : `in ${formatCount(listStacks().length, "stack")}`}
+        {troubled
+          ? `${troubled} in trouble`
+          : `in ${formatCount(new Set(services.map(({ stack }) => stack)).size, "stack")}`}
       </Tile>
       <Tile label="Replicas" value={`${sum(({ status }) => status.serving)} of ${asked}`}>
         ready
@@ -104,7 +117,8 @@ function Totals({ services, troubled, usage }: { services: Service[]; troubled: 
   );
 }
 
-function Stack({ stack, services, usage }: { stack: string; services: Service[]; usage: UsageOf }) {
+function Stack(props: { stack: string; services: Service[]; previews: Preview[]; usage: UsageOf }) {
+  const { stack, services, previews, usage } = props;
   return (
     <section class="card" aria-label={stack}>
       <div class="row spread head">
@@ -131,6 +145,15 @@ function Stack({ stack, services, usage }: { stack: string; services: Service[];
           </li>
         ))}
       </ul>
+      {previews.length > 0 && (
+        <div class="previews">
+          <div class="row spread">
+            <h3>Previews</h3>
+            {previews.length > previewsShown && <a href={linkTo(`stacks/${stack}`)}>All {previews.length}</a>}
+          </div>
+          <PreviewList previews={previews.slice(0, previewsShown)} />
+        </div>
+      )}
     </section>
   );
 }

@@ -1,11 +1,14 @@
 import { Problems } from "./alerts/Problems";
 import { listServices } from "./api/cluster";
+import { parentOf } from "./api/names";
 import { may } from "./api/session";
 import { useCall } from "./api/useCall";
 import { Drawing } from "./drawing/Drawing";
 import { Applies } from "./editing/Applies";
 import { draftChanges, readDraft } from "./editing/drafts";
 import { PresentFile } from "./editing/PresentFile";
+import { PreviewList } from "./previews/PreviewList";
+import { previewsOf } from "./previews/previews";
 import { StackActions } from "./stacks/StackActions";
 import { formatCount } from "./ui/format";
 import { Empty, Loaded, Notice } from "./ui/Loaded";
@@ -19,11 +22,17 @@ export function StackPage({ id: stack }: { id: string }) {
   const present = useCall("Api/ExportStack", { stack });
   const alerts = useCall("Alerting/ListAlerts", {}, 3000).data?.alerts ?? [];
   const source = present.data?.source;
+  const parent = parentOf(stack);
+  const all = useCall("Api/ListPreviews", {}, 3000).data?.previews ?? [];
+  const previews = parent ? all.filter((preview) => preview.stack === stack) : previewsOf(all, stack);
   const isMissing = services.length === 0 && !present.data;
   const about = (
     <>
       {services.some((service) => service.stopped) && <Badge tone="idle">Stopped</Badge>}
-      <span>A stack with {formatCount(services.length, "service")}</span>
+      <span>
+        A {parent ? "preview" : "stack"} with {formatCount(services.length, "service")}
+      </span>
+      {parent && <a href={linkTo(`stacks/${parent}`)}>Parent {parent}</a>}
       {source && <a href={linkTo(`sources/${source}`)}>Source {source}</a>}
       <a href={linkTo("timeline", { stack })}>Timeline</a>
       {may("logs", stack) && <a href={linkTo("logs", { stack })}>Logs</a>}
@@ -56,6 +65,11 @@ export function StackPage({ id: stack }: { id: string }) {
           <Card title="Services">
             {services.length ? <Drawing stack={stack} services={services} /> : <Empty>It has no services.</Empty>}
           </Card>
+          {previews.length > 0 && (
+            <Card title={parent ? "Preview" : "Previews"}>
+              <PreviewList previews={previews} />
+            </Card>
+          )}
           <div class="bench">
             <PresentFile stack={stack} result={present} />
             <Applies stack={stack} />

@@ -29,3 +29,12 @@ test("a new token has none of the rights of the old one", () => {
   setToken("another");
   assert.equal(mayAnywhere("view"), false);
 });
+
+test("a grant for a stack covers its previews, but not the other way round", () => {
+  const grants = ["shop", "blog.pr-1"].map((stack) => ({ stack, role: "USER_ROLE_DEPLOYER" as const }));
+  loginStore.set(partOf<Message<"Login">>({ grants }));
+  assert.deepEqual(
+    ["shop.pr-7", "blog.pr-1", "shop2.pr-7", "blog", "blog.pr-2"].map((stack) => may("deploy", stack)),
+    [true, true, false, false, false],
+  );
+});

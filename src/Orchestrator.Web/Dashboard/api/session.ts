@@ -1,3 +1,4 @@
+import { parentOf } from "./names";
 import { Store } from "./Store";
 import type { Message } from "./types";
 
@@ -43,7 +44,7 @@ export function setToken(token: string): void {
 
 /** Decides only which buttons are shown, because the servers check each call. Without a stack, it means the cluster. */
 export function may(right: Right, stack = ""): boolean {
-  return grantsWith(right).some((grant) => grant.stack === "" || grant.stack === stack);
+  return grantsWith(right).some((grant) => ["", stack, parentOf(stack)].includes(grant.stack));
 }
 
 export function mayAnywhere(right: Right): boolean {

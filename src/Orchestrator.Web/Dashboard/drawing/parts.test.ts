@@ -50,3 +50,9 @@ test("a route without backends and a volume on a lost machine are red", () => {
     ["Machine is down", "In use"],
   );
 });
+
+test("the route of a sleeping service is not red", () => {
+  const sleeping: Service = { ...web, status: { ...web.status, condition: "CONDITION_SLEEPING" } };
+  const [row] = rowsOf([sleeping], [partOf<Message<"EndpointStatus">>({ service: "web", backends: [] })]);
+  assert.deepEqual(row?.entrances[0]?.state, ["idle", "Sleeping"]);
+});

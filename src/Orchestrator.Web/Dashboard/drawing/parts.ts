@@ -1,6 +1,6 @@
 import { clusterStore, type Service } from "../api/cluster";
 import type { Message } from "../api/types";
-import { stateOfService } from "../services/states";
+import { isResting, stateOfService } from "../services/states";
 import { formatEnum } from "../ui/format";
 import type { Tone } from "../ui/marks";
 import { linkTo } from "../ui/route";
@@ -68,11 +68,12 @@ function entrancesOf(service: Service, endpoint?: Message<"EndpointStatus">): Pa
   return [...routes, ...ports].map((part, index) => ({ id: `${id} in ${index}`, ...part, ...shared }));
 }
 
-function stateOfEntrance({ status }: Service, endpoint?: Message<"EndpointStatus">): State {
+function stateOfEntrance(service: Service, endpoint?: Message<"EndpointStatus">): State {
+  if (isResting(service)) return stateOfService(service);
   if (!endpoint) return ["idle", "Unknown"];
   const serving = endpoint.backends.filter((backend) => backend.serving).length;
   if (serving > 0) return ["good", `${serving} serving`];
-  return [status.asked > 0 ? "bad" : "idle", "0 serving"];
+  return [service.status.asked > 0 ? "bad" : "idle", "0 serving"];
 }
 
 function volumesOf({ id, name, stack, spec }: Service, volumes?: Volume[]): Part[] {

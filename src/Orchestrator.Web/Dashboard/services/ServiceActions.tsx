@@ -27,6 +27,16 @@ export function ServiceActions({ service, report }: { service: Service; report?:
           run={() => callApi("Api/StartRun", { service: id })}
         />
       )}
+      {service.status.condition === "CONDITION_SLEEPING" && (
+        <Action
+          label="Wake"
+          title={`Wake ${id}?`}
+          command={() => ["service", "wake", id]}
+          run={() => callApi("Api/WakeService", { service: id })}
+        >
+          <p>The services that it needs wake, too. It sleeps again after its idle time.</p>
+        </Action>
+      )}
       {!spec?.job && !service.stopped && <Steering service={service} report={report} />}
       {may("deploy", stack) && (
         <>

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { clusterStore, type Service } from "../api/cluster";
 import type { Message } from "../api/types";
 import { partOf } from "../test-browser";
-import { detailOf, stateOfReplica, stateOfService } from "./states";
+import { detailOf, isResting, stateOfReplica, stateOfService } from "./states";
 
 function judge(condition: Message<"ReplicaCondition">, observed: Partial<Message<"Observed">>) {
   const statuses = new Map([["r", partOf<Message<"ReplicaStatus">>({ condition })]]);
@@ -29,4 +29,9 @@ test("the words beside a state do not repeat it", () => {
   const killed = judge("REPLICA_CONDITION_OUT_OF_MEMORY", { exitCode: 137, message: "out of memory (exit code 137)" });
   assert.equal(`${stateOfReplica(killed)[1]} ${detailOf(killed)}`, "Out of memory killed with exit code 137");
   assert.equal(detailOf(judge("REPLICA_CONDITION_FAILED", { message: "exit code 3" })), "exit code 3");
+});
+
+test("a sleeping service is calm", () => {
+  const service = partOf<Service>({ status: { condition: "CONDITION_SLEEPING" } });
+  assert.deepEqual([stateOfService(service), isResting(service)], [["idle", "Sleeping"], true]);
 });

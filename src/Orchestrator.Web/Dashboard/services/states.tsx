@@ -23,6 +23,8 @@ const conditions: Record<Message<"ServiceStatus">["condition"], State> = {
   CONDITION_COMPLETED: ["good", "Completed"],
   CONDITION_FAILED: ["bad", "Failed"],
   CONDITION_UNPLACED: ["bad", "No machine"],
+  CONDITION_SLEEPING: ["idle", "Sleeping"],
+  CONDITION_WAKING: ["info", "Waking"],
 };
 
 const replicaConditions: Record<Message<"ReplicaCondition">, State> = {
@@ -40,6 +42,7 @@ const replicaConditions: Record<Message<"ReplicaCondition">, State> = {
   REPLICA_CONDITION_LOST: ["idle", "Lost"],
   REPLICA_CONDITION_FAILED: ["bad", "Failed"],
   REPLICA_CONDITION_OUT_OF_MEMORY: ["bad", "Out of memory"],
+  REPLICA_CONDITION_SLEEPING: ["idle", "Sleeping"],
 };
 
 export function StateBadge({ state: [tone, label] }: { state: State }) {
@@ -56,6 +59,11 @@ export function hasFailed({ observed }: Message<"Replica">): boolean {
 
 export function stateOfService({ status }: Service): State {
   return conditions[status.condition] ?? conditions.CONDITION_UNKNOWN;
+}
+
+/** Such a service lacks no replica, because the next request wakes it. */
+export function isResting(service?: Service): boolean {
+  return ["CONDITION_SLEEPING", "CONDITION_WAKING"].includes(service?.status.condition ?? "");
 }
 
 export function statusOf(replica: Message<"Replica">): Message<"ReplicaStatus"> | undefined {

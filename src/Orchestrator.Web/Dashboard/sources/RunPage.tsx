@@ -17,10 +17,16 @@ export function RunPage({ id }: { id: string }) {
   const result = useCall("GitSources/ListSources", { name }, 2000);
   const source = result.data?.sources.find((status) => status.source?.name === name)?.source;
   const run = source?.runs.find((known) => `${known.number}` === number);
+  const pull = source?.pulls.find((known) => known.number === run?.pull?.number);
   const about = (
     <>
       {run && <StateBadge state={stateOfRun(run)} />}
       <a href={linkTo(`sources/${name}`)}>Source {name}</a>
+      {pull && (
+        <a href={pull.url} rel="noreferrer">
+          Pull request {pull.number}
+        </a>
+      )}
       {run?.stack && <a href={linkTo("timeline", { stack: run.stack })}>Timeline of {run.stack}</a>}
     </>
   );

@@ -62,7 +62,7 @@ function Webhook({ source: { name, keys, settings } }: { source: Source }) {
     const answer = await callApi("GitSources/RotateSourceKey", { name, key: "SOURCE_KEY_WEBHOOK" });
     const address = settings?.dashboardUrl || new URL(".", location.href).href;
     return new Outcome(
-      "Enter these at the forge, for pushes",
+      "Enter these at the forge, for pushes and pull requests",
       <>
         <Copyable label="URL" text={address.replace(/\/+$/, "") + answer.webhookPath} />
         <Copyable label="Secret, which is shown only now" text={answer.webhookSecret} />

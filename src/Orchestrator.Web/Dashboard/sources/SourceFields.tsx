@@ -20,6 +20,7 @@ export function SourceFields({ values, source }: { values: Values; source?: Sour
       <SecretField label="Token, for HTTPS and commit statuses" name="token" hint={hasToken ? "Unchanged" : "None"} />
       {check("Each plan waits for an approval", "approve")}
       {check("Undo changes that were made by hand", "repair")}
+      {check("Make a preview for each pull request", "previews")}
       <MoreFields>
         <div class="pair">
           {!source && text("Name of the source", "name", "By the repository")}
@@ -27,6 +28,7 @@ export function SourceFields({ values, source }: { values: Values; source?: Sour
           {text("Compose files", "file", "Separated by commas")}
           {text("Profiles", "profile")}
           {text("Files with variables", "env-file", ".env")}
+          {text("Files with variables for previews", "preview-env-file", "The same")}
           <NumberField label="Seconds between polls" name="every" min={0} step="any" value={known.every} hint="180" />
           <NumberField label="Seconds to come up" name="timeout" min={0} step="any" value={known.timeout} hint="300" />
           {text("SSH host's fingerprint", "host-key", "SHA256:…")}
@@ -42,6 +44,8 @@ export function SourceFields({ values, source }: { values: Values; source?: Sour
         </div>
         <LinesField label="CA of the forge, if it is a private one" name="ca" value={known.ca} />
         {check("Do not roll back after a commit has failed", "keep-failed")}
+        {check("Decrypt the files of pull requests that come from no fork", "preview-sops")}
+        {check("Make previews for forks, too, without data and secrets", "preview-forks")}
         {check("Send the token without TLS", "allow-http")}
         {hasToken && check("Forget the token", "dropToken")}
         {source && check("Give the source my rights in place of its own", "take-over")}

@@ -3,7 +3,7 @@ import { may } from "../api/session";
 import { Action } from "../ui/Action";
 import { linkTo } from "../ui/route";
 import { Commit } from "./marks";
-import { awaitsApproval, mayOnSource, type Run, type Source } from "./states";
+import { awaitsApproval, commitToDeploy, mayOnSource, type Run, type Source } from "./states";
 
 export function SourceActions({ source }: { source: Source }) {
   const { name, paused } = source;
@@ -47,8 +47,8 @@ export function Approve({ source, run }: { source: Source; run: Run }) {
 }
 
 export function DeployAgain({ source, stack }: { source: Source; stack: string }) {
-  const known = source.stacks.find(({ name }) => name === stack);
-  if (!may("deploy", stack) || source.paused || !source.head || !known || known.vanished || known.obstacle) return null;
+  const commit = commitToDeploy(source, stack);
+  if (!may("deploy", stack) || source.paused || !commit) return null;
   const deploy = async () => {
     const { run } = await callApi("GitSources/DeployFromSource", { stack });
     location.hash = linkTo(`runs/${source.name}/${run}`);
@@ -61,7 +61,7 @@ export function DeployAgain({ source, stack }: { source: Source; stack: string }
       run={deploy}
     >
       <p>
-        <Commit commit={source.head} />
+        <Commit commit={commit} />
       </p>
       <p>Changes that were made by hand are undone.</p>
     </Action>

@@ -13,8 +13,8 @@ export const forges: Settings["forge"][] = [
   "FORGE_NONE",
 ];
 
-const switches = ["approve", "repair", "keep-failed", "allow-http"];
-const lists = ["file", "profile", "env-file", "adopt"];
+const switches = ["approve", "repair", "keep-failed", "allow-http", "previews", "preview-sops", "preview-forks"];
+const lists = ["file", "profile", "env-file", "preview-env-file", "adopt"];
 const texts = ["branch", "tags", "directory", "stack", "user", "forge", "forge-url", "dashboard-url"];
 
 /** Returns the texts for the form. Its fields have the names of the options of `orc git`. */
@@ -37,6 +37,10 @@ export function showSettings(known?: Settings): Values {
     repair: flag(known.repairsDrift),
     "keep-failed": flag(known.keepsFailed),
     "allow-http": flag(known.allowsHttp),
+    previews: flag(known.previews),
+    "preview-sops": flag(known.previewsUseSops),
+    "preview-forks": flag(known.previewsForks),
+    "preview-env-file": known.previewEnvFiles.join(", "),
     user: known.user,
     ca: known.rootPem,
     forge: wordOf(known.forge),
@@ -77,6 +81,10 @@ export function readSource(values: Values, known?: Source): RequestOf<"GitSource
     repairsDrift: !!values.repair,
     keepsFailed: !!values["keep-failed"],
     allowsHttp: !!values["allow-http"],
+    previews: !!values.previews,
+    previewsUseSops: !!values["preview-sops"],
+    previewsForks: !!values["preview-forks"],
+    previewEnvFiles: split(values["preview-env-file"]),
     user: text("user"),
     rootPem: values.ca ?? "",
     forge: forges.find((forge) => wordOf(forge) === text("forge")),

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { loginStore } from "../api/session";
 import type { Message } from "../api/types";
 import { partOf } from "../test-browser";
-import { mayOnSource, type Run, type Source, stateOfSource, stateOfStack } from "./states";
+import { commitToDeploy, mayOnSource, type Run, type Source, stateOfSource, stateOfStack } from "./states";
 
 type Stack = Message<"GitStack">;
 
@@ -42,4 +42,14 @@ test("a role on one stack steers no source with further stacks", () => {
   const maySteer = (...names: string[]) =>
     mayOnSource("operate", partOf<Source>({ stacks: names.map((name) => ({ name, owned: true })) }));
   assert.deepEqual([maySteer("shop"), maySteer("shop", "blog"), maySteer()], [true, false, false]);
+});
+
+test("a preview is deployed again only from the newest commit of its request", () => {
+  const run = partOf<Run>({ stack: "shop.pr-7", pull: { number: 7, parent: "shop" }, commit: { id: "b" } });
+  const sourceAt = (commit: string) =>
+    partOf<Source>({ head: { id: "a" }, runs: [run], stacks: [{ name: "shop" }], pulls: [{ number: 7, commit }] });
+  assert.equal(commitToDeploy(sourceAt("b"), "shop.pr-7")?.id, "b");
+  assert.equal(commitToDeploy(sourceAt("b"), "shop")?.id, "a");
+  assert.equal(commitToDeploy(sourceAt("c"), "shop.pr-7"), undefined);
+  assert.equal(stateOfSource(sourceAt("b"), 0)[1], "Following");
 });

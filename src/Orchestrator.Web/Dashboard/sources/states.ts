@@ -36,7 +36,7 @@ export function stateOfSource(source: Source, problems: number): State {
   if (source.paused) return ["idle", "Paused"];
   if (source.problem) return ["bad", "Not following"];
   if (source.runs.some(awaitsApproval)) return ["warn", "Awaits approval"];
-  if (!source.runs.every(isOver)) return ["info", "Deploying"];
+  if (source.runs.some((run) => !run.pull && !isOver(run))) return ["info", "Deploying"];
   if (problems > 0) return ["warn", "Has problems"];
   return source.head ? ["good", "Following"] : ["info", "Not read yet"];
 }
@@ -51,6 +51,15 @@ export function stateOfStack(source: Source, stack: Message<"GitStack">, hasDrif
   if (ofCommit?.state === "GIT_RUN_STATE_FAILED") return stateOfRun(ofCommit);
   if (hasDrifted) return ["warn", "Drifted"];
   return stack.deployed ? ["good", "In sync"] : ["idle", "Not deployed"];
+}
+
+/** Returns the commit that "Deploy again" would give a stack or a preview. */
+export function commitToDeploy(source: Source, stack: string): Message<"GitCommit"> | undefined {
+  const { pull, commit } = source.runs.findLast((run) => run.stack === stack) ?? {};
+  const known = source.stacks.find(({ name }) => name === (pull?.parent ?? stack));
+  if (!known || known.vanished || known.obstacle) return undefined;
+  if (!pull) return source.head;
+  return source.pulls.some((open) => open.number === pull.number && open.commit === commit?.id) ? commit : undefined;
 }
 
 export function describeRef({ branch, tags }: Pick<Message<"GitSettings">, "branch" | "tags">): string {

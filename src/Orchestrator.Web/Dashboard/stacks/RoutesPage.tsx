@@ -1,8 +1,10 @@
 import { nowMs } from "../api/client";
+import { clusterStore } from "../api/cluster";
 import type { Message } from "../api/types";
 import { type Metric, useUsage } from "../api/usage";
 import { useCall } from "../api/useCall";
 import { Charts } from "../history/Charts";
+import { isResting, StateBadge, stateOfService } from "../services/states";
 import { formatEnum, formatLatency, formatNumber } from "../ui/format";
 import { Loaded } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
@@ -26,7 +28,11 @@ const shared: Column<Entrance>[] = [
   {
     title: "Backends",
     sort: ({ serving }) => serving,
-    cell: ({ serving }) => <Badge tone={serving ? "good" : "bad"}>{serving} serving</Badge>,
+    cell: ({ service: id, serving }) => {
+      const service = clusterStore.value.services.get(id);
+      if (service && isResting(service)) return <StateBadge state={stateOfService(service)} />;
+      return <Badge tone={serving ? "good" : "bad"}>{serving} serving</Badge>;
+    },
   },
 ];
 const certificateColumns: Column<Message<"CertificateStatus">>[] = [

@@ -1,5 +1,6 @@
 import { callApi } from "../api/client";
 import { clusterStore, listServices } from "../api/cluster";
+import { parentOf } from "../api/names";
 import { may } from "../api/session";
 import { useCall } from "../api/useCall";
 import { Action } from "../ui/Action";
@@ -44,7 +45,7 @@ export function StackActions({ stack: name }: { stack: string }) {
           <FromSource stack={name} effect="Commits wait until you start the stack." />
         </Action>
       )}
-      {may("deploy", name) && (
+      {may("deploy", name) && !parentOf(name) && (
         <Action
           label="Remove"
           tone="danger"
@@ -55,7 +56,7 @@ export function StackActions({ stack: name }: { stack: string }) {
         >
           <p>
             {names && `This ends ${formatCount(services.length, "service")}: ${names}. `}
-            The stack's settings, secrets and history of applies are lost. Named volumes stay on the machines.
+            The stack's settings, secrets, previews and history of applies are lost. Named volumes stay on the machines.
           </p>
           <FromSource stack={name} effect="A commit that changes the stack brings it back." />
         </Action>

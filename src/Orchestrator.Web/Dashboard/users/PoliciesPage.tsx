@@ -1,5 +1,6 @@
 import { callApi } from "../api/client";
 import { clusterStore, listStacks } from "../api/cluster";
+import { parentOf } from "../api/names";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
@@ -30,7 +31,7 @@ const columns: Column<Row>[] = [
   share("Replicas", "replicas", String),
   share("CPUs", "nanoCpus", (count) => formatNumber(count / 1e9)),
   share("Memory", "memoryBytes", formatBytes),
-  actionColumn((row) => may("own") && <RowActions row={row} />),
+  actionColumn((row) => may("own", row.stack) && <RowActions row={row} />),
 ];
 
 export function PoliciesPage() {
@@ -44,7 +45,8 @@ export function PoliciesPage() {
       <div class="card">
         <Loaded result={useCall("Api/ListPolicies", {})}>
           {({ policies }) => {
-            const rows = new Map<string, Row>(listStacks().map((stack) => [stack, { stack, permits: [] }]));
+            const stacks = listStacks().filter((stack) => !parentOf(stack));
+            const rows = new Map<string, Row>(stacks.map((stack) => [stack, { stack, permits: [] }]));
             for (const { policy, used } of policies) if (policy) rows.set(policy.stack, { ...policy, used });
             return (
               <Table
@@ -116,27 +118,31 @@ function RowActions({ row: { stack, permits, quota } }: { row: Row }) {
             options={[["", "Choose…"], ...permits.map((one) => [one])]}
             required
           />
-          <p>Running replicas stay as they are. Deployers cannot start new ones that need the permit.</p>
+          <p>
+            Running replicas stay as they are, except in previews. Deployers cannot start new ones that need the permit.
+          </p>
         </Action>
       )}
-      <Action
-        label="Set quota"
-        title={`Limit ${stack}`}
-        command={(values) => ["stack", "quota", stack, ...readQuota(values, quota).flags]}
-        run={(values) => callApi("Api/UpdatePolicy", { stack, ...readQuota(values, quota).change })}
-      >
-        <NumberField label="Replicas" name="replicas" min={0} value={shown.replicas} hint="No limit" />
-        <NumberField label="Sum of CPU limits" name="cpus" min={0} step="any" value={shown.cpus} hint="No limit" />
-        <NumberField
-          label="Sum of memory limits in MiB"
-          name="memory"
-          min={0}
-          step="any"
-          value={shown.memory}
-          hint="No limit"
-        />
-        <p>Running replicas stay as they are.</p>
-      </Action>
+      {may("own") && (
+        <Action
+          label="Set quota"
+          title={`Limit ${stack}`}
+          command={(values) => ["stack", "quota", stack, ...readQuota(values, quota).flags]}
+          run={(values) => callApi("Api/UpdatePolicy", { stack, ...readQuota(values, quota).change })}
+        >
+          <NumberField label="Replicas" name="replicas" min={0} value={shown.replicas} hint="No limit" />
+          <NumberField label="Sum of CPU limits" name="cpus" min={0} step="any" value={shown.cpus} hint="No limit" />
+          <NumberField
+            label="Sum of memory limits in MiB"
+            name="memory"
+            min={0}
+            step="any"
+            value={shown.memory}
+            hint="No limit"
+          />
+          <p>Running replicas stay as they are.</p>
+        </Action>
+      )}
     </>
   );
 }
