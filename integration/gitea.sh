@@ -8,7 +8,9 @@
 #   gitea.sh git DIR NAME ARGS...        run git in that clone
 #   gitea.sh push DIR NAME MESSAGE       commit all files of the clone, push them, and print the commit
 #   gitea.sh deploy-key DIR NAME KEY     let a public key read the repository
-#   gitea.sh webhook DIR NAME URL SECRET send a signed webhook after each push
+#   gitea.sh webhook DIR NAME URL SECRET send a signed webhook after each push, and each change of a pull request
+#   gitea.sh pull DIR NAME BRANCH        open a pull request into main, and print its number; a fork has OWNER:BRANCH
+#   gitea.sh close DIR NAME NUMBER       close a pull request
 #   gitea.sh statuses DIR NAME COMMIT    print the context, state, link and description of each status
 #   gitea.sh host-key DIR [--replace]    print the fingerprint of its SSH key; a new key counts from the next start
 #   gitea.sh token DIR SCOPES            print a new token, such as one for read:repository
@@ -163,8 +165,11 @@ case $verb in
     ;;
   webhook)
     api POST "repos/ann/$1/hooks" "$(jq -n --arg url "$2" --arg secret "$3" \
-      '{type: "gitea", active: true, events: ["push"], config: {$url, $secret, content_type: "json"}}')" >/dev/null
+      '{type: "gitea", active: true, events: ["push", "pull_request"],
+        config: {$url, $secret, content_type: "json"}}')" >/dev/null
     ;;
+  pull) api POST "repos/ann/$1/pulls" "$(jq -n --arg head "$2" '{$head, title: $head, base: "main"}')" | jq .number ;;
+  close) api PATCH "repos/ann/$1/pulls/$2" '{"state": "closed"}' >/dev/null ;;
   statuses)
     api GET "repos/ann/$1/commits/$2/status" |
       jq -r '.statuses // [] | sort_by(.context)[] | "\(.context) \(.status) \(.target_url) \(.description)"'
