@@ -1,9 +1,10 @@
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Message } from "../api/types";
-import { formatCount, showControls } from "../ui/format";
+import { showControls } from "../ui/format";
 import { Ago } from "../ui/marks";
 import type { Draft } from "./drafts";
-import { compareTexts, mergeTexts } from "./merge";
+import { compareTexts } from "./merge";
+import { mergeFiles } from "./mergeFiles";
 import { nameUser } from "./origins";
 
 interface Props {
@@ -19,7 +20,7 @@ const marks: Record<string, string> = { "+": "good", "-": "bad", "@": "muted" };
 export function Conflict({ draft: { base, compose }, present, resolve }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const lines = useMemo(() => compareTexts(base, present.compose), [base, present.compose]);
-  const merged = useMemo(() => mergeTexts(base, compose, present.compose), [base, compose, present.compose]);
+  const merged = useMemo(() => mergeFiles(base, compose, present.compose), [base, compose, present.compose]);
   const { user = "", action = "", atMs } = present.lastEdit ?? {};
   useEffect(() => void box.current?.scrollIntoView({ block: "nearest" }), []);
   return (
@@ -40,13 +41,15 @@ export function Conflict({ draft: { base, compose }, present, resolve }: Props) 
           </span>
         ))}
       </pre>
-      {merged.clashes > 0 && (
+      {!merged && <p>A merge needs a draft that is valid YAML, without aliases at the changed keys.</p>}
+      {merged && merged.clashes.length > 0 && (
         <p>
-          You have both changed {formatCount(merged.clashes, "place")}. Your lines stay there, as the plan will show.
+          You have both changed {showControls(merged.clashes.join(", "))}. Your version stays there, as the plan will
+          show.
         </p>
       )}
       <div class="row">
-        <button type="button" class="primary" onClick={() => resolve(merged.text)}>
+        <button type="button" class="primary" disabled={!merged} onClick={() => merged && resolve(merged.text)}>
           Merge into my draft
         </button>
         <button type="button" title="The next apply undoes these changes." onClick={() => resolve(compose)}>
