@@ -58,6 +58,9 @@ internal static class YamlWriter
             : value.Contains('\t', StringComparison.Ordinal) ? ScalarStyle.DoubleQuoted
             : RewrittenValues.Describe(bare) is not null ? ScalarStyle.DoubleQuoted
             : breaks || bare.IsNull || bare.IsBoolean || bare.IsNumber || IsOldBoolean(value) || value.Contains(':', StringComparison.Ordinal) || value == "<<" ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
+        // The emitter would choose a folded block, which joins the lines that a user pastes into it.
+        if (style == ScalarStyle.Any && value.Contains('\n', StringComparison.Ordinal))
+            style = char.IsWhiteSpace(value[0]) ? ScalarStyle.DoubleQuoted : ScalarStyle.Literal;
         emitter.Emit(new Scalar(null, null, value, style, isPlainImplicit: true, isQuotedImplicit: true));
     }
 

@@ -26,6 +26,18 @@ public sealed class ExportTests
 
     private static StackSpec Shop => ExampleFiles.All["Goldens/exported.yaml"].Spec.Clone();
 
+    [Theory, InlineData("\n"), InlineData(" \n\n"), InlineData("a\nb"), InlineData("a\n\n b \n\n"), InlineData("a\n\n")]
+    public void A_variable_keeps_its_line_breaks(string value)
+    {
+        var spec = Shop;
+        spec.Services[0].Container.Environment["LINES"] = value;
+
+        var export = ComposeExport.Of(spec);
+
+        Assert.Empty(export.Warnings);
+        Assert.DoesNotContain("LINES: >", export.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Examples))]
     public void The_export_of_an_example_gives_the_same_stack(string name)
