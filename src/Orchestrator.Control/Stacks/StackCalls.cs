@@ -84,7 +84,9 @@ internal sealed class StackCalls(
         var spec = EarlierApplies.Restore(state, apply);
         resolver.Confine(caller, state).Check(spec);
         StackResolver.Validate(spec, state);
-        var stack = new ResolvedStack(spec, state, [], [.. PartedData.Warnings(state, spec)], new());
+        var stack = new ResolvedStack(
+            spec, state, [], [.. PartedData.Warnings(state, spec), .. EarlierApplies.FindRolledBack(state, apply)],
+            new());
         return await CommitAsync(
             stack with { Reverts = true, EarlierOrigin = apply.Origin }, request.RequestId, caller, cancellation);
     }
@@ -101,7 +103,11 @@ internal sealed class StackCalls(
         ListAppliesRequest request, Caller _, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        return new() { Applies = { EarlierApplies.Describe(AppliesOf(store.State, request.Stack)) } };
+        var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
+        var history = new StackHistory { Applies = { EarlierApplies.Describe(applies) } };
+        foreach (var (shown, stored) in history.Applies.Zip(applies))
+            shown.Warnings.Add(EarlierApplies.FindRolledBack(state, stored));
+        return history;
     }
 
     public static IReadOnlyList<StackApply> AppliesOf(ClusterState state, string name) => EarlierApplies.Of(

@@ -59,6 +59,7 @@ internal sealed class StackResolver(
         bool MayReadOnNodes(string path) => preview is null && confinement.MayReadOnNodes(path);
         var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
+        warnings.AddRange([.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
         RefuseAny(StoredParts.FindWritableCopies(spec, offer));
         if (hints.KeepsStored)
             PrivateFiles.Move(spec, MayReadOnNodes);

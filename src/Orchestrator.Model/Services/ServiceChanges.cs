@@ -20,6 +20,7 @@ internal static class ServiceChanges
             Stack = stack,
             Name = spec.Name,
             CreatedMs = draft.NowMs,
+            Stopped = !starts && draft.Services.Any(other => other.Stack == stack && other.Stopped),
         };
         spec = Autoscaler.Keep(known?.Spec, spec);
         if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec)

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Stacks;
@@ -36,6 +37,16 @@ public static class EarlierApplies
         KeptVolumes.Resolve(state, spec);
         return spec;
     }
+
+    /// <summary>Warns of each version that a return to the apply would bring back after its rollback.</summary>
+    public static IEnumerable<string> FindRolledBack(ClusterState state, StackApply apply) =>
+        from spec in apply.Spec.Services
+        let service = state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name))
+        where service is not null && SpecDifference.ReplacesReplicas(service.Spec, spec)
+        let version = service.History.LastOrDefault(old => !SpecDifference.ReplacesReplicas(old.Spec, spec))
+        where version is not null && service.History.SkipWhile(old => old.Version != version.Version)
+            .Select(later => later.Version).Append(service.Version).ElementAt(1) < version.Version
+        select $"service {spec.Name} returns to version {version.Version}, which was rolled back after this apply";
 
     // A number that no apply has set comes from scaling, which the rollback must not undo.
     private static ServiceSpec KeepScale(ClusterState state, Service current, ServiceSpec earlier) =>

@@ -41,6 +41,20 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
         ];
     }
 
+    /// <summary>Returns a warning for each secret of the cluster whose replaced content the stack keeps.</summary>
+    public IEnumerable<string> FindReplaced(StackSpec spec) =>
+        from secret in spec.Secrets
+        where Keeps(secret) && !IsOwn(secret) && state.Secrets.GetValueOrDefault(secret.Version) is { Newest: false }
+        select $"{SecretRules.Name(secret.Kind)} {secret.Name}: the services keep its earlier content; delete {Key} "
+            + "below it to give them the new one";
+
+    /// <summary>Warns of the paths in an export that is applied as a new stack, which has no stored files.</summary>
+    public IEnumerable<string> FindUnstored(StackSpec spec) =>
+        from service in spec.Services.Where(_ => keepsAll && !state.Stacks.ContainsKey(stack))
+        from mount in service.Container.Mounts.Where(each => each is { Type: MountType.Bind, Files: null })
+        select $"service {service.Name}: the new stack has no stored files for {mount.Source}, so it mounts this "
+            + "path of the node";
+
     /// <summary>Returns the stored specs whose digests stay, by the names of the services.</summary>
     public IReadOnlyDictionary<string, ServiceSpec> FindImages(StackSpec spec)
     {

@@ -3,6 +3,7 @@ import { callApi } from "../api/client";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
+import { RevertEffects } from "../history/RevertEffects";
 import { Origin } from "../sources/marks";
 import { Action } from "../ui/Action";
 import { showControls } from "../ui/format";
@@ -56,7 +57,7 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
             command={() => ["stack", "rollback", stack, "--to", `${number}`]}
             run={() => revert(apply, later)}
           >
-            <p>All services get their images, settings and secrets from then. Volumes keep their present data.</p>
+            <RevertEffects stack={stack} number={number} />
             <p>It undoes these later changes, so services that were added since are removed:</p>
             <Diff lines={[...new Set(later.flatMap((newer) => newer.changes))]} />
           </Action>

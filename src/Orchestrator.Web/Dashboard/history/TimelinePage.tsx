@@ -11,6 +11,7 @@ import { Empty, Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Badge, Diff, Prose, type Tone } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
+import { RevertEffects } from "./RevertEffects";
 import { foldRepeats, type Repeated } from "./repeats";
 
 const limit = 500;
@@ -117,11 +118,11 @@ function Entry({ event }: { event: Repeated }) {
             label="Revert"
             tone="danger"
             confirmName={stack}
-            title={`Return ${stack} to the time before apply ${apply}?`}
+            title={`Return ${stack} to apply ${apply - 1}?`}
             command={() => ["stack", "rollback", stack, "--to", `${apply - 1}`]}
             run={() => revert(event)}
           >
-            <p>All services get their images, settings and secrets from then. Volumes keep their present data.</p>
+            <RevertEffects stack={stack} number={apply - 1} />
             <p>It undoes this apply and all later ones, so services that were added since are removed.</p>
           </Action>
         )}

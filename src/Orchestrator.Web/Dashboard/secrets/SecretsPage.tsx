@@ -123,6 +123,9 @@ function SecretActions({ secret: { name, usedBy, labels, template } }: { secret:
         }
       >
         <p>The present content is lost. Services get the new one when their stack is applied again.</p>
+        <p>
+          <Prose text="To do that here, edit the stack, delete `x-orc-keep` below this secret, and apply." />
+        </p>
         <ContentFields />
       </Action>
       <Action

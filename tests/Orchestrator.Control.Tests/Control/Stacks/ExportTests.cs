@@ -81,6 +81,30 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_history_warns_of_an_apply_whose_version_was_rolled_back()
+    {
+        await ApplyAsync(Original("first"));
+        await ApplyAsync(Original("second"));
+        await _cluster.Owner.AskAsync("Api/SteerRollout", "'service':'shop/web','verb':'ROLLOUT_UNDO'");
+
+        var history = await AskAsync<StackHistory>("Api/ListApplies", new ListAppliesRequest { Stack = "shop" });
+
+        Assert.Empty(history.Applies[^2].Warnings);
+        Assert.StartsWith("service web returns to version", Assert.Single(history.Applies[^1].Warnings));
+    }
+
+    [Fact]
+    public async Task A_service_that_an_edit_adds_to_a_stopped_stack_is_stopped()
+    {
+        await ApplyAsync(Original());
+        await _cluster.Owner.AskAsync("Api/StopStack", "'name':'shop'");
+
+        await ApplyAsync(await EditAsync("services:\n", $"services:\n  more: {{image: '{Web.Image}'}}\n"));
+
+        Assert.True(_cluster.State.Services["shop/more"].Stopped);
+    }
+
+    [Fact]
     public async Task An_edit_looks_up_only_the_changed_tag()
     {
         await ApplyAsync(Original());
@@ -108,6 +132,8 @@ public sealed class ExportTests : IAsyncLifetime
         var listed = await AskAsync<ListSecretsResponse>("Api/ListSecrets", new ListSecretsRequest());
         Assert.Equal([old], listed.Secrets.Where(each => each.UsedBy.Count > 0).Select(each => each.Secret.Version));
         await AssertNothingChangesAsync("shop");
+        var plan = await AskAsync<PlanStackResponse>("Api/PlanCompose", await EditAsync("shop", "shop"));
+        Assert.Contains("secret key: the services keep its earlier content", string.Concat(plan.Warnings));
         await ApplyAsync(await EditAsync("    x-orc-keep: true\n", ""));
 
         Assert.NotEqual(old, Web.Secrets[0].Version);
