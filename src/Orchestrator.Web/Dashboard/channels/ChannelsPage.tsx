@@ -70,6 +70,7 @@ function AddChannel({ taken }: { taken: string[] }) {
       label="Add channel"
       tone="primary"
       title="Add a channel for alerts"
+      confirmName={({ name }) => taken.find((known) => known === name?.trim())}
       command={toChannelCommand}
       run={(values) => callApi("Alerting/SetChannel", readChannel(values)).then(() => accepted(values.name))}
     >

@@ -3,6 +3,7 @@ import type { Message, RequestOf } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import { Copyable } from "../ui/Copyable";
+import type { Values } from "../ui/Form";
 import { TextField } from "../ui/fields";
 import { formatGrants, formatTime } from "../ui/format";
 import { Loaded, Warnings } from "../ui/Loaded";
@@ -99,6 +100,16 @@ async function invite(request: RequestOf<"Accounts/InviteUser">): Promise<Outcom
   );
 }
 
+// The dialog sends all roles, so it could give back one that somebody has withdrawn meanwhile.
+async function setRoles(kind: "users" | "groups", name: string, seen: Grantee["grants"], values: Values) {
+  const all: Grantee[] = (await callApi("Accounts/ListUsers", {}))[kind];
+  const present = formatGrants(all.find((each) => each.name === name)?.grants ?? []);
+  if (present !== formatGrants(seen))
+    throw new Error(`${name} has other roles than this dialog began with; close it, and press "Set roles"`);
+  const request = { name, grants: readGrants(values) };
+  return kind === "users" ? callApi("Accounts/SetUserRoles", request) : callApi("Accounts/SetGroupRoles", request);
+}
+
 function UserActions({ user: { name, grants } }: { user: Grantee }) {
   const remove = async () => {
     const { warnings } = await callApi("Accounts/RemoveUser", { name });
@@ -110,7 +121,7 @@ function UserActions({ user: { name, grants } }: { user: Grantee }) {
         label="Set roles"
         title={`Set the roles of ${name}`}
         command={(values) => ["user", "set", name, ...toRoleFlags(values)]}
-        run={(values) => callApi("Accounts/SetUserRoles", { name, grants: readGrants(values) })}
+        run={(values) => setRoles("users", name, grants, values)}
       >
         {(values) => <GrantFields values={values} grants={grants} />}
       </Action>
@@ -144,7 +155,7 @@ function AddGroup() {
       label="Add group"
       title="Give roles to a group"
       command={(values) => ["user", "group", "set", values.name || "GROUP", ...toRoleFlags(values)]}
-      run={(values) => callApi("Accounts/SetGroupRoles", { name: values.name, grants: readGrants(values) })}
+      run={(values) => setRoles("groups", values.name ?? "", [], values)}
     >
       {(values) => (
         <>
@@ -163,7 +174,7 @@ function GroupActions({ group: { name, grants } }: { group: Grantee }) {
         label="Set roles"
         title={`Set the roles of the group ${name}`}
         command={(values) => ["user", "group", "set", name, ...toRoleFlags(values)]}
-        run={(values) => callApi("Accounts/SetGroupRoles", { name, grants: readGrants(values) })}
+        run={(values) => setRoles("groups", name, grants, values)}
       >
         {(values) => <GrantFields values={values} grants={grants} />}
       </Action>
