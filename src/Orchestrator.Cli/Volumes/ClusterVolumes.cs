@@ -42,11 +42,19 @@ internal static class ClusterVolumes
     /// data is lost.</summary>
     public static async Task<int> PruneAsync(Session session, bool removes, CancellationToken cancellation)
     {
-        var unused = (await ListAsync(session, [], sizes: true, cancellation)).Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy.Held.Length == 0 && v.Copy.RemovedNode.Length == 0).ToList();
+        var all = await ListAsync(session, [], sizes: true, cancellation);
+        var unused = all.Where(v => v.UsedBy.Count + v.Services.Count == 0 && v.Copy is { Held: "", RemovedNode: "" })
+            .ToList();
+        // The cluster deletes the volumes of previews by itself, perhaps at this moment.
+        unused.RemoveAll(v => PreviewNames.IsPreview(v.Stack));
         // The directory of a bind mount belongs to the user, and its record is the only way back to its data.
         unused.RemoveAll(v => Model.Specs.DataPaths.IsPath(v.Name));
         session.Warn(unused.Where(v => v.Doubt.Length > 0).Select(v => $"not pruned: {v.Doubt}").Distinct());
         unused.RemoveAll(v => v.Doubt.Length > 0);
+        session.Warn(
+            from old in unused.Where(v => !v.Copy.LeftBehind)
+            from used in all.Where(v => v.Name == old.Name && v.UsedBy.Count > 0).Take(1)
+            select $"{old.Name} is in use on {used.Hostname}, but without the files that it has on {old.Hostname}");
         foreach (var volume in unused)
         {
             if (removes)

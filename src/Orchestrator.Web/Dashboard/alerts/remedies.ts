@@ -68,7 +68,7 @@ function waysAt(service: Service, { finding }: Alert): Ways {
     case "REMEDY_KIND_EDIT_STACK":
       return [edit("Edit the service"), linkToData(service, "See its data")];
     case "REMEDY_KIND_FIND_PLACE":
-      return [edit("Edit the service")];
+      return [edit("Edit the service"), linkToData(service, "Move its data")];
     case "REMEDY_KIND_ROLL_BACK":
       return [rollBack, log];
     case "REMEDY_KIND_RESTART":

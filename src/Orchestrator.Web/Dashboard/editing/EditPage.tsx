@@ -8,6 +8,7 @@ import { Prose } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
 import { Conflict } from "./Conflict";
 import { type Draft, draftChanges, readDraft, removeDraft, saveDraft } from "./drafts";
+import { nameIn } from "./names";
 import { describeOrigin } from "./origins";
 import { QuickChange } from "./QuickChange";
 import { usePlan } from "./usePlan";
@@ -66,6 +67,12 @@ function Edit({ stack }: { stack: string }) {
         onEdit={(form) => change({ form })}
         submit={changeAndPlan}
       />
+      {!["", stack].includes(nameIn(draft.compose)) && (
+        <Notice tone="warn">
+          The file has another name, but this page still changes {stack}. To make a copy,{" "}
+          <a href={linkTo("apply")}>apply the file as a new stack</a>.
+        </Notice>
+      )}
       <Workbench page={page} draft={draft} change={change} planning={planning} />
     </>
   );

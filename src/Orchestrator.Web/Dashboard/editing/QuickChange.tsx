@@ -16,7 +16,7 @@ export function QuickChange({ draft: { compose: text, form }, onEdit, submit }: 
   const services = useMemo(() => readSettings(text), [text]);
   const [chosen, choose] = useState(routeStore.value.query.service ?? form?.service ?? "");
   const [first = ""] = services.keys();
-  const service = services.has(chosen) ? chosen : first;
+  const service = [chosen, chosen.replace(/-pre-start-\d+$/, "")].find((name) => services.has(name)) ?? first;
   const settings = services.get(service);
   const change = form?.service === service ? form.change : {};
   const setChange = (typed: Change) => onEdit({ service, change: typed });

@@ -1,9 +1,11 @@
 import { useState } from "preact/hooks";
+import { listStacks } from "../api/cluster";
 import { Field } from "../ui/Form";
 import { Empty } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { linkTo } from "../ui/route";
 import { type Draft, draftChanges, readDraft, saveDraft } from "./drafts";
+import { findFreeName } from "./names";
 import { makeRandomText } from "./random";
 import { ExistingStack, StackField } from "./StackField";
 import { describeTemplate, type Template, templates, type Variable, variablesOf } from "./templates";
@@ -38,7 +40,9 @@ function TemplatePage({ template }: { template: Template }) {
   const [passwords] = useState(() =>
     Object.fromEntries(variables.filter(({ kind }) => kind === "secret").map(({ name }) => [name, makeRandomText()])),
   );
-  const kept = readDraft(page) ?? (planning.applied || { stack: name, compose, base: "", revision: "", values: {} });
+  const kept =
+    readDraft(page) ??
+    (planning.applied || { stack: findFreeName(name, listStacks()), compose, base: "", revision: "", values: {} });
   const draft: Draft = { ...kept, values: { ...passwords, ...kept.values } };
   const change = (changes: Partial<Draft>) => saveDraft(page, { ...draft, ...changes });
   // The user may have copied a password by now, so it must survive a reload.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { followName } from "./names";
+import { findFreeName, followName } from "./names";
 
 test("the name of a file chooses the stack, also while it is typed", () => {
   assert.equal(followName({ stack: "", compose: "" }, "name: 'shop' # ours\nservices:"), "shop");
@@ -10,4 +10,8 @@ test("the name of a file chooses the stack, also while it is typed", () => {
 test("a typed stack stays, and other names are ignored", () => {
   assert.equal(followName({ stack: "test", compose: "name: shop" }, "name: blog"), "test");
   assert.equal(followName({ stack: "", compose: "" }, "volumes:\n  data:\n    name: old\nname: $NAME"), "");
+});
+
+test("a template proposes a name that no stack has", () => {
+  assert.deepEqual([findFreeName("db", ["shop"]), findFreeName("db", ["db", "db-2"])], ["db", "db-3"]);
 });

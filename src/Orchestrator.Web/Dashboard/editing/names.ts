@@ -5,6 +5,13 @@ export function followName({ stack, compose }: Pick<Draft, "stack" | "compose">,
   return !stack || stack === nameIn(compose) ? nameIn(next) : stack;
 }
 
-function nameIn(compose: string): string {
+/** A template has new passwords, so it must not propose to replace a stack that exists. */
+export function findFreeName(wanted: string, taken: string[]): string {
+  let name = wanted;
+  for (let number = 2; taken.includes(name); number++) name = `${wanted}-${number}`;
+  return name;
+}
+
+export function nameIn(compose: string): string {
   return /^name: +(["']?)([\w.-]+)\1 *(#.*)?$/m.exec(compose)?.[2] ?? "";
 }

@@ -2,10 +2,12 @@ import type { Message } from "../api/types";
 
 type Present = Pick<Message<"ExportStackResponse">, "source" | "origins">;
 
+const replacedByGit =
+  "The next apply from there replaces your edit, so commit it, too. With `--repair`, that apply comes at once.";
+
 /** Says which other place has the original of a stack, and will replace an edit. It is empty if there is none. */
 export function describeOrigin({ source, origins }: Present): string {
-  if (source)
-    return `This stack follows the Git source ${source}. The next apply from there replaces your edit, so commit it, too.`;
+  if (source) return `This stack follows the Git source ${source}. ${replacedByGit}`;
   const origin = origins.find(({ isEdit }) => !isEdit);
   if (!origin) return "";
   const places: Record<Message<"ApplyWay">, string> = {

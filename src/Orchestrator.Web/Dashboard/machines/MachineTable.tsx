@@ -82,6 +82,12 @@ export function DrainAction({ node }: { node: Machine }) {
           ? "The machine gets new replicas again."
           : "The replicas move to other machines, and this one gets no new ones."}
       </p>
+      {!isDrained && (
+        <p>
+          Only volumes with a standby move, too. A replica with another named volume here stops until you{" "}
+          <a href={linkTo("volumes")}>move that volume</a>. A volume without a name begins empty on the next machine.
+        </p>
+      )}
     </Action>
   );
 }

@@ -1,9 +1,10 @@
 import { callApi } from "../api/client";
-import type { Service } from "../api/cluster";
+import { listServices, type Service } from "../api/cluster";
 import { may } from "../api/session";
 import { Action } from "../ui/Action";
 import { Field, type Values } from "../ui/Form";
 import { formatTime } from "../ui/format";
+import { Notice } from "../ui/Loaded";
 import { Diff } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import type { Report } from "./rollouts";
@@ -55,11 +56,21 @@ export function ServiceActions({ service, report }: { service: Service; report?:
               Its replicas stop, and its ports, routes and earlier versions are removed. Named volumes keep their data.
               The next apply of a file with this service starts it again.
             </p>
+            <Dependents service={service} />
           </Action>
         </>
       )}
     </>
   );
+}
+
+function Dependents({ service: { stack, name } }: { service: Service }) {
+  const needs = ({ spec }: Service) =>
+    spec?.affinity.includes(name) || spec?.dependsOn.some((each) => each.service === name);
+  const names = listServices()
+    .filter((other) => other.stack === stack && needs(other))
+    .map((other) => other.name);
+  return names.length > 0 ? <Notice tone="warn">These services need it: {names.join(", ")}.</Notice> : null;
 }
 
 function Steering({ service, report }: { service: Service; report?: Report }) {

@@ -2,7 +2,7 @@ import { callApi } from "../api/client";
 import { clusterStore } from "../api/cluster";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
-import { usePoll } from "../api/useCall";
+import { useCall, usePoll } from "../api/useCall";
 import { Action, Outcome } from "../ui/Action";
 import type { Values } from "../ui/Form";
 import { CheckField, ChoiceField } from "../ui/fields";
@@ -84,7 +84,22 @@ function Move({ volume: { name, hostname: from } }: { volume: Volume }) {
         required
       />
       <CheckField label="Stop the replicas that use the volume, and start them there" name="stop" isSet />
+      <Companions name={name} from={from} />
     </Action>
+  );
+}
+
+// A replica needs all its volumes on one machine.
+function Companions({ name, from }: { name: string; from: string }) {
+  const here = useCall("Api/ListVolumes", {}).data?.volumes.filter(({ hostname }) => hostname === from) ?? [];
+  const own = here.find((volume) => volume.name === name);
+  const others = here.filter((other) => other !== own && other.usedBy.some((user) => own?.usedBy.includes(user)));
+  if (others.length === 0) return null;
+  return (
+    <Notice tone="warn">
+      The same replicas also use {others.map((other) => other.name).join(", ")}. They stay down until all their named
+      volumes are on one machine.
+    </Notice>
   );
 }
 
