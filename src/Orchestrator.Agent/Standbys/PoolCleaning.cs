@@ -16,6 +16,9 @@ internal sealed class PoolCleaning(StandbyParts parts)
     private Dictionary<string, long> _spareSince = [];
     private (long Bytes, long AtMs) _data;
 
+    /// <summary>The clones of previews that must go, because the pool is short of room and cannot grow.</summary>
+    public IReadOnlyList<string> Displaced { get; private set; } = [];
+
     private SnapshotStore Snapshots => parts.Snapshots;
 
     public void Thin(StandbyOrders orders, IReadOnlyList<OwnedGroup> owned)
@@ -46,6 +49,10 @@ internal sealed class PoolCleaning(StandbyParts parts)
         var neededBytes = reserveBytes + Math.Max(reserveBytes, wantedBytes + wantedBytes / 8);
         var freeBytes = Snapshots.ConfirmFreeBytes(neededBytes);
         var isTight = freeBytes < neededBytes;
+        Displaced = isTight ? FindDisplaced(neededBytes) : [];
+        // The leader removes these previews, which may save the history of production.
+        if (Displaced.Count > 0 && freeBytes >= reserveBytes)
+            return;
         if (!isTight && !IsOverBudget(freeBytes - parts.Volumes.Pool.FreeBytes))
             return;
         HashSet<string> bases = [.. owned.SelectMany(group => group.Bases)];
@@ -54,6 +61,14 @@ internal sealed class PoolCleaning(StandbyParts parts)
             foreach (var group in owned)
                 GiveUpBases(group);
         parts.Volumes.Pool.Sync();
+    }
+
+    private List<string> FindDisplaced(long neededBytes)
+    {
+        var clones = parts.Volumes.Names.Where(name => parts.Volumes.Find(name)?.StaysInPool == true).ToList();
+        if (clones.Count > 0)
+            parts.Volumes.Pool.Grow();
+        return parts.Volumes.Pool.FreeBytes < neededBytes ? clones : [];
     }
 
     // The volumes of a group share the names of their snapshots, and return to them together.

@@ -18,6 +18,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
 
     private readonly Channel<bool> _ordered = NewSignal(), _changed = NewSignal();
     private readonly ConcurrentDictionary<string, string> _troubles = new(StringComparer.Ordinal);
+    private readonly PoolCleaning _cleaning = new PoolCleaning(parts);
     private volatile StandbyOrders _orders = new();
     private volatile IReadOnlyList<OwnedGroup> _owned = [];
     private volatile IReadOnlyList<FollowedGroup> _followed = [];
@@ -54,7 +55,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
     public StandbyReport Report() => new StandbyReport
     {
         Volumes = { _stored.Select(Describe) }, Obstacle = _obstacle ?? "", Arrivals = { _arrivals },
-        Recalled = { parts.Grants.Answers() },
+        Recalled = { parts.Grants.Answers() }, Displaced = { _cleaning.Displaced },
     };
 
     /// <summary>Runs until it is cancelled. Only <paramref name="user"/> may connect to the socket.</summary>
@@ -69,7 +70,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
 
     private async Task RunPoolAsync(string socketPath, uint user, CancellationToken stop)
     {
-        var (pool, cleaning) = (parts.Volumes.Pool, new PoolCleaning(parts));
+        var pool = parts.Volumes.Pool;
         var server = new CopyServer(parts, () => _owned);
         var recovery = new PoolRecovery(parts.Engine);
         // Most nodes never have such a volume, and need none of the loops.
@@ -80,10 +81,10 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
             RepeatAsync("orders", ReportMs, FollowOrdersAsync, _ordered, stop),
             RepeatAsync("report", ReportMs, () => Task.Run(ReadStored, stop), _changed, stop),
             TendAsync("grow", GrowMs, () => pool.Grow(), stop), TendAsync("file", TendMs, pool.TendFile, stop),
-            TendAsync("room", RoomMs, () => cleaning.MakeRoom(_orders, _owned, WantedBytes), stop),
+            TendAsync("room", RoomMs, () => _cleaning.MakeRoom(_orders, _owned, WantedBytes), stop),
             TendAsync("clock", RoomMs, parts.Volumes.Clock.Save, stop),
             RepeatAsync("mount", RoomMs, () => RecoverAsync(recovery, stop), null, stop),
-            TendAsync("thin", ThinMs, () => cleaning.Thin(_orders, _owned), stop));
+            TendAsync("thin", ThinMs, () => _cleaning.Thin(_orders, _owned), stop));
         await Task.WhenAll(_owned.Concat<GroupWorker>(_followed).Select(worker => worker.DisposeAsync().AsTask()));
         stop.ThrowIfCancellationRequested();
     }

@@ -1,7 +1,9 @@
+using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
+using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.State;
 
@@ -56,6 +58,19 @@ internal static class PreviewMethods
             foreach (var stack in work.Store.State.Stacks.Values.Where(stack => stack.Preview?.EndsMs <= nowMs))
                 await work.Proposals.ProposeAsync(
                     [new Operation { ExpirePreview = new ExpirePreview { Stack = stack.Name } }], stop);
+            if (work.Store.State.Stacks.Values.Any(stack => stack.PreviewData?.Volumes.Count > 0))
+                await DisplaceAsync(work, stop);
         }
+    }
+
+    private static async Task DisplaceAsync(LeaderWork work, CancellationToken stop)
+    {
+        foreach (var (nodeId, report) in work.Sessions.Standbys().Reports)
+            foreach (var stack in PreviewGates.FindDisplaced(work.Store.State, nodeId, report))
+            {
+                work.Logger.LogWarning("preview {Stack} is removed, because production needs its pool's room", stack);
+                await work.Proposals.ProposeAsync(
+                    [new Operation { RemoveStack = new RemoveStack { Name = stack } }], stop);
+            }
     }
 }

@@ -101,7 +101,7 @@ internal sealed class Preemption(
         return spare;
     }
 
-    private bool HasPreviews(Node node) =>
+    public bool HasPreviews(Node node) =>
         state.ReplicasOn(node.Id).All.Values.Any(r => r.IsLive() && PreviewNames.IsPreview(r.Stack));
 
     private bool MayStop(Replica replica, Placing placing) => IsBelow(state, replica, placing)

@@ -22,6 +22,13 @@ public static class PreviewGates
             state.ReplicasOf(job.Id).Slot(slot).Newest is { } last && last.State() == ReplicaState.Complete
             && last.SpecRevision == job.SpecRevision && last.Desired == DesiredState.DesiredRunning);
 
+    /// <summary>Returns the previews that must end, because production needs the room of their clones.</summary>
+    public static IEnumerable<string> FindDisplaced(ClusterState state, string nodeId, StandbyReport report) =>
+        report.Displaced.Select(name => state.Volumes.GetValueOrDefault(name)).OfType<Volume>()
+            .Where(volume => volume.Copies.Any(copy => copy.NodeId == nodeId && !copy.LeftBehind))
+            .Select(volume => volume.Stack).Distinct()
+            .Where(stack => state.Stacks.GetValueOrDefault(stack)?.Preview is not null);
+
     /// <summary>Returns the reason why no replica with this spec may be placed, or null.</summary>
     internal static Explanation? WaitsFor(ClusterState state, Service service, ServiceSpec spec)
     {

@@ -1,3 +1,4 @@
+using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Previews;
@@ -41,7 +42,7 @@ public static class PreviewStatuses
         var replicas = services.SelectMany(service => state.ReplicasOf(service.Id).Slots.Values)
             .Select(slot => slot.Newest).OfType<Replica>().Where(r => r.Desired == DesiredState.DesiredRunning);
         var phase = stack.PreviewData?.Phase ?? PreviewDataPhase.Open;
-        if (services.TrueForAll(service => service.Stopped))
+        if (services.TrueForAll(service => service.Stopped || HasLostPermit(state, stack, service)))
             return "stopped";
         if (phase == PreviewDataPhase.Failed || replicas.Any(IsFailing))
             return "failing";
@@ -51,6 +52,9 @@ public static class PreviewStatuses
             return "sleeping";
         return replicas.Any(replica => replica.IsLive() && !replica.IsServing()) ? "starting" : "running";
     }
+
+    private static bool HasLostPermit(ClusterState state, Stack stack, Service service) =>
+        stack.PreviewData is not null && PreviewGates.FindWithdrawal(state.Accounts, stack, service.Spec) is not null;
 
     private static bool IsFailing(Replica replica) => replica.State() is ReplicaState.Failed or ReplicaState.Rejected
         || (replica.FailuresInRow > 0 && replica.IsLive() && !replica.IsServing());

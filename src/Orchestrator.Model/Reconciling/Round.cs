@@ -216,6 +216,10 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     {
         var service = alike[0].Service;
         var spec = PlacementRules.For(service, alike[0].Replica);
+        if (PrefersHome(spec) || spec.Container?.UnnamedVolumes.Count > 0)
+            alike = alike.FindAll(wanted => !TakesHomeFromPreviews(scheduler, wanted, spec));
+        if (alike.Count == 0)
+            return;
         if (_volumes.Concern(service, spec, alike[0].Replica.Slot))
         {
             foreach (var wanted in alike)
@@ -236,6 +240,18 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
             return;
         }
         AssignFound(alike, spec, scheduler.Place(service.Id, spec, alike.Count));
+    }
+
+    // On another node the replica would begin with empty volumes, and a preview must not be the reason for that.
+    private bool TakesHomeFromPreviews(Scheduler scheduler, Wanted wanted, ServiceSpec spec)
+    {
+        if (wanted.Predecessors.Count > 0 || Home(wanted) is not { } home
+            || !_preemption.HasPreviews(state.Nodes[home]))
+            return false;
+        var placing = new Placing(scheduler, wanted.Service.Id, spec, []);
+        var atHome = new Filter("lacks its volumes", candidate => candidate.Node.Id == home);
+        return placing.Refusal(scheduler.CandidateOf(state.Nodes[home])) is not null && MakeRoom(
+            wanted, spec, [atHome, .. _volumes.FiltersOf(wanted.Service, spec, wanted.Replica.Slot, wanted.Only)]);
     }
 
     private void PlacePinned(Scheduler scheduler, Pinned pinned)

@@ -11,6 +11,7 @@ public static class StandbyCheck
     {
         Obstacle = ShortText.Line(report.Obstacle, ShortText.MessageMost),
         Arrivals = { report.Arrivals.Take(ArrivalsMost).Where(name => name.Length <= NameMost && IsName(name)) },
+        Displaced = { report.Displaced.Take(VolumesMost).Where(name => name.Length <= NameMost) },
         Recalled = { report.Recalled.Take(VolumesMost).Where(recall => recall.Volume.Length <= NameMost) },
         Volumes =
         {

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Model.Volumes;
 using Xunit;
@@ -138,10 +139,23 @@ public sealed class PreviewGateTests
         _story.Deny("preview:data");
 
         Assert.Empty(_story.Placed);
+        Assert.Equal("stopped", PreviewStatuses.Of(_story.Cluster.State, _story.Preview).State);
         Assert.Contains("orc preview rm shop.pr", _story.Apply(CopyStory.File()).Error);
         Assert.Equal("a", _story.Cluster.Place());
         _story.Allow("preview:data");
         Assert.Equal(["db", "web"], _story.Placed);
+    }
+
+    [Fact]
+    public void A_full_pool_displaces_only_the_previews_that_have_files_on_its_node()
+    {
+        _story.Apply(CopyStory.File());
+        _story.EndCopy();
+        var report = new StandbyReport { Displaced = { "shop_data", CopyStory.Volume, "unknown" } };
+        var node = _story.Cluster.State.Volumes[CopyStory.Volume].Copies[0].NodeId;
+
+        Assert.Equal([CopyStory.Name], PreviewGates.FindDisplaced(_story.Cluster.State, node, report));
+        Assert.Empty(PreviewGates.FindDisplaced(_story.Cluster.State, "another", report));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Volumes;
 using Xunit;
@@ -96,6 +97,25 @@ public sealed class UnnamedVolumeTests
                 + "the service's `volumes`, and data: to `volumes` at the top level"],
             UnnamedVolumes.Resolve(service, ["/var/lib/postgresql/data"]));
         Assert.Equal(["/cache", "/var/lib/postgresql/data"], service.Container.UnnamedVolumes);
+    }
+
+    [Fact]
+    public void A_preview_gives_way_on_the_node_that_has_the_data_of_a_slot()
+    {
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Db("app").Reserve(3, 1))));
+        _cluster.Settle();
+        var home = Node();
+        _cluster.Do(Specs.Scale("shop/db", 0));
+        _cluster.Settle();
+        var beside = Specs.Service("web").Reserve(3, 1).With(spec => spec.Constraints.Add($"node.id=={home}"));
+        _cluster.Do(Specs.Put(PreviewSpec.Of(Specs.Stack("shop.pr-1", beside)).Spec));
+        _cluster.Settle();
+        Assert.Equal(1, _cluster.Running("shop.pr-1/web"));
+
+        _cluster.Do(Specs.Scale("shop/db", 1));
+        _cluster.Settle();
+
+        Assert.Equal((0, home), (_cluster.Running("shop.pr-1/web"), Node()));
     }
 
     private string Node() => _cluster.State.ReplicasOf("shop/db").All.Single(r => r.IsLive()).NodeId;
