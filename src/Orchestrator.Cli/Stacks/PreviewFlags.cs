@@ -7,6 +7,7 @@ using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Cli.Stacks;
 
@@ -40,6 +41,9 @@ internal sealed class PreviewFlags
         };
         if (parse.GetValue(_life) is < PreviewLimits.LifeLeastMs or > PreviewLimits.LifeMostMs)
             throw new RefusedException($"--preview-for: expected {PreviewLimits.LifeAccepted}", ExitCode.Usage);
+        // With an unset variable as the name, the next option would be taken for it and lose its effect.
+        if (options.Name.StartsWith('-'))
+            throw new RefusedException($"--preview: expected a name, but got {options.Name}", ExitCode.Usage);
         if (parse.GetValue(_name) is not null)
             return options;
         return options.CalculateSize() == 0 ? null
@@ -58,7 +62,7 @@ internal sealed class PreviewFlags
             throw new RefusedException($"--preview: {error}", ExitCode.Usage);
         return PreviewProject.Of(
             files, options is null ? stack : PreviewNames.StackOf(stack, options.Name),
-            build => builds ?? IsBuilt(build), HasFiles, warning => session.Warn([warning]));
+            build => builds ?? IsBuilt(build), HasFiles, warning => session.Warn([warning]), ImageReference.Complete);
     }
 
     /// <summary>Returns the variable by which a compose file can tell that it is loaded for a preview.</summary>

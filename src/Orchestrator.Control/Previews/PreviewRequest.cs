@@ -3,6 +3,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Routes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
@@ -41,6 +42,7 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         var preview = PreviewSpec.Of(sent, state.Stacks.GetValueOrDefault(stack)?.Spec);
         foreach (var service in preview.Spec.Services)
             LimitDigest(service, built);
+        CheckHosts(preview.Spec);
         var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
         _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
         _warnings.AddRange([.. preview.Notes, .. grant.Warnings]);
@@ -63,6 +65,21 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
                 .ToDictionary(secret => secret.Version, secret => secret.Name),
         },
     };
+
+    // A route of production would get the preview's requests before its routes open, and after its end.
+    private void CheckHosts(StackSpec spec)
+    {
+        var ofParent = state.Services.Values.Where(service => service.Stack == PreviewNames.RootOf(stack))
+            .SelectMany(service => service.Spec.Http).Select(route => route.Host).ToHashSet();
+        var covered = spec.Services.SelectMany(service => service.Http).Select(route => route.Host)
+            .FirstOrDefault(host => ofParent.Contains("*") || ofParent.Contains(HttpRoutes.WildcardOf(host)));
+        if (covered is null)
+            return;
+        var problem = $"a wildcard route of the parent answers for {covered} while the preview is closed or removed";
+        if (spec.Preview?.Domain is null or "")
+            throw Refusals.Invalid($"preview {stack}: {problem}; choose another `domain` in x-orc-preview");
+        _warnings.Add(problem);
+    }
 
     // Nodes give an image the name that it has in the spec, so the preview's code could replace that of the parent.
     private void LimitDigest(ServiceSpec service, IReadOnlyCollection<string> built)

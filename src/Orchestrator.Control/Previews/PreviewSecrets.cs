@@ -15,7 +15,7 @@ namespace Orchestrator.Control.Previews;
 /// <param name="isTrusted">False if the preview gets no secret of its parent, whatever the owner shares.</param>
 internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTrusted, Func<DataKey> key)
 {
-    private const string User = "preview", RandomLabel = "orc.preview.random";
+    private const string User = PreviewRoutes.User, RandomLabel = "orc.preview.random";
     private const string Letters = "abcdefghijkmnpqrstuvwxyz23456789", Comment = "# ";
     private const int RandomLength = 32, PasswordLength = 24;
 
@@ -98,7 +98,11 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
         && Find(stack, name) is { } own && data.SharedSecrets.ContainsKey(own.Version) ? own : null;
 
     private bool IsOfProduction(SecretSpec secret) => secret.ExternalName.Length > 0
-        || (!secret.Content.IsEmpty && OfParent.Exists(content => secret.Content.Span.SequenceEqual(content)));
+        || (!secret.Content.IsEmpty && OfParent.Exists(content => IsSame(secret.Content.Span, content)));
+
+    // Editors add a line break, which most programs ignore in a password.
+    private static bool IsSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+        one.TrimEnd("\r\n"u8).SequenceEqual(other.TrimEnd("\r\n"u8));
 
     // The value must stay, because a database keeps the password with which it began.
     private string Replace(StackSpec spec, SecretSpec secret)

@@ -36,7 +36,12 @@ public static class PreviewMounts
             volume.DriverOptions.Clear();
         }
         var byPath = mounts.Where(mount => mount.Type == MountType.Bind).GroupBy(m => DataPaths.Normalize(m.Source));
-        foreach (var path in byPath.Where(path => DataPaths.MayHoldData(path.Key) && path.Any(m => !m.ReadOnly)))
+        var writable = byPath.Where(path => DataPaths.MayHoldData(path.Key) && path.Any(m => !m.ReadOnly)).ToList();
+        notes.AddRange(
+            from inner in byPath
+            from outer in writable.Where(path => inner.Key.StartsWith($"{path.Key}/", StringComparison.Ordinal)).Take(1)
+            select $"{inner.Key}: in the preview, it shares no files with {outer.Key}; use one volume with `subpath`");
+        foreach (var path in writable)
             notes.Add($"{path.Key}: the preview has the volume {Replace(spec, path.Key, path)} in place of this path");
     }
 

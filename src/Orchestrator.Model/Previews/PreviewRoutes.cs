@@ -13,7 +13,7 @@ public sealed partial class PreviewRoutes(StackSpec spec, StackSpec? present)
     /// <summary>The secret with the password of all routes.</summary>
     public const string Secret = "orc-preview-users";
 
-    public const string NameVariable = "ORC_PREVIEW";
+    public const string User = "preview", NameVariable = "ORC_PREVIEW";
 
     private Dictionary<string, string> _hosts = [];
 
@@ -60,7 +60,10 @@ public sealed partial class PreviewRoutes(StackSpec spec, StackSpec? present)
     private void TellAddress(ContainerSpec container, HttpRoute? route)
     {
         ReplaceHosts(container.Environment);
+        ReplaceHosts(container.Entrypoint);
         ReplaceHosts(container.Command);
+        foreach (var hook in container.PostStart.Concat(container.PreStop))
+            ReplaceHosts(hook.Command);
         container.Environment[NameVariable] = PreviewNames.LabelOf(spec.Name);
         if (route is null)
             return;

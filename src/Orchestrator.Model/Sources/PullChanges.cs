@@ -49,8 +49,18 @@ internal sealed class PullChanges(SourceEdit edit)
     }
 
     /// <summary>Ends the requests that the present settings exclude. Another repository has other requests.</summary>
-    public void FollowSettings(GitSettings before) => Close(pull => !_source.Settings.Previews
-        || (pull.IsFork && !_source.Settings.PreviewsForks) || RepositoryOf(before) != RepositoryOf(_source.Settings));
+    public void FollowSettings(GitSettings before)
+    {
+        var now = _source.Settings;
+        Close(pull =>
+            !now.Previews || (pull.IsFork && !now.PreviewsForks) || RepositoryOf(before) != RepositoryOf(now));
+        if (before.PreviewEnvFiles.Equals(now.PreviewEnvFiles) && before.PreviewsUseSops == now.PreviewsUseSops)
+            return;
+        // Users change these settings to take values of production away, so the previews are applied again.
+        foreach (var pull in _source.Pulls)
+            if (PreviewsOf(pull).Count > 0 || _source.RunsOf(pull.Number).Any(run => !run.HasEnded()))
+                pull.Read = "";
+    }
 
     private static (string?, string?) RepositoryOf(GitSettings settings) =>
         (GitUrl.Parse(settings.Url)?.Host, GitUrl.Parse(settings.Url)?.Path);

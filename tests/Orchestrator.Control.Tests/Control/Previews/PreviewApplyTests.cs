@@ -113,6 +113,20 @@ public sealed class PreviewApplyTests
         Assert.DoesNotContain(cluster.State.Secrets.Values, secret => secret.Stack == Name);
     }
 
+    [Fact]
+    public async Task A_preview_needs_its_own_domain_if_production_would_answer_at_its_address()
+    {
+        const string Wildcard = "x-orc-http: {host: '*.shop.test', port: 80}";
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop(Wildcard));
+
+        await cluster.Owner.TryAsync("Api/ApplyCompose", Preview(cluster, Wildcard));
+        Assert.DoesNotContain(Name, cluster.State.Stacks.Keys);
+
+        await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, Wildcard, "x-orc-preview: {domain: a.test}"));
+        Assert.Contains(Name, cluster.State.Stacks.Keys);
+    }
+
     private static ComposeProject Preview(TeamCluster cluster, string keys, string rest = "", string stack = Name) =>
         new ComposeProject(cluster.Shop(keys, rest)) { Stack = stack };
 }

@@ -141,17 +141,25 @@ public sealed class PreviewSpecTests
         var parent = Load("""
             services:
               web: {build: {context: ., tags: [acme/shop:1]}, image: acme/shop, volumes: [./src:/src, ./data:/data]}
-              worker: {image: acme/shop}
+              worker: {image: "acme/shop:latest"}
               db: {image: db}
             """, "shop");
 
-        var preview = PreviewProject.Of(parent, "shop.pr-1", _ => true, path => path == "/p/src", _ => { });
+        var preview = PreviewProject.Of(
+            parent, "shop.pr-1", _ => true, path => path == "/p/src", _ => { }, image => image.Replace(":latest", ""));
 
         var build = Assert.Single(preview.Builds);
         Assert.Equal(("orc-preview/shop.pr-1/web", "acme/shop", 0), (build.Image, build.ParentImage, build.Tags.Count));
         Assert.Equal([build.Image, build.Image, "db"], preview.Spec!.Services.Select(s => s.Container.Image));
         Assert.Equal([true, false], preview.Spec.Services[0].Container.Mounts.Select(mount => mount.ReadOnly));
         Assert.Equal("/p/src", Assert.Single(preview.ProjectPaths).Source);
+    }
+
+    [Fact]
+    public void A_note_names_paths_that_no_longer_share_their_files()
+    {
+        var spec = Load("services: {web: {image: a, volumes: [/srv/up:/up, /srv/up/small:/small]}}").Spec!;
+        Assert.Contains("shares no files with /srv/up;", string.Concat(PreviewSpec.Of(spec).Notes));
     }
 
     private static ComposeResult Load(string text, string? name = "shop.pr-1")

@@ -218,6 +218,17 @@ public sealed class PullTests
         Assert.Equal("its parent blog is not deployed", PullRules.FindDelay(_git.State, _git.Last("blog.pr-2").Pull));
     }
 
+    [Fact]
+    public void Other_files_with_variables_give_an_existing_preview_a_new_run()
+    {
+        Make();
+
+        _git.Edit(source => source.Settings.PreviewEnvFiles.Add("preview.env"));
+        Read(changed: ["shop"]);
+
+        Assert.Equal(GitRunState.Queued, _git.Last(Preview).State);
+    }
+
     private static string Commit(char digit) => new string(digit, 40);
 
     private static StackSpec SpecOf(string stack) =>
