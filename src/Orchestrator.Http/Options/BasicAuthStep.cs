@@ -2,6 +2,7 @@ using System.Text;
 using Orchestrator.Http.Messages;
 using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
+using Orchestrator.Model.Previews;
 using Orchestrator.Passwords;
 
 namespace Orchestrator.Http.Options;
@@ -18,18 +19,26 @@ internal sealed class BasicAuthStep(BasicAuth auth, Func<string, Task<byte[]?>> 
         HeaderEdit.Set("WWW-Authenticate", $"Basic realm=\"{(auth.Realm.Length > 0 ? auth.Realm : "restricted")}\""));
 
     private UserTable? _users;
+    private LoginCookie? _cookie;
 
     public override async ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
     {
         if (_users is null && await secrets(auth.Users.Version) is { } content)
+        {
+            _cookie = auth.Users.Name == PreviewRoutes.Secret ? new LoginCookie(content) : null;
             _users ??= UserTable.ParseForRoute(auth.Users.Name, content);
+        }
         if (_users is null)
             return OwnAnswer.Because(503, "the users of the route have not arrived yet", 1);
         try
         {
             var header = Encoding.Latin1.GetString(request.Head.Value("authorization"u8));
-            return await _check.FindUserAsync(_users, header, default) is { } user ? Admit(user, header, edits)
-                : _prompt;
+            var hasCookie = _cookie?.IsIn(request) == true;
+            if (await _check.FindUserAsync(_users, header, default) is not { } user)
+                return hasCookie ? AdmitAs(PreviewRoutes.User, edits) : _prompt;
+            if (_cookie is not null && !hasCookie)
+                edits.ResponseHeaders.Add(_cookie.ToHeader(edits.IsTls));
+            return Admit(user, header, edits);
         }
         catch (TimeoutException e)
         {
@@ -41,6 +50,11 @@ internal sealed class BasicAuthStep(BasicAuth auth, Func<string, Task<byte[]?>> 
     {
         // A kept header is written anew, so that the service gets no second one with an unchecked name.
         edits.RequestHeaders.Add(auth.KeepHeader ? HeaderEdit.Set("Authorization", header) : s_removal);
+        return AdmitAs(user, edits);
+    }
+
+    private OwnAnswer? AdmitAs(string user, RouteEdits edits)
+    {
         if (auth.UserHeader.Length > 0)
             edits.RequestHeaders.Add(HeaderEdit.Set(auth.UserHeader, user));
         return null;
