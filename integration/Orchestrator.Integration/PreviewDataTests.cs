@@ -33,7 +33,7 @@ public sealed class PreviewDataTests(Lab lab) : LabTest
         await Wait.UntilAsync(async () => (await lab.RunningAsync(Preview)).Count == 0);
         (await lab.OrcAsync("preview", "rm", "copy")).Succeeded();
         foreach (var agent in Lab.Agents)
-            Assert.DoesNotContain(Preview, (await lab.OrcOnAsync(agent, "volume", "ls", "--local")).Succeeded());
+            Assert.DoesNotContain(Preview, (await lab.OrcOnAsync(agent, "volume", "ls")).Succeeded());
         Assert.Equal("ann@example.com", await lab.GetAsync("agent1", Port));
     }
 

@@ -136,7 +136,7 @@ public sealed class PullRequestTests(Lab lab) : LabTest
 
     private async Task<string> ListOnAsync(string agent) =>
         (await lab.OrcOnAsync(agent, "image", "ls")).Succeeded()
-        + (await lab.OrcOnAsync(agent, "volume", "ls", "--local")).Succeeded();
+        + (await lab.OrcOnAsync(agent, "volume", "ls")).Succeeded();
 
     private async Task<string> AskAsync(string url, string login = "nobody:nothing")
     {

@@ -58,6 +58,7 @@ internal sealed class SharedLab(Lab lab)
         foreach (var stack in await lab.OrcListAsync("stack", "ls"))
             await lab.OrcAsync("stack", "rm", Lab.Text(stack!, "name"));
         await Wait.UntilAsync("the end of all replicas", async () => (await lab.OrcListAsync("ps")).Count == 0);
+        await Wait.UntilAsync(async () => (await lab.OrcListAsync("preview", "ls")).Count == 0);
         (await lab.OrcAsync("volume", "prune", "--cluster", "--force")).Succeeded();
         foreach (var path in (await lab.OrcListAsync("volume", "ls")).Where(v => Lab.Text(v!, "name").StartsWith('/')))
             await lab.OrcAsync(

@@ -55,9 +55,10 @@ public sealed class SleepTests(Lab lab) : LabTest
             await Wait.UntilAsync(
                 $"{starts} starts", () => Task.FromResult(_starts.Count >= starts || clients.IsCompleted),
                 TimeSpan.FromMinutes(5));
-            var leader = await lab.LeaderAsync();
+            var leader = await Wait.UntilSucceedsAsync(lab.LeaderAsync, e => e is InvalidOperationException);
             (await lab.ScriptAsync("kill", leader)).Succeeded();
-            await Wait.UntilAsync(async () => await lab.LeaderAsync() != leader);
+            // Only a leader answers this.
+            await Wait.UntilAsync(() => ShowsAsync(Name, "stack", "ls"));
             (await lab.ScriptAsync("start", leader)).Succeeded();
         }
         await clients.WaitAsync(TimeSpan.FromMinutes(5), TestContext.Current.CancellationToken);

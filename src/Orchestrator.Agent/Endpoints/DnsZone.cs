@@ -172,6 +172,7 @@ public sealed class DnsZone
                 (DockerNames.OfService(endpoint), byName), ($"tasks.{DockerNames.OfService(endpoint)}", replicas),
                 .. DockerNames.KeysOfContainers(endpoint).Select(key => (key, Of([]))),
                 .. Running(network).GroupBy(DockerNames.HostnameOf, b => b.Address).Select(g => (g.Key, Of(g))),
+                .. new[] { endpoint.SleepHostname }.Where(name => name.Length > 0).Select(name => (name, byName)),
             ];
             foreach (var (name, answer) in secondary)
                 all.TryAdd((network.NetworkId, name.ToLowerInvariant()), answer with { IsSecondary = true });

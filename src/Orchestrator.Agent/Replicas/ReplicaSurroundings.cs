@@ -254,7 +254,8 @@ internal sealed class ReplicaSurroundings(
         KeepVolumes(replica);
     }
 
-    // The wait outlasts that of requests, so that the leader sees that the service could not be woken.
+    // The wait outlasts that of requests, so that the leader sees that the service could not be woken. Only probes
+    // may take over after that, because a replica without them would count as healthy.
     public Task AwaitListeningAsync(
         Assignment replica, Action<string> report, Func<bool> isOver, CancellationToken stop)
     {
@@ -262,7 +263,8 @@ internal sealed class ReplicaSurroundings(
             || Networks.Find(replica.ReplicaId) is not { } attachment)
             return Task.CompletedTask;
         int[] ports = [.. replica.Spec.Http.Select(route => route.ContainerPort()).Where(port => port > 0)];
-        var limit = TimeSpan.FromMilliseconds(sleep.TimeoutMs) + TimeSpan.FromSeconds(5);
+        var limit = ProbesOf(replica.Spec.Container) is null ? TimeSpan.MaxValue
+            : TimeSpan.FromMilliseconds(sleep.TimeoutMs) + TimeSpan.FromSeconds(5);
         return new ListenerWait(attachment.NetnsPath, report, Time).RunAsync(ports, limit, isOver, stop);
     }
 

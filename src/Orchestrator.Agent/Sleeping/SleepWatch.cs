@@ -151,7 +151,7 @@ internal sealed class SleepWatch(IUseSearch search, Action changed, TimeProvider
     private async Task<long?> HearCallsAsync()
     {
         foreach (var id in await search.TakeCalledAsync())
-            Want(id);
+            Change(() => _ledger.Call(id, time.NowMs()));
         lock (_lock)
             if (_services.Count == 0)
                 return null;

@@ -27,7 +27,7 @@ internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
         MaxResponseContentBufferSize = BodyMax,
     };
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10), s_retry = TimeSpan.FromMilliseconds(200);
 
     private readonly Uri _url = new(auth.Url);
     private readonly HeaderEdit[] _removals = [.. auth.CopyHeaders.Select(name => HeaderEdit.Set(name, ""))];
@@ -43,9 +43,14 @@ internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
         Destination<HttpBackend>? Find() => found =
             sleeper.Routes.Find(request.Host, request.Path)?.Auth is { } now && now.ServiceId == id ? now : null;
         using var visit = new SleeperVisit(sleeper, isMonitor: false, Find, edits.HasClientLeft);
-        if (!await visit.AwaitReplicaAsync())
-            return visit.Answer ?? s_down;
-        return await CheckAsync(found, request, edits);
+        while (await visit.AwaitReplicaAsync())
+        {
+            // A program that has just woken may not listen yet.
+            if (await CheckAsync(found, request, edits) is var answer && (answer != s_down || !visit.MayWait()))
+                return answer;
+            await Task.Delay(s_retry);
+        }
+        return visit.Answer ?? s_down;
     }
 
     private async ValueTask<OwnAnswer?> CheckAsync(Destination<HttpBackend>? service, Request request, RouteEdits edits)

@@ -76,7 +76,8 @@ internal sealed class SleeperVisit : IDisposable
         _sleeper.Leave(_isMonitor);
     }
 
-    private bool MayWait()
+    /// <summary>Takes a place among the waiting requests, unless a limit is reached.</summary>
+    public bool MayWait()
     {
         if (_isMonitor)
         {

@@ -38,9 +38,8 @@ public static class EndpointView
             MarkCanaries(endpoint, percent, running.Where(r => r.SpecRevision == service.SpecRevision).Select(r => r.Id).ToHashSet(StringComparer.Ordinal));
         if (spec.Http.Count > 0)
             MarkVersions(state, endpoint);
-        if (service.Sleep is { } sleep)
-            (endpoint.Sleep, endpoint.SleepState) =
-                (service.Spec.Sleep.WithDefaults(), new SleepState(sleep) { SinceMs = 0 });
+        if (service.Sleep is not null)
+            AddSleep(endpoint, service);
         if (endpoint.Guarded)
             AddCallers(state, endpoint, CallersOf(state, service));
         return endpoint;
@@ -54,6 +53,13 @@ public static class EndpointView
         return spec.Allow is null ? []
             : spec.Allow.Services.Append(service.Name).Select(name => ServiceIds.Of(service.Stack, name))
             .SelectMany(id => (state.Services.GetValueOrDefault(id)?.Runs ?? []).Prepend(id)).Distinct(StringComparer.Ordinal);
+    }
+
+    private static void AddSleep(ServiceEndpoint endpoint, Service service)
+    {
+        endpoint.Sleep = service.Spec.Sleep.WithDefaults();
+        endpoint.SleepState = new SleepState(service.Sleep) { SinceMs = 0 };
+        endpoint.SleepHostname = service.Spec.Container.Hostname;
     }
 
     private static void AddEntries(ServiceEndpoint endpoint, Service service, ServiceSpec spec)

@@ -6,6 +6,8 @@ namespace Orchestrator.Model.Sleeping;
 /// times come from one monotonic clock.</summary>
 public sealed class SleepLedger
 {
+    private const long CallPauseMsMost = 70_000;
+
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
 
     public IReadOnlyCollection<string> Ids => _entries.Keys;
@@ -27,6 +29,8 @@ public sealed class SleepLedger
         _entries[serviceId] = new Entry(state, settings.IdleMs())
         {
             UsedMs = nowMs, IsWanted = isEarly || (state.IsClosed() && old?.IsWanted == true),
+            CalledMs = state.Phase == SleepPhase.Awake ? null : old?.CalledMs,
+            NextCallMs = old?.CalledMs is { } calledMs ? nowMs + Math.Min(2 * (nowMs - calledMs), CallPauseMsMost) : 0,
         };
     }
 
@@ -35,6 +39,15 @@ public sealed class SleepLedger
     {
         if (_entries.TryGetValue(serviceId, out var entry))
             (entry.UsedMs, entry.IsIdle, entry.IsWanted) = (nowMs, false, entry.State.IsClosed());
+    }
+
+    /// <summary>Notes a dropped SYN. Its client doubles its pauses, so the service must stay awake for longer than the
+    /// client has waited.</summary>
+    public void Call(string serviceId, long nowMs)
+    {
+        Want(serviceId, nowMs);
+        if (_entries.GetValueOrDefault(serviceId) is { State.Phase: not SleepPhase.Awake } entry)
+            entry.CalledMs ??= nowMs;
     }
 
     /// <summary>Notes a request, a connection or a busy process. The last work of a stopping replica wakes nothing.
@@ -53,7 +66,7 @@ public sealed class SleepLedger
             return;
         entry.IsIdle = entry.State.Phase switch
         {
-            SleepPhase.Awake => nowMs - entry.UsedMs >= entry.IdleMs,
+            SleepPhase.Awake => nowMs - Math.Max(entry.UsedMs, entry.NextCallMs) >= entry.IdleMs,
             SleepPhase.Drowsy => !entry.IsWanted,
             _ => false,
         };
@@ -72,6 +85,10 @@ public sealed class SleepLedger
         public long IdleMs => idleMs;
 
         public long UsedMs { get; set; }
+
+        public long? CalledMs { get; set; }
+
+        public long NextCallMs { get; init; }
 
         public bool IsIdle { get; set; }
 

@@ -50,6 +50,7 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
     {
         SleepPhase.Awake when FindGroupReason(service) is null => SleepPhase.Drowsy,
         SleepPhase.Drowsy or SleepPhase.Asleep when IsNeeded(service) => SleepPhase.Waking,
+        SleepPhase.Asleep when IsDataAway(service) => SleepPhase.Waking,
         SleepPhase.Drowsy when IsConfirmed(service) => SleepPhase.Asleep,
         SleepPhase.Drowsy when HasLasted(service, DrowsyMs) => SleepPhase.Waking,
         SleepPhase.Waking or SleepPhase.Failed when Serving(service) > 0 => SleepPhase.Awake,
@@ -60,6 +61,13 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
 
     private bool IsNeeded(Service service) =>
         _outdated is not null || _wanted.Contains(service.Id) || StackOf(service).FindActiveClient(service) is not null;
+
+    // Such a service cannot wake. The attempt tells alerts and monitors so, before a visitor finds it out.
+    private bool IsDataAway(Service service) => !PreviewNames.IsPreview(service.Stack)
+        && service.Spec.Container.Mounts.Any(mount => mount is { Source: not "", Ephemeral: false, ReadOnly: false })
+        && state.ReplicasOf(service.Id).Slots.Where(slot => slot.Key <= service.Spec.Replicas).Any(slot =>
+            state.Nodes.GetValueOrDefault(slot.Value.Newest?.NodeId ?? "")
+                is { Status: NodeStatus.NodeDown } or { Availability: Availability.Drain });
 
     private bool IsConfirmed(Service service) => StackOf(service).GroupOf(service)
         .TrueForAll(each => each.IsAsleep() || (!IsNeeded(each) && FindUsingNode(each) is null));

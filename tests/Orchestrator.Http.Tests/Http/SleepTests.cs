@@ -62,7 +62,7 @@ public sealed class SleepTests
         await using var stack = await RoutedStack.StartAsync(File, version);
         await SetAsync(stack, SleepPhase.Waking, timeoutMs: 1);
         var reply = await stack.AskAsync(Web);
-        Assert.Equal((503, "5"), (reply.Status, reply["Retry-After"]));
+        Assert.Equal((503, "5"), (reply.Status, reply["retry-after"]));
     }
 
     [Theory, InlineData(1), InlineData(2)]
@@ -74,7 +74,7 @@ public sealed class SleepTests
         await AwaitWaitingAsync(stack.Node, true);
         await SetAsync(stack, SleepPhase.Failed);
         var reply = await asking;
-        Assert.Equal((503, "5"), (reply.Status, reply["Retry-After"]));
+        Assert.Equal((503, "5"), (reply.Status, reply["retry-after"]));
     }
 
     [Theory, InlineData(1), InlineData(2)]
@@ -136,6 +136,20 @@ public sealed class SleepTests
         await SetAsync(stack, SleepPhase.Asleep, "login");
         var asking = stack.AskAsync("http://checked.test/");
         await Wait.UntilAsync(() => stack.Node.Ingress.Look().Waiting.Contains("shop/login"));
+        await SetAsync(stack, SleepPhase.Awake, "login");
+        Assert.Equal(200, (await asking).Status);
+    }
+
+    [Fact]
+    public async Task A_request_waits_until_the_service_that_checks_its_login_listens()
+    {
+        await using var stack = await RoutedStack.StartAsync(File, 1);
+        var starting = With(stack.Services["login"], SleepPhase.Awake);
+        foreach (var backend in starting.Networks[0].Backends)
+            backend.Address = "127.0.252.3";
+        await stack.Node.SetAsync(stack.Services["web"].Clone(), starting);
+        var asking = stack.AskAsync("http://checked.test/");
+        await Wait.UntilAsync(() => asking.IsCompleted || stack.Node.Ingress.Look().Waiting.Contains("shop/login"));
         await SetAsync(stack, SleepPhase.Awake, "login");
         Assert.Equal(200, (await asking).Status);
     }

@@ -149,10 +149,7 @@ public sealed class SleepProtocolTests
         _story.ApplyAndSleep(Sleeper("web").Mount("data").With(spec => spec.Sleep.TimeoutMs = 3000));
         var home = _story.State.ReplicasOf("shop/web").All.Single().NodeId;
         _story.Cluster.Drain(home);
-        _story.Pass(1000);
-        Assert.Empty(_story.Findings);
 
-        _story.Request("web");
         _story.Until("web", SleepPhase.Failed);
         Assert.StartsWith("shop/web cannot wake: ", _story.Findings[0].Problem, StringComparison.Ordinal);
         Assert.True(_story.Findings[0].Outage);
@@ -160,6 +157,26 @@ public sealed class SleepProtocolTests
         _story.Cluster.Drain(home, Availability.Active);
         _story.Until("web", SleepPhase.Awake);
         Assert.Empty(_story.Findings);
+    }
+
+    [Fact]
+    public void A_service_stays_awake_for_the_next_SYN_of_a_client_that_has_waited()
+    {
+        var ledger = new SleepLedger();
+        static ServiceEndpoint In(SleepPhase phase, ulong revision) => new ServiceEndpoint
+        {
+            Sleep = new SleepSpec { AfterMs = 1000 },
+            SleepState = new SleepState { Phase = phase, Revision = revision },
+        };
+        ledger.Follow("web", In(SleepPhase.Asleep, 1), 0);
+        ledger.Call("web", 0);
+        ledger.Call("web", 7000);
+        ledger.Follow("web", In(SleepPhase.Awake, 2), 8000);
+
+        ledger.Looked("web", 2, 15_000);
+        Assert.Empty(ledger.Report().Idle);
+        ledger.Looked("web", 2, 30_000);
+        Assert.Single(ledger.Report().Idle);
     }
 
     [Fact]

@@ -35,6 +35,13 @@ public sealed class DockerNamesTests
         Assert.Equal(("10.0.1.1", "10.0.0.3"), (Find("main", null, _web, db), Find("db", null, _web, db)));
     }
 
+    [Fact]
+    public void The_hostname_of_a_sleeping_service_leads_to_its_virtual_IP()
+    {
+        var db = new ServiceEndpoint(Service("db", "10.0.0.3", [], [])) { SleepHostname = "main" };
+        Assert.Equal("10.0.0.3", Find("main", null, _web, db));
+    }
+
     [Theory]
     [InlineData(3, "web-2", "10.0.1.3")]
     [InlineData(4, "web-2", "10.0.1.4")]
