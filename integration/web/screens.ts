@@ -56,7 +56,7 @@ async function visitAll(page: Page): Promise<void> {
 async function operate(page: Page): Promise<void> {
   await page.goto(`${url}#/timeline?stack=shop&kind=Apply`);
   await press(page, "Revert");
-  await awaitText(page.getByRole("dialog"), "before apply 2");
+  await awaitText(page.getByRole("dialog"), "Return shop to apply 1");
   await inspect(page, "dialog", "QUEUE");
   await page.getByRole("dialog").getByRole("textbox").fill("shop");
   await confirm(page, "orc stack rollback shop --to 1");
