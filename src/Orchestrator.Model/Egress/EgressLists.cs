@@ -1,0 +1,23 @@
+namespace Orchestrator.Model.Egress;
+
+/// <summary>Reads the lists of destinations that a service may reach outside its networks.</summary>
+public static class EgressLists
+{
+    public const int EntriesMost = 256;
+
+    /// <summary>The limits of <see cref="EgressRefusals"/> in one report of a node.</summary>
+    public const int ReportedServicesMost = 100, TargetsMost = 5, TargetLengthMost = 253;
+
+    /// <summary>Returns the lists that are set. A destination must be in each of them.</summary>
+    public static IReadOnlyList<EgressList> Of(ServiceSpec spec) =>
+        [.. new[] { spec.Egress, spec.DemandedEgress }.OfType<EgressList>()];
+
+    /// <summary>Leaves out invalid entries, so they allow nothing.</summary>
+    public static IReadOnlyList<EgressEntry> Entries(EgressList list) =>
+        [.. list.Allowed.Take(EntriesMost).Select(EgressEntry.Parse).OfType<EgressEntry>().Distinct()];
+
+    /// <summary>Returns whether one entry of the list allows all that the given entry allows. A network never covers a
+    /// name.</summary>
+    public static bool Covers(EgressList list, string entry) =>
+        EgressEntry.Parse(entry) is { } wanted && Entries(list).Any(allowed => allowed.Covers(wanted));
+}
