@@ -2,6 +2,7 @@ using System.Text;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Confining;
 using Orchestrator.Model;
+using Isolation = Orchestrator.Linux.Confining.Isolation;
 
 namespace Orchestrator.Agent.Sources;
 

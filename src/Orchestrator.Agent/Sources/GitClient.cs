@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Orchestrator.Linux.Confining;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
+using Isolation = Orchestrator.Linux.Confining.Isolation;
 
 namespace Orchestrator.Agent.Sources;
 

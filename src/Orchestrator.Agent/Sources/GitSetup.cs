@@ -1,8 +1,8 @@
 using System.Text;
-using Orchestrator.Linux.Confining;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
 using Orchestrator.Outside;
+using Isolation = Orchestrator.Linux.Confining.Isolation;
 
 namespace Orchestrator.Agent.Sources;
 

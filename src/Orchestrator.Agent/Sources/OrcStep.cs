@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Orchestrator.Linux.Confining;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
+using Isolation = Orchestrator.Linux.Confining.Isolation;
 
 namespace Orchestrator.Agent.Sources;
 
