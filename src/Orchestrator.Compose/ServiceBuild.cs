@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Orchestrator.Model;
 
 namespace Orchestrator.Compose;
 
@@ -62,6 +63,9 @@ public sealed record ServiceBuild
     public string Network { get; internal set; } = "";
 
     public long ShmBytes { get; internal set; }
+
+    /// <summary>The level of the service, at which the steps run, too.</summary>
+    public Isolation Isolation { get; internal set; }
 
     /// <summary>
     /// The images of `cache_from`, such as "app:1" or "type=registry,ref=app:1". The build uses their layers instead of

@@ -53,6 +53,8 @@ internal sealed class ClusterRun
         var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
         try
         {
+            if (local.Container.Isolation != Isolation.None)
+                await IsolationSupport.CheckServersAsync(session, "--isolation", cancellation);
             return await StartAsync(session, request, detached, cancellation);
         }
         catch (RpcException e) when (!ServerChannel.IsServersFault(e) && !cancellation.IsCancellationRequested)

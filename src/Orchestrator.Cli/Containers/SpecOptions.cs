@@ -49,6 +49,8 @@ internal sealed class SpecOptions
     private readonly Option<bool> _init = Flag.Switch("--init", "run a small init as process 1");
     private readonly Option<bool> _privileged =
         Flag.Switch("--privileged", "give all capabilities and devices, without filters");
+    private readonly Option<Isolation?> _isolation =
+        Flag.Level("--isolation", "run in a user namespace of its own, or in gVisor's sandbox [none]");
     private readonly Option<string[]> _addCapabilities = Flag.Many("--cap-add", "NAME", "add a capability");
     private readonly Option<string[]> _dropCapabilities = Flag.Many("--cap-drop", "NAME", "drop a capability");
     private readonly Option<string[]> _security = Flag.Many("--security-opt", "OPTION", "no-new-privileges, seccomp=unconfined, seccomp=FILE");
@@ -95,7 +97,7 @@ internal sealed class SpecOptions
             Name, Interactive, Tty, _remove, _publish, PublishAll, _expose, _volumes, _volumesFrom, _mounts, _tmpfs, _environment, _environmentFiles, _directory, _user, _groups,
             _network, _aliases, _hostname, _domainname, _hosts, _dns, _dnsSearch, _dnsOptions, _restart, _init, _privileged, _addCapabilities, _dropCapabilities,
             _security, _readOnly, _shmSize, _ulimits, _sysctls, _devices, _labels, _labelFiles, _entrypoint, _stopSignal, _stopTimeout, _pid, _ipc, _oomScore,
-            _logDriver, _logOptions, _platform, _quiet, Pull, IdFile,
+            _logDriver, _logOptions, _platform, _quiet, Pull, IdFile, _isolation,
         })
             command.Add(option);
         _limits.AddTo(command);
@@ -137,6 +139,7 @@ internal sealed class SpecOptions
             Domainname = parse.GetValue(_domainname) ?? "",
             Init = parse.GetValue(_init),
             Privileged = parse.GetValue(_privileged),
+            Isolation = parse.GetValue(_isolation) ?? Isolation.None,
             ReadOnly = parse.GetValue(_readOnly),
             ShmSizeBytes = parse.GetValue(_shmSize) ?? 0,
             StopSignal = parse.GetValue(_stopSignal) ?? "",

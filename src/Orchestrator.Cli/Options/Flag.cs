@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Options;
@@ -79,6 +81,10 @@ internal static class Flag
             return -1;
         return ByteSize.TryParse(text, out var bytes) ? bytes : throw new FormatException($"expected {ByteSize.Accepted}");
     }
+
+    public static Option<Isolation?> Level(string name, string description) => Parsed<Isolation?>(
+        name, "none|user|sandbox", description,
+        text => IsolationLevels.Parse(text) ?? throw new FormatException($"expected {IsolationLevels.Accepted}"));
 
     public static Option<string?> Platform(string description) => Text("--platform", "OS/ARCH", description);
 }

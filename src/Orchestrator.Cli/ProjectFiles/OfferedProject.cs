@@ -31,6 +31,7 @@ internal sealed class OfferedProject
     public async Task<ApplyStackResponse> ApplyAsync(
         Session session, ApplyStackRequest request, CancellationToken cancellation)
     {
+        await IsolationSupport.CheckServersAsync(session, request.Spec.Services, cancellation);
         request.Files = Offer;
         var uploaded = new HashSet<string>(StringComparer.Ordinal);
         while (true)

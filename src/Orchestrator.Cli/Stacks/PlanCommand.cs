@@ -20,6 +20,7 @@ internal static class PlanCommand
             var preview = previews.Read(parse);
             var files = PreviewFlags.Convert(session, compose.Read(session, parse, preview), preview, builds: null);
             var spec = files.Spec!;
+            await IsolationSupport.CheckServersAsync(session, spec.Services, cancellation);
             var project = new OfferedProject(files);
             var request = new PlanStackRequest
             {

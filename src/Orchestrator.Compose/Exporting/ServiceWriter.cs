@@ -87,6 +87,7 @@ internal static class ServiceWriter
         { "dns_search", Several(container.DnsSearch) },
         { "dns_opt", Several(container.DnsOptions) },
         { "x-orc-allow", spec.Allow is { } callers ? Line(callers.Services) : null },
+        { "x-orc-egress", spec.Egress is { } egress ? List(egress.Allowed) ?? Line([]) : null },
         { "x-orc-prefer", If(spec.PreferLocal, "local") },
         { "x-orc-sticky", If(spec.Sticky, "client") },
     };
@@ -125,6 +126,7 @@ internal static class ServiceWriter
 
     private static Section Isolation(ContainerSpec container) => new Section
     {
+        { "x-orc-isolation", If(container.Isolation != default, container.Isolation.Word()) },
         { "read_only", container.ReadOnly },
         { "privileged", container.Privileged },
         { "cap_add", Several(container.CapAdd) },

@@ -51,6 +51,7 @@ internal static class BuildReader
             draft.Build.Context = Place(field);
         Finish(field, draft.Build);
         service.Stack.Builds.Add(draft.Build);
+        service.Afterwards(() => draft.Build.Isolation = service.Container.Isolation);
         service.Afterwards(() => Name(service, draft.Build));
     }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Services;
@@ -115,9 +116,11 @@ internal static class ModeReader
 
     public static void ReadRuntime(Field field, ServiceDraft service)
     {
-        var runtime = field.Text("runc or nvidia");
+        var runtime = field.Text("runc, runsc or nvidia");
         if (runtime == "nvidia")
             GpuReader.ReadRuntime(field, service);
+        else if (IsolationLevels.OfRuntime(runtime) is not Isolation.None and var level)
+            IsolationReader.SetLevel(field, service, level);
         else if (runtime == "runc")
             field.Warn("has no effect: the node decides which runtime it uses (`orcd agent --runtime`)");
         else

@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Fields;
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Services;
@@ -49,6 +50,7 @@ internal static class PreStartReader
                 return;
             }
             Check(step.Field, spec.Name, service);
+            IsolationReader.Refuse(step.Field, IsolationConflicts.Of(spec).Except(IsolationConflicts.Of(owner)));
             spec.DependsOn.Add(before);
             stack.Spec.Services.Add(spec);
             Share(stack, owner.Name, spec.Name, hasSameImage: step.Image.Length == 0);
@@ -93,7 +95,7 @@ internal static class PreStartReader
         Name = name, Replicas = 1, Container = ContainerOf(step, owner.Container), Platform = owner.Platform,
         Restart = new RestartPolicy { Condition = RestartCondition.OnFailure }, NetworkMode = owner.NetworkMode,
         Affinity = { new[] { SidecarLinks.OwnerIn(owner.NetworkMode) }.OfType<string>() },
-        Constraints = { owner.Constraints }, Limits = owner.Limits?.Clone(),
+        Constraints = { owner.Constraints }, Limits = owner.Limits?.Clone(), Egress = owner.Egress?.Clone(),
         Networks =
         {
             owner.Networks.Select(own => new NetworkAttachment { Network = own.Network, NetworkId = own.NetworkId }),
@@ -112,6 +114,7 @@ internal static class PreStartReader
             Environment = { owner.Environment }, Healthcheck = new Healthcheck { Test = { "NONE" } },
             Mounts = { owner.Mounts.Clone() }, Secrets = { owner.Secrets.Clone() }, ExtraHosts = { owner.ExtraHosts },
             Dns = { owner.Dns }, DnsSearch = { owner.DnsSearch }, DnsOptions = { owner.DnsOptions },
+            Isolation = owner.Isolation,
         };
         foreach (var (name, value) in hook.Environment)
             container.Environment[name] = value;

@@ -77,6 +77,8 @@ internal static partial class ServiceReader
         { "pull_policy", ModeReader.ReadPullPolicy },
         { "x-orc-update", UpdateReader.Read },
         { "x-orc-sleep", SleepReader.Read },
+        { "x-orc-isolation", IsolationReader.ReadLevel },
+        { "x-orc-egress", IsolationReader.ReadEgress },
         { "runtime", ModeReader.ReadRuntime },
         { "cpus", LimitReader.Cpus },
         { "cpu_quota", LimitReader.CpuQuota },
@@ -120,6 +122,7 @@ internal static partial class ServiceReader
         if (draft.Spec.Networks.Count == 0 && draft.Spec.NetworkMode.Length == 0)
             draft.Spec.Networks.Add(new NetworkAttachment { Network = NetworkReader.Default });
         draft.Finish();
+        stack.AtLast(() => IsolationReader.Check(field, draft));
         if (draft.HasRestart)
             stack.WithRestart.Add(draft.Spec.Name);
         if (draft.LimitField is { } limit)

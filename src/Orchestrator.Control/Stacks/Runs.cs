@@ -5,6 +5,7 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
@@ -102,7 +103,9 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
     /// </summary>
     private static ServiceSpec Lent(ServiceSpec from, ServiceSpec own)
     {
-        var spec = from.Clone();
+        if (own.Egress is not null)
+            throw Refusals.Invalid("run: it has the egress list of its service, and cannot have another");
+        var spec = from.WithoutDemands().Clone();
         (spec.Replicas, spec.Mode, spec.Restart) = (1, ServiceMode.Replicated, own.Restart);
         spec.DependsOn.Clear();
         spec.Constraints.AddRange(own.Constraints);
@@ -122,7 +125,9 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             spec.Container.ImageDigest = "";
             spec.ImagePlatforms.Clear();
         }
+        var level = spec.Container.Isolation.AtLeast(own.Container.Isolation);
         spec.Container.MergeFrom(own.Container);
+        spec.Container.Isolation = level;
         (spec.Reservations ??= new()).MergeFrom(own.Reservations);
         (spec.Limits ??= new()).MergeFrom(own.Limits);
         return spec;

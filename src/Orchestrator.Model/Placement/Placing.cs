@@ -15,7 +15,11 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
         .. Filter.Of(spec).Where(filter => filter != Filter.NotDrained || !more.Contains(Filter.EvenIfDrained)),
         .. scheduler.Networks.FiltersOf(serviceId, spec),
     ];
-    private readonly IReadOnlyList<Filter> _ofNeighbours = [.. Neighbours.FiltersOf(serviceId, spec, scheduler), .. more];
+    private readonly IReadOnlyList<Filter> _ofNeighbours =
+    [
+        .. IsolationPlaces.FiltersOf(scheduler.State, serviceId, spec),
+        .. Neighbours.FiltersOf(serviceId, spec, scheduler), .. more,
+    ];
 
     public string ServiceId => serviceId;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -36,7 +37,8 @@ internal sealed record VolumeGroup(IReadOnlyList<string> Volumes, IReadOnlyList<
         if (Others.Count == 0)
             yield break;
         yield return new("not allowed for the other services of its volumes", c =>
-            Others.All(other => NodeRules.Suits(other.Spec, c.Node, c.Cluster)));
+            Others.All(other => NodeRules.Suits(other.Spec, c.Node, c.Cluster)
+                && NodeOffers.Offers(c.Node, other.Spec)));
         if (Others.SelectMany(nodesOf).ToHashSet(StringComparer.Ordinal) is { Count: > 0 } nodes)
             yield return new("without the other services of its volumes", c => nodes.Contains(c.Node.Id));
         var needs = Others.Where(other => !nodesOf(other).Any()).Select(other => other.Spec).Append(spec)

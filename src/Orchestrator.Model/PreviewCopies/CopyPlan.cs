@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -61,7 +62,8 @@ public sealed record CopyPlan(IReadOnlyList<CopyStep> Steps, string? Obstacle = 
                 .Where(other => other.Users.Intersect(users).Any()).ToList();
             var (owner, group) = (state.Nodes[ownerId], groups.ElementAtOrDefault(index));
             bool Suits(Node? node) => node is { Availability: Availability.Active } && IsReady(node)
-                && tied.SelectMany(other => other.Users).All(user => NodeRules.Suits(user, node, state.Cluster));
+                && tied.SelectMany(other => other.Users)
+                    .All(user => NodeRules.Suits(user, node, state.Cluster) && NodeOffers.Offers(node, user));
             var target = tied.Select(other => other.Step?.Target).FirstOrDefault(node => node is not null)
                 ?? (Suits(owner) ? owner : state.Nodes.Values.Where(Suits).MinBy(n => state.ReplicasOn(n.Id).Live));
             if (target is null)

@@ -60,11 +60,22 @@ public static class RegisterCheck
         Put(next.GenericResources, remarks.First(ResourcesMost, next.GenericResources, "resources").Where(r => r.Key.Length is > 0 and <= TextMost)
             .ToDictionary(r => r.Key, r => remarks.Within(0, MachineLimits.Countable, r.Value, $"resource {r.Key}")));
         next.StandbyObstacle = remarks.Within(TextMost, next.StandbyObstacle, "standby_obstacle");
+        CheckTrials(next, remarks);
         CheckOwnership(state, register, next, remarks);
         return next;
 
         long Cpus(long value) => remarks.Within(0, MachineLimits.NanoCpus, value, "nano_cpus");
         long Bytes(long value) => remarks.Within(0, MachineLimits.Bytes, value, "memory_bytes");
+    }
+
+    private static void CheckTrials(NodeDescription next, Remarks remarks)
+    {
+        var trials = next.Isolations.Where(trial => Enum.IsDefined(trial.Level)).DistinctBy(t => t.Level).ToList();
+        next.Isolations.Clear();
+        next.Isolations.Add(trials.Select(trial => new IsolationTrial
+        {
+            Level = trial.Level, Obstacle = remarks.Within(2 * TextMost, trial.Obstacle, "the obstacle to isolation"),
+        }));
     }
 
     private static Dictionary<string, string> Labels(Register register, Remarks remarks)

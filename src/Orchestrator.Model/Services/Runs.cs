@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Specs;
@@ -161,6 +162,8 @@ internal static class Runs
         new ServiceRules(stack, spec, errors).Check();
         if (errors.Count > 0)
             return Refuse.Invalid(string.Join("; ", errors));
+        if (StackDemands.Check(draft, start.Stack, [spec], stack.Services) is { } conflict)
+            return conflict;
         return spec.Networks.Select(n => draft.Network(NetworkNames.IdOf(start.Stack, n)) is null
             ? NetworkChanges.Put(draft, start.Stack, stack.Networks.First(s => s.Name == n.Network))
             : null).FirstOrDefault(r => r is not null);

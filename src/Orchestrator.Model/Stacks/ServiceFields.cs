@@ -47,6 +47,9 @@ internal static class ServiceFields
         fields["x-orc-parallelism"] = ComposeValues.Number(spec.Job?.Parallelism ?? 0);
         fields["x-orc-deadline"] = ComposeValues.Time(spec.Job?.DeadlineMs ?? 0);
         fields["x-orc-http"] = string.Join(", ", spec.Http.Select(Route));
+        fields[IsolationLevels.Key] = spec.IsolationLevel().Word() + (spec.Raised is null ? "" : " (demanded)");
+        fields[IsolationLevels.EgressKey] = IsolationLevels.Describe(spec.Egress);
+        fields["demanded egress"] = IsolationLevels.Describe(spec.DemandedEgress);
         PlacementFields.Add(fields, spec);
         EndpointFields.Add(fields, spec);
         AddContainer(fields, spec.Container ?? new());

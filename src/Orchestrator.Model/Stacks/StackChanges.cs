@@ -1,5 +1,6 @@
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Replicas;
@@ -20,6 +21,8 @@ internal static class StackChanges
             return Refuse.Invalid("stack: spec is missing");
         if (SpecRules.Check(spec) is { Count: > 0 } errors)
             return Refuse.Invalid(string.Join("; ", errors));
+        if (StackDemands.Check(draft, spec.Name, spec.Services) is { } conflict)
+            return conflict;
         if (StackEdits.Check(draft, put) is { } outdated)
             return outdated;
         var known = draft.Stack(spec.Name);

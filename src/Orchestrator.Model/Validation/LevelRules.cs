@@ -46,6 +46,7 @@ public static class LevelRules
         service => service.Container.NamedHooks().Select(hook => $"service {service.Name}: {hook.Name}"))
         .Concat(spec.Services.Where(s => s.Sleep is not null || s.StaysAwake)
             .Select(s => $"service {s.Name}: x-orc-sleep"))
+        .Concat(spec.Services.SelectMany(IsolationLevels.KeysOf, (s, key) => $"service {s.Name}: {key}"))
         .Concat(spec.Services.Where(s => s.AutoUpdate is not null).Select(s => $"service {s.Name}: x-orc-update"));
 
     private static IEnumerable<string> ThirdParts(StackSpec spec) =>

@@ -1,0 +1,43 @@
+using Grpc.Core;
+using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Cli.Calls;
+
+/// <summary>Asks before a request for isolation is sent, because an earlier release would ignore it.</summary>
+internal static class IsolationSupport
+{
+    public static Task CheckServersAsync(
+        Session session, IEnumerable<ServiceSpec> services, CancellationToken cancellation) =>
+        services.SelectMany(IsolationLevels.KeysOf).FirstOrDefault() is { } key
+            ? CheckServersAsync(session, key, cancellation) : Task.CompletedTask;
+
+    public static async Task CheckServersAsync(Session session, string feature, CancellationToken cancellation)
+    {
+        var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
+        if (info.FormatLevel < FormatLevel.Fourth)
+            throw new RefusedException(LevelErrors.TooEarly(feature));
+    }
+
+    public static async Task CheckAgentAsync(Session session, Isolation level, CancellationToken cancellation)
+    {
+        if (level != Isolation.None
+            && NodeOffers.FindObstacle(await ListTrialsAsync(session, cancellation), level) is { } obstacle)
+            throw new RefusedException($"this machine does not offer the isolation {level.Word()}: {obstacle}");
+    }
+
+    private static async Task<IEnumerable<IsolationTrial>> ListTrialsAsync(
+        Session session, CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new ListIsolationsRequest();
+            return (await session.Containers.ListIsolationsAsync(request, cancellationToken: cancellation)).Trials;
+        }
+        catch (RpcException old) when (old.StatusCode == StatusCode.Unimplemented)
+        {
+            return [];
+        }
+    }
+}
