@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
@@ -23,6 +24,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private ulong _revision;
     private bool _allInTunnel;
     private NodeReplicas? _seen;
+    private NodeDescription? _agent;
     private ImmutableDictionary<string, Replica> _held = ImmutableDictionary<string, Replica>.Empty;
     private IReadOnlyList<string> _removed = [];
     private IReadOnlyList<Network>? _networks;
@@ -69,6 +71,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     {
         var endpoints = view.ChangedSince(_revision);
         _revision = view.State.Revision;
+        _agent = view.State.Nodes.GetValueOrDefault(nodeId)?.Description ?? _agent;
         var difference = new Assignments { Revision = _revision };
         CollectReplicas(difference, view);
         CollectUnclaimed(difference, view.State);
@@ -228,6 +231,8 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
 
     private DesiredState DesiredOf(Replica replica)
     {
+        if (!NodeOffers.Obeys(_agent, replica.Spec))
+            return DesiredState.DesiredShutdown;
         // The order to stop could still reach a node that was only paused, and the replica could then not return.
         if (replica.LostAs is not null && RunsHere(replica.Id))
             return DesiredState.DesiredRunning;
@@ -270,14 +275,14 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         SharedPaths = { VolumeNames.SharedBy(state, replica) },
     };
 
-    private static Assignment AssignmentOf(FoundReplica held) => new()
+    private Assignment AssignmentOf(FoundReplica held) => new()
     {
         ReplicaId = held.ReplicaId,
         Stack = held.Stack,
         Service = held.Service,
         ServiceId = held.ServiceId,
         Slot = held.Slot,
-        Desired = DesiredState.DesiredRunning,
+        Desired = NodeOffers.Obeys(_agent, held.Spec) ? DesiredState.DesiredRunning : DesiredState.DesiredShutdown,
         Spec = held.Spec,
         // The backup may have the service under an earlier name, whose replica must not write beside this one.
         ServiceRemoved = true,

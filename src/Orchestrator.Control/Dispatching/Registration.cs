@@ -1,5 +1,6 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
@@ -41,6 +42,7 @@ internal static class Registration
         .. register.Replicas.Where(r => IsOn(state, r.ReplicaId, register.NodeId)).Select(r => ObservedReports.OperationOf(register.NodeId, r)),
         .. Lost(register, state),
         .. LostUnclaimed(register, state),
+        .. StopUnprotected(register, state),
         // The status comes last, because a node that becomes ready gets back the replicas that still run on it.
         new Operation { SetNodeStatus = new() { NodeId = register.NodeId, Status = NodeStatus.NodeReady } },
     ];
@@ -78,6 +80,19 @@ internal static class Registration
                 },
             });
     }
+
+    // An agent of an earlier release would run these replicas without their isolation.
+    private static IEnumerable<Operation> StopUnprotected(Register register, ClusterState state) =>
+        from replica in state.ReplicasOn(register.NodeId).All.Values
+        where replica.IsLive() && !NodeOffers.Obeys(register.Description, replica.Spec)
+        select new Operation
+        {
+            SetDesired = new SetDesired
+            {
+                ReplicaId = replica.Id, Desired = DesiredState.DesiredShutdown, Reason = ReplicaReason.Other,
+                Message = $"{register.Hostname} cannot isolate it, because {NodeOffers.OldAgent}",
+            },
+        };
 
     // Reports the end of replicas whose service is unknown since a restore (see Node.unclaimed), if the machine no
     // longer has them.
