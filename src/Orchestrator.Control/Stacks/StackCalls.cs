@@ -3,6 +3,7 @@ using Orchestrator.Control.Images;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Stacks;
@@ -124,7 +125,8 @@ internal sealed class StackCalls(
         return result.Refusal is { } refusal ? throw Refusals.Of(refusal) : new()
         {
             Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
-            Resolved = UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts),
+            Resolved = StackDemands.Raise(
+                store.State, UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts)),
             Preview = store.State.Stacks.GetValueOrDefault(stack.Spec.Name) is { Preview: not null } preview
                 ? PreviewStatuses.Of(store.State, preview) : null,
         };

@@ -9,6 +9,7 @@ using Orchestrator.Control.Secrets;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
@@ -54,7 +55,7 @@ internal sealed class StackResolver(
         warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
         if (hints.KeepsStored && state.Services.Values.Any(service => service.Stack == spec.Name && service.Stopped))
             warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
-        warnings.AddRange(StandbyRules.Warnings(spec, state));
+        warnings.AddRange([.. StandbyRules.Warnings(spec, state), .. IsolationFindings.Warnings(state, spec)]);
         var confinement = Confine(caller, state);
         bool MayReadOnNodes(string path) => preview is null && confinement.MayReadOnNodes(path);
         var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
@@ -97,6 +98,8 @@ internal sealed class StackResolver(
     {
         var confinement = Confine(caller, store.State);
         var spec = confinement.Copy(sent, StackSpec.Parser);
+        for (var i = 0; i < spec.Services.Count; i++)
+            spec.Services[i] = spec.Services[i].WithoutDemands();
         if (preview is null)
             CleaningJobs.Drop(spec);
         confinement.LimitDigests(spec, hints.Built);

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Updates;
 
@@ -10,7 +11,7 @@ public static class WorkloadChecks
 
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
     [
-        .. Workers(state),
+        .. Workers(state), .. IsolationFindings.Of(state, nowMs),
         .. ServicesOf(state).SelectMany(service =>
             new[] { new ServiceCheck(state, service, nowMs).Find() }.OfType<Finding>()
                 .Concat(OfRollout(service, nowMs)).Concat(UpdateFindings.OfAge(service, nowMs))),

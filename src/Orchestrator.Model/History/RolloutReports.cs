@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Stacks;
@@ -81,7 +82,8 @@ public static class RolloutReports
             Changes =
             {
                 ServiceFields.Differences(service.Spec, HttpRoutes.KeepCertificates(
-                    service.Spec, Rollouts.KeepReplicas(service.Spec, old.Spec, state.FormatLevel))),
+                    service.Spec, state.Accounts.DemandsOn(service.Stack)
+                        .Raise(Rollouts.KeepReplicas(service.Spec, old.Spec, state.FormatLevel)))),
             },
         };
 }

@@ -19,6 +19,21 @@ public static class StackDemands
         return new Demands { Isolation = own.Isolation.AtLeast(previews), Egress = own.Egress };
     }
 
+    public static bool IsUnder(this Service service, string policy) =>
+        policy == AllStacks ? PreviewNames.IsPreview(service.Stack) : PreviewNames.RootOf(service.Stack) == policy;
+
+    /// <summary>Returns the stack with the specs that its services get. It may be the given object.</summary>
+    public static StackSpec Raise(ClusterState state, StackSpec stack)
+    {
+        var services = stack.Services.Select(state.Accounts.DemandsOn(stack.Name).Raise).ToList();
+        if (services.SequenceEqual(stack.Services))
+            return stack;
+        var raised = stack.Clone();
+        raised.Services.Clear();
+        raised.Services.Add(services);
+        return raised;
+    }
+
     /// <summary>Returns the spec with these demands in place of earlier ones. It may be the given object.</summary>
     public static ServiceSpec Raise(this Demands demands, ServiceSpec spec)
     {

@@ -10,7 +10,7 @@ public static class DataPermits
     /// <summary>Returns whether the change gives away only what the stack has, so that its own owner may make it.
     /// </summary>
     public static bool AreAllOf(UpdatePolicyRequest update) =>
-        update is { HasReplicas: false, HasNanoCpus: false, HasMemoryBytes: false }
+        update is { HasReplicas: false, HasNanoCpus: false, HasMemoryBytes: false, Demands: null }
         && update.Allow.Concat(update.Deny).ToList() is [_, ..] permits
         && permits.TrueForAll(permit => permit.Split(':')[0] is "preview" or SecretKind);
 

@@ -10,15 +10,19 @@ internal static class PolicyChanges
         var known = draft.Accounts.PolicyOf(update.Stack);
         if (FindError(update, known, draft.Level) is { } error)
             return Refuse.Invalid(error);
+        var demands = draft.Level >= FormatLevel.Fourth ? update.Demands : null;
+        if (demands is not null && DemandChanges.FindError(demands) is { } malformed)
+            return Refuse.Invalid(malformed);
         var next = new StackPolicy
         {
             Stack = update.Stack, Quota = Merge(known.Quota ?? new(), update),
             Permits = { known.Permits.Union(update.Allow).Except(update.Deny).Order(StringComparer.Ordinal) },
+            Demands = demands is null ? known.Demands : DemandChanges.Merge(known.Demands ?? new Demands(), demands),
         };
         var others = draft.Accounts.Policies.Remove(next.Stack);
-        var isEmpty = next is { Quota: null, Permits.Count: 0 };
+        var isEmpty = next is { Quota: null, Demands: null, Permits.Count: 0 };
         draft.Accounts = draft.Accounts with { Policies = isEmpty ? others : others.Add(next.Stack, next) };
-        return null;
+        return demands is null ? null : DemandChanges.Follow(draft, next.Stack);
     }
 
     /// <summary>Refuses an operation that has raised a stack's use above its quota. The check is part of the change, so
@@ -54,7 +58,7 @@ internal static class PolicyChanges
     };
 
     private static string? FindError(UpdatePolicyRequest update, StackPolicy known, int level) =>
-        AccountRules.StackError(update.Stack)
+        (DemandChanges.IsForAllStacks(update, level) ? null : AccountRules.StackError(update.Stack))
         ?? update.Allow.Select(permit => Permits.FindError(permit, level)).FirstOrDefault(error => error is not null)
         ?? update.Deny.Except(known.Permits).Select(p => $"stack {known.Stack} has no permit '{p}'").FirstOrDefault()
         ?? (update is { Replicas: < 0 } or { NanoCpus: < 0 } or { MemoryBytes: < 0 }

@@ -25,7 +25,7 @@ public sealed record CopyPlan(IReadOnlyList<CopyStep> Steps, string? Obstacle = 
                 return new CopyPlan([], delay);
             sources.Add(new CopySource(wanted, copy));
         }
-        return Divide(state, preview.Spec, sources);
+        return Divide(state, StackDemands.Raise(state, preview.Spec), sources);
     }
 
     /// <summary>Returns whether the parent still uses the files that were copied.</summary>

@@ -201,7 +201,7 @@ internal sealed class RolloutProgress
 
     private string? Obstacle(ServiceVersion good) =>
         Rollouts.Obstacle(_service, good, _round.State.Networks.GetValueOrDefault, _round.State.Services.Values)
-        ?? MissingPermit(good);
+        ?? Rollouts.FindWeakness(_round.State.Accounts, _service, good) ?? MissingPermit(good);
 
     private string? MissingPermit(ServiceVersion good) =>
         _service.Rollout is { Confined: true }

@@ -94,7 +94,7 @@ internal sealed partial class ServiceRound
         var again = attempt is null ? null : RestartRule.After(attempt, service.Spec.Restart);
         if (again?.Restart == true && WasStoppedSince(view, attempt!))
             again = RestartDecision.AtOnce(0);
-        if (next.Preparation?.Done != true && again?.Restart == true && ComesBack(last!, next)
+        if (next.Preparation?.Done != true && again?.Restart == true && ComesBack(last!, next) && MeetsDemands(last!)
             && (IsBackingOff(wanted) || Exchanges.Next(wanted, null) != ExchangeStep.Stop))
             Start(WantedOf(view, Made(view, again, last), isNew: true, []));
         else

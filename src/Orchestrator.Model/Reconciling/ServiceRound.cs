@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
@@ -304,7 +305,9 @@ internal sealed partial class ServiceRound(
     /// has already failed in this slot, so that users see the problem.</summary>
     private Replica? Restored(SlotView view, Replica? source) =>
         source is not null && !IsCurrent(source) && source.Spec.Mode == service.Spec.Mode
-        && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) ? source : null;
+        && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) && MeetsDemands(source) ? source : null;
+
+    private bool MeetsDemands(Replica replica) => round.State.Accounts.DemandsOn(service.Stack).AreMetBy(replica.Spec);
 
     // A slot that scaling adds must not run a version that nobody has promoted.
     private Replica? BesideCanaries(SlotView view) =>

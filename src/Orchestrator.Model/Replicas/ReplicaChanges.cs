@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -19,6 +20,8 @@ internal static class ReplicaChanges
         var node = wanted.IsPlaced() ? draft.Node(wanted.NodeId) : null;
         if (wanted.IsPlaced() && node is null)
             return Refuse.NotFound($"replica {wanted.Id}: there is no node {wanted.NodeId}");
+        if (node is not null && CheckIsolation(draft, service.Stack, wanted.Spec ?? service.Spec, node) is { } weaker)
+            return weaker;
         var replica = wanted.Copy();
         // These strings come from the state and not from the change, so that all replicas share them in memory.
         // Otherwise a large cluster would need a copy for every replica.
@@ -46,6 +49,8 @@ internal static class ReplicaChanges
             return Refuse.NotFound($"replica {replica.Id}: there is no node {assign.NodeId}");
         if (replica.IsPlaced() || !replica.IsLive())
             return Refuse.Conflict($"replica {replica.Id}: it is placed or ended already; a replica is placed once");
+        if (CheckIsolation(draft, replica.Stack, replica.Spec, node) is { } weaker)
+            return weaker;
         var next = replica.Copy();
         next.NodeId = node.Id;
         next.SlotHostname = HostnameChanges.NameFor(draft, next);
@@ -159,6 +164,12 @@ internal static class ReplicaChanges
         draft.Remove(replica);
         return null;
     }
+
+    // A demand or the node's agent may have changed since the leader chose the node.
+    private static Refusal? CheckIsolation(Draft draft, string stack, ServiceSpec spec, Node node) =>
+        draft.Level < FormatLevel.Fourth
+        || (NodeOffers.Obeys(node.Description, spec) && draft.Accounts.DemandsOn(stack).AreMetBy(spec)) ? null
+            : Refuse.Conflict($"service {spec.Name}: its replica would have too little isolation on {node.Hostname}");
 
     private static void NotePlace(Draft draft, Replica replica)
     {

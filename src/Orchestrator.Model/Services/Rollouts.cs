@@ -1,6 +1,7 @@
 using Orchestrator.Model.Autoscaling;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Routes;
@@ -115,6 +116,11 @@ internal static class Rollouts
         return PublishedPorts.RouteConflict(others, service.Stack, to.Spec)?.Message;
     }
 
+    /// <summary>Returns the reason why the replicas of a version from before a demand must not return.</summary>
+    public static string? FindWeakness(AccountRecords accounts, Service service, ServiceVersion to) =>
+        accounts.DemandsOn(service.Stack).AreMetBy(to.Spec) ? null
+            : $"version {to.Version} has less isolation than the cluster's owner demands";
+
     private static Refusal? AddressRefusal(Service service, NetworkAttachment attachment, Func<string, Network?> network, IEnumerable<Service> others) =>
         network(NetworkNames.IdOf(service.Stack, attachment)) is { } on
             ? VirtualIps.Choose(service, attachment, on, service.VirtualIps.GetValueOrDefault(on.Id), others).Refusal : null;
@@ -150,7 +156,8 @@ internal static class Rollouts
 
     private static Refusal? TryReturn(Draft draft, Service service, ServiceVersion to, string message)
     {
-        if (Obstacle(service, to, draft.Network, draft.Services) is { } obstacle)
+        if ((FindWeakness(draft.Accounts, service, to) ?? Obstacle(service, to, draft.Network, draft.Services))
+            is { } obstacle)
             return Refuse.Conflict($"service {service.Id}: {obstacle}");
         if (draft.Level >= FormatLevel.Fourth)
             StopFailingSteps(draft, service);
@@ -238,7 +245,23 @@ internal static class Rollouts
         var to = version != 0 ? service.History.LastOrDefault(v => v.Version == version) : LastGood(service) ?? service.History.LastOrDefault();
         if (to is null)
             return Refuse.NotFound($"service {service.Id}: {(version == 0 ? "it has no earlier version" : $"version {version} is not kept")}{Kept(service)}");
-        return TryReturn(draft, service, to, "");
+        return MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "");
+    }
+
+    // A version with other demands gets the present ones. Its new revision keeps its old replicas from staying.
+    private static Refusal? MeetDemands(Draft draft, Service service, ServiceVersion to)
+    {
+        var raised = StackDemands.Raise(draft, service.Stack, to.Spec);
+        if (raised.Equals(to.Spec))
+            return null;
+        if (raised.Equals(service.Spec))
+            return Refuse.Invalid(
+                $"service {service.Id}: version {to.Version} differs only in the demands of the cluster's owner; "
+                + "choose an earlier version");
+        if (SpecDifference.ReplacesReplicas(to.Spec, raised))
+            (to.SpecRevision, to.Good) = (draft.Revision, false);
+        to.Spec = raised;
+        return StackDemands.Check(draft, service.Stack, [raised]);
     }
 
     private static string Kept(Service service) =>

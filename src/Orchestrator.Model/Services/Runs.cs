@@ -37,6 +37,7 @@ internal static class Runs
         var run = Of(job, start, number > 0 ? number.ToString(CultureInfo.InvariantCulture) : start.Suffix);
         if (draft.Service(run.Id) is not null)
             return Refuse.Conflict($"run {run.Id}: another run already has this name");
+        run.Spec = StackDemands.Raise(draft, run.Stack, run.Spec);
         run.CreatedMs = draft.NowMs;
         draft.Put(run);
         if (job is not null)

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Jobs;
 using Orchestrator.Model.Networks;
 using Orchestrator.Model.Replicas;
@@ -22,7 +23,7 @@ internal static class ServiceChanges
             CreatedMs = draft.NowMs,
             Stopped = !starts && draft.Services.Any(other => other.Stack == stack && other.Stopped),
         };
-        spec = Autoscaler.Keep(known?.Spec, spec);
+        spec = Autoscaler.Keep(known?.Spec, StackDemands.Raise(draft, stack, spec));
         if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec)
             || (draft.Level < FormatLevel.Fourth && DiffersInNewFields(known.Spec, spec)))
         {
@@ -139,7 +140,7 @@ internal static class ServiceChanges
     // A leader of an earlier release accepts these as unknown fields, whose change replaces replicas.
     private static bool DiffersInNewFields(ServiceSpec known, ServiceSpec spec) =>
         !Equals(known.AutoUpdate, spec.AutoUpdate) || !Equals(known.Sleep, spec.Sleep)
-        || known.StaysAwake != spec.StaysAwake;
+        || known.StaysAwake != spec.StaysAwake || !Equals(known.Raised, spec.Raised);
 
     // `orc apply` ends when a first version is up, which is a moment before its rollout is complete.
     private static bool IsFirstVersionUp(Draft draft, Service service) =>

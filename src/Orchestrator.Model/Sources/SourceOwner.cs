@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.State;
 
@@ -26,7 +27,7 @@ public sealed class SourceOwner(Login login, AccountRecords accounts, AccessReco
             return isPattern ? $"{Name} may deploy no stack" : LacksRole(settings.Stack);
         List<string> stacks = isPattern
             ? [.. Rights.Grants.Select(grant => grant.Stack).Concat(accounts.Policies.Keys)
-                .Where(stack => stack.Length > 0 && Rights.Has(Right.Deploy, stack))]
+                .Where(stack => stack is not ("" or StackDemands.AllStacks) && Rights.Has(Right.Deploy, stack))]
             : [settings.Stack];
         return SourceRules.HostsOf(settings).Select(host => new Need($"the host {host}", "url", host))
             .FirstOrDefault(need => !stacks.Exists(stack => Permits.Allow(accounts.PolicyOf(stack).Permits, need)))

@@ -31,6 +31,7 @@ internal static class SpecDifference
         part.Update = part.Rollback = null;
         part.Autoscale = null;
         part.AutoUpdate = null;
+        part.Raised = null;
         (part.Sleep, part.StaysAwake) = (null, false);
         part.DependsOn.Clear();
         part.Job = null;

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -8,7 +9,7 @@ namespace Orchestrator.Model.Stacks;
 public static class ImportWarnings
 {
     public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
-        from spec in stack.Services
+        from spec in StackDemands.Raise(state, stack).Services
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
         where known is not null
         let replica = state.ReplicasOf(known.Id).All

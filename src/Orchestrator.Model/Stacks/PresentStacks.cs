@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -12,7 +13,8 @@ public static class PresentStacks
     public static StackSpec Of(ClusterState state, string name)
     {
         var applied = state.Stacks.GetValueOrDefault(name)?.Spec ?? new StackSpec();
-        var services = applied.Services.Select(listed => SpecOf(state, name, listed)).OfType<ServiceSpec>().ToList();
+        var services = applied.Services.Select(listed => SpecOf(state, name, listed)).OfType<ServiceSpec>()
+            .Select(StackDemands.WithoutDemands).ToList();
         // A service that was rolled back can use objects that the stack no longer lists.
         var networks = services.SelectMany(service => service.Networks).Select(used => NetworkOf(state, name, used));
         var secrets = services.SelectMany(SecretsIn).Select(used => SecretOf(state, used)).OfType<SecretSpec>();

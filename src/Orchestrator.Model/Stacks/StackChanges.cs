@@ -49,7 +49,7 @@ internal static class StackChanges
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
         if (put.Reverts && draft.Level >= FormatLevel.Fourth)
             foreach (var service in spec.Services)
-                Rollouts.ReturnIfUnfinished(draft, spec.Name, service);
+                Rollouts.ReturnIfUnfinished(draft, spec.Name, StackDemands.Raise(draft, spec.Name, service));
         RemoveUnlisted(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec, starts: !put.IsEdit)) is { } obstacle)
             return obstacle;

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -13,7 +14,7 @@ public static class StackMerge
         // Take the specs from the services, because they may have been scaled or rolled back since the last apply.
         var kept = present.Services.ExceptBy(part.Services.Select(spec => spec.Name), spec => spec.Name)
             .Select(spec => state.Services.GetValueOrDefault(ServiceIds.Of(part.Name, spec.Name)))
-            .OfType<Service>().Where(service => !service.Removing).Select(service => service.Spec).ToList();
+            .OfType<Service>().Where(service => !service.Removing).Select(s => s.Spec.WithoutDemands()).ToList();
         var services = part.Services.Concat(kept).ToList();
         // A service that was rolled back can use objects that the stack no longer lists.
         var networks = present.Networks.Concat(part.Networks).Concat(kept.SelectMany(NetworksOf))

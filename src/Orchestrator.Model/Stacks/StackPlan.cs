@@ -1,4 +1,5 @@
 using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -11,7 +12,7 @@ public static class StackPlan
     /// <param name="starts">False if stopped services stay stopped.</param>
     public static IReadOnlyList<PlannedAction> Compute(ClusterState state, StackSpec spec, bool starts = true) =>
     [
-        .. Services(state, spec, starts), .. Networks(state, spec), .. Volumes(state, spec),
+        .. Services(state, StackDemands.Raise(state, spec), starts), .. Networks(state, spec), .. Volumes(state, spec),
         .. SecretFields.Actions(state.Stacks.GetValueOrDefault(spec.Name)?.Spec, spec),
     ];
 

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.Specs;
 
@@ -16,7 +17,7 @@ public static class WrittenSettings
 
     private static ServiceSpec Reduce(ServiceSpec spec)
     {
-        var written = spec.Clone();
+        var written = spec.WithoutDemands().Clone();
         written.Container.ImageDigest = "";
         written.Container.UnnamedVolumes.Clear();
         SpecPlatforms.Clear(written);

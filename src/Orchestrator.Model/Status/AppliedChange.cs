@@ -1,3 +1,5 @@
+using Orchestrator.Model.Isolating;
+
 namespace Orchestrator.Model.Status;
 
 /// <summary>The change that a command waits for.</summary>
@@ -23,6 +25,7 @@ public sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
     /// scaling does not create a new version.</summary>
     public static bool IsSame(ServiceSpec own, ServiceSpec other)
     {
+        (own, other) = (own.WithoutDemands(), other.WithoutDemands());
         if (own.Replicas == other.Replicas)
             return own.Equals(other);
         var scaled = own.Clone();

@@ -1,0 +1,59 @@
+using Orchestrator.Model.Egress;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Isolating;
+
+/// <summary>Tells users where isolation is not yet in force, or will not work as they expect.</summary>
+public static class IsolationFindings
+{
+    private const long RolloutMs = 60_000;
+
+    /// <summary>Finds the replicas from before a demand. A new rollout gets a minute to replace them.</summary>
+    public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
+        from service in state.Services.Values
+        where service.Rollout is not { State: RolloutState.RolloutRunning, Held: false }
+            || nowMs - DemandedSinceMs(state, service) >= RolloutMs
+        where HasWeakerReplica(state, service)
+        select new Finding
+        {
+            Subject = "isolation", Stack = service.Stack, About = service.Id, RemedyKind = RemedyKind.CheckService,
+            Problem = $"{service.Id} has replicas with less isolation than the cluster's owner demands",
+            Remedy = service.Run is not null ? $"wait for the end of the run, or run orc service rm {service.Id}"
+                : $"finish its rollout, or run orc stack stop {service.Stack} and orc stack start {service.Stack}",
+        };
+
+    /// <summary>Returns the warnings for a stack that is applied.</summary>
+    public static IEnumerable<string> Warnings(ClusterState state, StackSpec stack) =>
+        from spec in StackDemands.Raise(state, stack).Services
+        from warning in new[] { FindNoNode(state, spec), FindUncovered(spec) }.OfType<string>()
+        select $"service {spec.Name}: {warning}";
+
+    /// <summary>Returns the reason if none of the nodes that the service may use offers its isolation.</summary>
+    public static string? FindNoNode(ClusterState state, ServiceSpec spec)
+    {
+        if (!IsolationLevels.KeysOf(spec).Any())
+            return null;
+        var nodes = state.Nodes.Values.Where(node => NodeRules.Suits(spec, node, state.Cluster)).ToList();
+        return nodes.Count == 0 || nodes.Exists(node => NodeOffers.Offers(node, spec)) ? null
+            : $"no node can run it; {nodes[0].Hostname} {NodeOffers.FindLack(nodes[0], spec)}";
+    }
+
+    // The start of the rollout would not do, because each new version moves it.
+    private static long DemandedSinceMs(ClusterState state, Service service) => service.History
+        .LastOrDefault(version => !state.Accounts.DemandsOn(service.Stack).AreMetBy(version.Spec))?.ReplacedMs ?? 0;
+
+    private static bool HasWeakerReplica(ClusterState state, Service service) =>
+        state.Accounts.DemandsOn(service.Stack) is var demands && demands.CalculateSize() > 0
+        && state.ReplicasOf(service.Id).All.Any(replica => replica.IsLive() && !demands.AreMetBy(replica.Spec));
+
+    private static string? FindUncovered(ServiceSpec spec)
+    {
+        if (spec is not { Egress: { } own, DemandedEgress: { } demanded })
+            return null;
+        var allowed = EgressLists.Entries(demanded);
+        return own.Allowed.Where(text => EgressEntry.Parse(text) is { } entry && !allowed.Any(a => a.Covers(entry)))
+            .Select(text => $"x-orc-egress has {text}, which the list of the cluster's owner does not cover")
+            .FirstOrDefault();
+    }
+}
