@@ -4,6 +4,7 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Stacks;
 
@@ -11,7 +12,7 @@ namespace Orchestrator.Cli.Stacks;
 internal static class PolicyCommands
 {
     public static Command List(Shell shell) => shell.On(
-        new("policies", "List the permits and quotas of stacks"), async (session, _, stop) =>
+        new("policies", "List the permits, quotas and demands of stacks"), async (session, _, stop) =>
             Show(session, (await session.Api.ListPoliciesAsync(new(), cancellationToken: stop)).Policies));
 
     public static Command Allow(Shell shell) =>
@@ -57,15 +58,27 @@ internal static class PolicyCommands
         });
     }
 
-    private static int Show(Session session, IReadOnlyList<PolicyStatus> all)
+    public static int Show(Session session, IReadOnlyList<PolicyStatus> all)
     {
-        var table = new Table("STACK", "REPLICAS", "CPUS", "MEMORY", "PERMITS");
+        string[] more = all.Any(status => status.Policy.Demands is not null) ? ["DEMANDS"] : [];
+        var table = new Table(["STACK", "REPLICAS", "CPUS", "MEMORY", "PERMITS", .. more]);
         foreach (var status in all)
-            table.Add(
+            table.Add([
                 status.Policy.Stack, Share(status, q => q.Replicas, count => $"{count}"),
                 Share(status, q => q.NanoCpus, Amount.Cpus), Share(status, q => q.MemoryBytes, Amount.Bytes),
-                string.Join(", ", status.Policy.Permits));
+                string.Join(", ", status.Policy.Permits),
+                .. more.Select(_ => string.Join(", ", Describe(status.Policy.Demands ?? new Demands())))]);
         return session.Show(() => JsonOutput.List(all, JsonOutput.Of), () => table);
+    }
+
+    private static IEnumerable<string> Describe(Demands demands)
+    {
+        if (demands.Isolation != Isolation.None)
+            yield return $"isolation {demands.Isolation.Word()}";
+        if (demands.Previews != Isolation.None)
+            yield return $"previews {demands.Previews.Word()}";
+        if (demands.Egress is not null)
+            yield return $"egress {IsolationLevels.Describe(demands.Egress)}";
     }
 
     private static string Share(PolicyStatus status, Func<Quota, long> of, Func<long, string> words) =>

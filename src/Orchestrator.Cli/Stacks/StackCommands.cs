@@ -15,7 +15,8 @@ internal static class StackCommands
     public static Command Create(Shell shell) => new("stack", "List, stop, roll back, limit and remove stacks")
     {
         List(shell), Remove(shell), History(shell), Rollback(shell), PolicyCommands.Allow(shell),
-        PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), PolicyCommands.List(shell),
+        PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), DemandCommand.Create(shell),
+        PolicyCommands.List(shell),
         ExportCommand.Create(shell),
         StackSwitchCommands.Stop(shell), StackSwitchCommands.Start(shell),
     };
