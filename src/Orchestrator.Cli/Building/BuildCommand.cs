@@ -90,6 +90,7 @@ internal static class BuildCommand
     {
         using var build = await PreparedBuild.ReadAsync(session, request, cancellation);
         await connecting;
+        await IsolationSupport.CheckBuilderAsync(session, request.Options.Isolation, cancellation);
         session.Warn(build.UnusedArguments.Select(a => $"no ARG declares the build argument {a}"));
         build.Job.Options.Quiet = progress == "quiet";
         using var view = BuildView.Of(session, progress);

@@ -38,6 +38,7 @@ internal sealed class BuildOptionSet
     private readonly Option<string?> _network =
         Flag.Text("--network", "NETWORK", "network of RUN: none, host or a name");
     private readonly Option<string[]> _hosts = Flag.Many("--add-host", "HOST:ADDRESS", "further name for RUN");
+    private readonly Option<Isolation?> _isolation = Flag.Level("--isolation", "isolation of the RUN steps [none]");
     private readonly Option<long?> _shm = Flag.Size("--shm-size", "size of /dev/shm");
     private readonly Option<long?> _memory = Flag.Size("--memory", "most memory of a step", "-m");
     private readonly Option<double> _cpus = new("--cpus") { Description = "most processors of a step", HelpName = "N" };
@@ -53,6 +54,7 @@ internal sealed class BuildOptionSet
         {
             _file, _tags, _target, _arguments, _secrets, _ssh, _labels, _platforms, _noCache, _noCacheFilter, _pull,
             _cacheFrom, _cacheTo, _contexts, _network, _hosts, _shm, _memory, _cpus, _quota, _period, _timeout,
+            _isolation,
         })
             command.Add(option);
     }
@@ -74,6 +76,7 @@ internal sealed class BuildOptionSet
             ShmBytes = parse.GetValue(_shm) ?? 0,
             MemoryBytes = parse.GetValue(_memory) ?? 0,
             Cpus = CpusOf(parse),
+            Isolation = parse.GetValue(_isolation) ?? Isolation.None,
             InlineCache = Flag.Each(parse, _cacheTo, CacheTarget).ToList().Count > 0,
         };
         if (parse.GetValue(_timeout) is { } timeout)

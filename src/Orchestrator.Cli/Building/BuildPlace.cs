@@ -26,13 +26,13 @@ internal sealed record BuildPlace(string? Node, string Progress)
     /// <exception cref="RefusedException">A platform has no machine.</exception>
     public async Task<BuildRoute> RouteAsync(Session session, BuildOptions options, CancellationToken cancellation)
     {
-        var request = new ChooseBuilderRequest { Images = { options.Tags } };
+        var request = new ChooseBuilderRequest { Images = { options.Tags }, Isolation = options.Isolation };
         List<string> platforms = [.. options.Platforms.Distinct()];
         if (platforms.Exists(platform => BuildSites.Shorten(platform) != BuildSite.Here.Platform))
             request.Wishes.Add(new BuildWish());
         var sites = await ChooseAsync(session, request, needsCluster: platforms.Count > 1, cancellation);
         var found = (sites with { IsPinned = Node is not null }).Find(platforms, warning => session.Warn([warning]));
-        var route = new BuildRoute(session, found, Progress, sites.IsMixed);
+        var route = new BuildRoute(session, found, Progress, sites.IsMixed) { Demanded = sites.Cluster.Demanded };
         if (found.Count == 1)
             route.EnterFirst();
         return route;
@@ -50,7 +50,7 @@ internal sealed record BuildPlace(string? Node, string Progress)
         var asked = new ChooseBuilderRequest
         {
             Node = Node ?? "", Images = { request.Images.Select(ImageReference.Complete) }, Wishes = { request.Wishes },
-            HasAgent = obstacle is null,
+            HasAgent = obstacle is null, Isolation = request.Isolation, Stack = request.Stack,
         };
         if (obstacle is null)
             return new BuildSites(BuildSite.Here, await AskForOthersAsync(session, asked, needsCluster, cancellation));

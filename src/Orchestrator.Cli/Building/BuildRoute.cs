@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Registries;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Building;
 
@@ -11,6 +12,9 @@ namespace Orchestrator.Cli.Building;
 /// <param name="namesSites">True if the user cannot know which machine builds.</param>
 internal sealed class BuildRoute(Session session, IReadOnlyList<BuildSite> sites, string progress, bool namesSites)
 {
+    /// <summary>The servers do not see a build on this machine, so the client applies their demand.</summary>
+    public Isolation Demanded { get; init; }
+
     /// <summary>Makes the session send its calls to the first machine.</summary>
     public void EnterFirst() => Enter(sites[0]);
 
@@ -22,6 +26,7 @@ internal sealed class BuildRoute(Session session, IReadOnlyList<BuildSite> sites
         {
             Enter(site);
             var options = request.Options.Clone();
+            options.Isolation = options.Isolation.AtLeast(Demanded);
             options.Platforms.Clear();
             options.Platforms.Add(site.Platform.Length > 0 ? [site.Platform] : []);
             var built = await BuildOnAsync(site, request with { Options = options }, cancellation);

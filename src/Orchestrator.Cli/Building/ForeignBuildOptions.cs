@@ -31,7 +31,6 @@ internal sealed class ForeignBuildOptions
         (Value("--allow"), value => value is "network.host" or "security.insecure", "builds have no devices"),
         (Value("--builder"), value => value is "default" or "", "choose a node with --build-node"),
         (Value("--call"), value => value == "build", "there are no other methods than build"),
-        (Value("--isolation"), value => value is "default" or "", "it applies only to Windows containers"),
         (Value("--cgroup-parent"), value => value == "", "steps run in the cgroup of all builds"),
         (Value("--security-opt"), _ => false, "use RUN --security"),
         (Value("--ulimit"), _ => false, "run ulimit in the step"),

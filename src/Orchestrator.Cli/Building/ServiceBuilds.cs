@@ -151,6 +151,7 @@ internal static class ServiceBuilds
             Network = build.Network,
             ExtraHosts = { build.ExtraHosts },
             ShmBytes = build.ShmBytes,
+            Isolation = build.Isolation,
             CacheFrom = { CacheImagesOf(build) },
             InlineCache = build.WritesCache,
             LocalContexts = { build.Contexts.Where(c => BuildOrder.IsService(c.Value)).Select(c => c.Key) },

@@ -18,6 +18,8 @@ internal sealed class ServiceRoutes(
         {
             Images = { file.Builds.Select(build => build.ParentImage ?? build.Image) },
             Wishes = { file.Builds.Select(build => WishOf(build, file.Spec)) },
+            Isolation = file.Builds.Select(build => build.Isolation).DefaultIfEmpty().Max(),
+            Stack = file.Spec?.Name ?? "",
         };
         var sites = await place.ChooseAsync(session, request, needsCluster, cancellation);
         return new ServiceRoutes(session, file.Builds, sites, place.Progress);
@@ -34,7 +36,10 @@ internal sealed class ServiceRoutes(
             Warn($"the image is not built for {left}, because no active node of that platform may run the service");
         try
         {
-            return new BuildRoute(session, sites.Find(platforms, Warn), progress, sites.IsMixed);
+            return new BuildRoute(session, sites.Find(platforms, Warn), progress, sites.IsMixed)
+            {
+                Demanded = sites.Cluster.Demanded,
+            };
         }
         catch (RefusedException refused)
         {

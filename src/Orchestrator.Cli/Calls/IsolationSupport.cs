@@ -20,6 +20,11 @@ internal static class IsolationSupport
             throw new RefusedException(LevelErrors.TooEarly(feature));
     }
 
+    /// <summary>Servers of this release check the node to which they pass a build.</summary>
+    public static Task CheckBuilderAsync(Session session, Isolation level, CancellationToken cancellation) =>
+        session.IsRelayed && level != Isolation.None ? CheckServersAsync(session, "isolated builds", cancellation)
+            : CheckAgentAsync(session, level, cancellation);
+
     public static async Task CheckAgentAsync(Session session, Isolation level, CancellationToken cancellation)
     {
         if (level != Isolation.None

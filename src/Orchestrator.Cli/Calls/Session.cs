@@ -99,10 +99,13 @@ internal sealed class Session(
 
     /// <summary>Sends the calls that are meant for this machine's agent to the servers, which pass them on.</summary>
     public void UseClusterAsEngine(Metadata.Entry? header = null) =>
-        _engine = header is null ? Servers : Servers.Intercept(headers => [.. headers, header]);
+        (_engine, IsRelayed) = (header is null ? Servers : Servers.Intercept(headers => [.. headers, header]), true);
 
     /// <summary>Sends these calls to this machine's agent again.</summary>
-    public void UseAgentAsEngine() => _engine = null;
+    public void UseAgentAsEngine() => (_engine, IsRelayed) = (null, false);
+
+    /// <summary>True if these calls go to the servers.</summary>
+    public bool IsRelayed { get; private set; }
 
     /// <summary>Returns whether a call failed because the other side is of an earlier release.</summary>
     public static bool IsUnknownMethod(RpcException e) => e.StatusCode == StatusCode.Unimplemented

@@ -82,9 +82,11 @@ internal static class Flag
         return ByteSize.TryParse(text, out var bytes) ? bytes : throw new FormatException($"expected {ByteSize.Accepted}");
     }
 
+    /// <summary>It also accepts "default", which scripts for Docker pass.</summary>
     public static Option<Isolation?> Level(string name, string description) => Parsed<Isolation?>(
         name, "none|user|sandbox", description,
-        text => IsolationLevels.Parse(text) ?? throw new FormatException($"expected {IsolationLevels.Accepted}"));
+        text => IsolationLevels.Parse(text == "default" ? "none" : text)
+            ?? throw new FormatException($"expected {IsolationLevels.Accepted}"));
 
     public static Option<string?> Platform(string description) => Text("--platform", "OS/ARCH", description);
 }

@@ -3,8 +3,10 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Validation;
+using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Relaying;
 
@@ -27,19 +29,24 @@ internal sealed class BuildersEndpoint(NodeRelay relay, Leader leader)
         var work = await leader.CurrentAsync(context.CancellationToken);
         var state = await relay.ReadStateAsync(context.CancellationToken);
         var (reports, images) = (work.Sessions.Images.Nodes, request.Images.ToHashSet());
+        var rights = Caller.Of(context).Rights;
+        var demanded = BuildDemands.Of(state, rights, request.Stack, images, ImageReference.Complete);
+        var level = request.Isolation.AtLeast(demanded);
         var answer = new ChooseBuilderResponse
         {
-            Builders = { BuildPlatforms.ChooseBuilders(state, reports, images) },
-            Targets = { request.Wishes.Select(wish => BuildPlatforms.TargetsOf(state, wish)) },
+            Builders = { BuildPlatforms.ChooseBuilders(state, reports, images, level) }, Demanded = demanded,
+            Targets = { request.Wishes.Select(wish => BuildPlatforms.TargetsOf(state, wish, demanded)) },
         };
         if (request.HasAgent)
             return answer;
         var node = request.Node.Length > 0 ? Lookup.Node(state, request.Node)
-            : BuildNodes.Choose(state.Nodes.Values, reports, images)
+            : BuildNodes.Choose(state.Nodes.Values, reports, images, level: level)
+                // If only the level is missing, the obstacle of the usual node is the best explanation.
+                ?? BuildNodes.Choose(state.Nodes.Values, reports, images)
                 ?? throw Refusals.Precondition(
                     "no node can build: it must be ready, not drained, of this release, and allowed by the label "
                     + $"{BuildNodes.Label}; `orc node ls` lists the nodes");
         (answer.NodeId, answer.Hostname, answer.Platform) = (node.Id, node.Hostname, SpecPlatforms.Of(node) ?? "");
-        return BuildNodes.FindObstacle(node) is { } obstacle ? throw Refusals.Precondition(obstacle) : answer;
+        return BuildNodes.FindObstacle(node, level) is { } obstacle ? throw Refusals.Precondition(obstacle) : answer;
     }
 }

@@ -2,7 +2,9 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Policies;
 using Orchestrator.Model;
+using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
@@ -25,9 +27,22 @@ internal sealed class RelayedBuilds(NodeRelay relay)
         var state = await relay.ReadStateAsync(context.CancellationToken);
         if (relay.Confine(context) is { IsOn: true } confinement)
             requests.Current.Options = Confine(requests.Current.Options, confinement, state);
+        var node = await relay.FindBuilderAsync(context);
+        Isolate(requests.Current.Options, Caller.Of(context), state, node);
         await relay.CallAsync<BuildOutput>(
-            await relay.FindBuilderAsync(context), RelayedContainers.FromCurrent(requests), responses.WriteAsync,
-            context);
+            node, RelayedContainers.FromCurrent(requests), responses.WriteAsync, context);
+    }
+
+    private static void Isolate(BuildOptions options, Caller caller, ClusterState state, Node node)
+    {
+        if (!Enum.IsDefined(options.Isolation))
+            throw Refusals.Invalid($"isolation is {(int)options.Isolation}; it must be {IsolationLevels.Accepted}");
+        options.Isolation = options.Isolation.AtLeast(
+            BuildDemands.Of(state, caller.Rights, caller.Stack, options.Tags, ImageReference.Complete));
+        if (options is { Isolation: not Isolation.None, Network: "host" })
+            throw Refusals.Invalid($"the network host cannot be used with the isolation {options.Isolation.Word()}");
+        if (BuildNodes.FindObstacle(node, options.Isolation) is { } obstacle)
+            throw Refusals.Precondition(obstacle);
     }
 
     // The node checks the steps, because they depend on arguments and on the triggers of base images.

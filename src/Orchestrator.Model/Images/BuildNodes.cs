@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Images;
@@ -21,12 +22,12 @@ public static class BuildNodes
     /// <param name="platform">The platform that the node must have, or null for any.</param>
     public static Node? Choose(
         IEnumerable<Node> nodes, IReadOnlyDictionary<string, SharingNode> reports, IReadOnlyCollection<string> images,
-        string? platform = null)
+        string? platform = null, Isolation level = Isolation.None)
     {
         var all = nodes.ToList();
         var isReserved = all.Exists(node => LabelOf(node) == "true");
         return (from node in all
-                where FindObstacle(node) is null && node.Availability == Availability.Active
+                where FindObstacle(node, level) is null && node.Availability == Availability.Active
                 where isReserved ? LabelOf(node) == "true" : LabelOf(node) != "false"
                 where platform is null || SpecPlatforms.Of(node) == platform
                 let times = BuildTimes(reports.GetValueOrDefault(node.Id, SharingNode.Empty), images)
@@ -40,6 +41,11 @@ public static class BuildNodes
         node.Status != NodeStatus.NodeReady ? $"node {node.Hostname} is down"
         : node.Description?.RelaysCalls != true ? $"the agent of node {node.Hostname} is too old for this; upgrade it"
         : null;
+
+    public static string? FindObstacle(Node node, Isolation level) => FindObstacle(node)
+        ?? (NodeOffers.FindObstacle(node, level) is { } obstacle
+            ? $"the build needs the isolation {level.Word()}, which node {node.Hostname} does not offer ({obstacle})"
+            : null);
 
     /// <summary>Returns whether the labels of the nodes allow builds on this one.</summary>
     public static bool IsAllowed(Node node, IEnumerable<Node> all) =>
