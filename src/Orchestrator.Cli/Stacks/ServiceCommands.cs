@@ -34,11 +34,17 @@ internal static class ServiceCommands
             var services = (await session.Api.ListServicesAsync(request, cancellationToken: cancellation)).Services
                 .OrderBy(s => s.Service.Stack, StringComparer.Ordinal).ThenBy(s => s.Service.Name, StringComparer.Ordinal).ToList();
             foreach (var status in services)
-                foreach (var trouble in status.Troubles)
+                foreach (var trouble in status.Troubles.Concat(Describe(status.EgressRefusals)))
                     session.Error.WriteLine($"{status.Service.Id}: {Text.OneLine(trouble)}");
             return session.Show(() => JsonOutput.List(services, Json), () => Table(services));
         });
     }
+
+    private static string[] Describe(EgressRefusals? refused) => refused is null ? [] :
+    [
+        $"refused egress: packets {refused.Packets}, DNS questions {refused.Questions}"
+            + (refused.Targets.Count > 0 ? $"; lately {string.Join(", ", refused.Targets)}" : ""),
+    ];
 
     private static Command Inspect(Shell shell)
     {
@@ -165,6 +171,8 @@ internal static class ServiceCommands
             ["failed"] = status.Failed,
             ["image"] = status.Service.Spec?.Container?.Image,
         };
+        if (status.EgressRefusals is { } refused)
+            json["egressRefusals"] = JsonOutput.Of(refused);
         foreach (var (key, value) in service.Where(p => !json.ContainsKey(p.Key)).ToList())
             json[key] = value?.DeepClone();
         return json;

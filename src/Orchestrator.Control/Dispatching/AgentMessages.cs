@@ -61,7 +61,9 @@ internal sealed class AgentMessages(
         if (message.Usage is { } usage)
             uses.Note(session.NodeId, UsageCheck.Check(store.State, session.NodeId, usage, remarks));
         if (message.Machine is { } machine)
-            Machines.Put(session.NodeId, machine, id => Registration.IsOn(store.State, id, session.NodeId));
+            Machines.Put(
+                session.NodeId, machine, id => Registration.IsOn(store.State, id, session.NodeId),
+                id => store.State.ReplicasOn(session.NodeId).All.Values.Any(replica => replica.ServiceId == id));
         // Each heartbeat checks the report again, because the state may have become ready for it meanwhile.
         if (message.Machine is not null || message.Heartbeat is not null)
             FollowMachine(session);

@@ -22,8 +22,16 @@ internal sealed class MachineReports
     /// Replaces the report of a node. A node may report only its own replicas, so those for which
     /// <paramref name="isThere"/> returns false are left out.
     /// </summary>
-    public void Put(string nodeId, MachineReport report, Func<string, bool> isThere) => _byNode[nodeId] = new MachineReport
+    public void Put(
+        string nodeId, MachineReport report, Func<string, bool> isThere, Predicate<string>? hasService = null) =>
+        _byNode[nodeId] = Check(report, isThere, hasService ?? (_ => false));
+
+    public Dictionary<string, EgressRefusals> SumEgressRefusals() =>
+        EgressCheck.SumByService(_byNode.Values.SelectMany(report => report.EgressRefusals));
+
+    private static MachineReport Check(MachineReport report, Func<string, bool> isThere, Predicate<string> has) => new()
     {
+        EgressRefusals = { EgressCheck.Check(report.EgressRefusals, has) },
         Programs = new() { Ports = { (report.Programs?.Ports ?? []).Where(p => p.Program.Length + p.Address.Length <= MessageMost).Take(TakenPorts.Most) } },
         Replicas = { report.Replicas.Take(ReplicasMost).Where(r => r.Message.Length <= MessageMost && isThere(r.ReplicaId)) },
         Paths = { report.Paths.Where(p => p.Key.Length <= PathMost).Take(VolumesMost).ToDictionary() },

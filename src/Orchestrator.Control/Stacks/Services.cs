@@ -6,6 +6,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
@@ -21,6 +22,9 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
             AddLoad(state, status);
         foreach (var status in services.Where(s => s.Service.Spec.Http.Count > 0))
             status.Troubles.AddRange(leader.Current?.Get<CertificateOrders>().TroublesOf(status.Service) ?? []);
+        var refusals = leader.Current?.Sessions.Machines.SumEgressRefusals();
+        foreach (var status in services.Where(s => s.Service.Spec.HasEgressList()))
+            status.EgressRefusals = refusals?.GetValueOrDefault(status.Service.Id);
         return new ListServicesResponse { Services = { services } };
     }
 
