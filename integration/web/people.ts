@@ -54,7 +54,7 @@ async function manageUser(page: Page): Promise<void> {
   await accept(guest, link);
   await guest.goto(`${url}#/policies`);
   await awaitText(guest, "No limit");
-  assert.doesNotMatch(await guest.locator("body").innerText(), /Allow|Set quota|Secrets|Audit/);
+  assert.doesNotMatch(await guest.locator("body").innerText(), /Allow|Demand\b|Set quota|Secrets|Audit/);
   const row = cardOf(page, "Users").getByRole("row").filter({ hasText: user });
   await press(row, "Set roles");
   await press(page.getByRole("group").last(), "Drop this role");
@@ -115,7 +115,11 @@ async function limit(page: Page): Promise<void> {
   await act(row, "Set quota", { replicas: "4", memory: "512" }, "--replicas 4 --memory 512M");
   await act(page, "Allow for a new stack", { stack: "future", permit: "port:80" }, "orc stack allow future port:80");
   await awaitText(row, "of 512 MiB");
+  const future = rowOf(page, "future");
+  await act(future, "Demand", { previews: "sandbox", egress: "none" }, "--previews sandbox --egress none");
+  await awaitText(future, "previews sandbox; egress none");
   await inspect(page, "policies", "port:80");
+  await act(future, "Demand", { previews: "none", egress: "" }, "--previews none --egress any");
   await act(rowOf(page, "future"), "Take back", { permit: "port:80" }, "orc stack deny future port:80");
   await act(row, "Take back", { permit: "cap:NET_ADMIN" }, `orc stack deny ${stack} cap:NET_ADMIN`);
   await act(row, "Set quota", { replicas: "", memory: "" }, "--replicas 0 --memory 0");

@@ -13,6 +13,7 @@ import { Warnings } from "../ui/Loaded";
 import { Card, Page, Tile } from "../ui/layout";
 import { Ago } from "../ui/marks";
 import { linkTo } from "../ui/route";
+import { EgressCard } from "./EgressCard";
 import { ReplicaTable } from "./ReplicaTable";
 import { RolloutBanner } from "./RolloutBanner";
 import type { Report } from "./rollouts";
@@ -61,6 +62,7 @@ export function ServicePage({ id }: { id: string }) {
         limits={service && limitsOf(service, service.status.asked)}
         stack={stack}
       />
+      {(service?.spec?.egress || service?.spec?.demandedEgress) && <EgressCard service={service} />}
       {service && <SettingsCard service={service} />}
       {!isLogFirst && log}
     </Page>

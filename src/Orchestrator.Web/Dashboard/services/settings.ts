@@ -2,6 +2,7 @@ import type { Service } from "../api/cluster";
 import type { Message } from "../api/types";
 import type { Limits } from "../history/plots";
 import { formatBytes, formatNumber } from "../ui/format";
+import { describeLevel, entriesOf } from "./isolation";
 
 export type Setting = [label: string, values: string[]];
 
@@ -22,6 +23,9 @@ export function settingsOf(spec: Message<"ServiceSpec">, showsValues: boolean): 
     ["Secrets", files("SECRET")],
     ["Configs", files("CONFIG")],
     ["Networks", spec.networkMode ? [spec.networkMode] : spec.networks.map(({ network }) => network)],
+    ["Isolation", [describeLevel(spec)]],
+    ["Egress", entriesOf(spec.egress)],
+    ["Demanded egress", entriesOf(spec.demandedEgress)],
     ["Depends on", spec.dependsOn.map(({ service }) => service)],
     ["Constraints", spec.constraints],
     ["Limits", describeResources(spec.limits)],

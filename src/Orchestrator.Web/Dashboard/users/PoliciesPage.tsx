@@ -13,13 +13,14 @@ import { Page } from "../ui/layout";
 import { Meter, Prose } from "../ui/marks";
 import { routeStore } from "../ui/route";
 import { actionColumn, type Column, Table, textColumn } from "../ui/Table";
+import { allStacks, type Demands, describeDemands, readDemands, showDemands } from "./demands";
 import { readQuota, showQuota } from "./quotas";
 
 type Quota = Message<"Quota">;
-type Row = { stack: string; permits: string[]; quota?: Quota; used?: Quota };
+type Row = { stack: string; permits: string[]; quota?: Quota; used?: Quota; demands?: Demands };
 
 const columns: Column<Row>[] = [
-  textColumn("Stack", (row) => row.stack),
+  textColumn("Stack", (row) => (row.stack === allStacks ? "All stacks" : row.stack)),
   {
     title: "Permits",
     cell: ({ permits }) => (
@@ -28,6 +29,7 @@ const columns: Column<Row>[] = [
       </span>
     ),
   },
+  textColumn("Demands", (row) => describeDemands(row.demands).join("; ") || "None"),
   share("Replicas", "replicas", String),
   share("CPUs", "nanoCpus", (count) => formatNumber(count / 1e9)),
   share("Memory", "memoryBytes", formatBytes),
@@ -100,7 +102,26 @@ function Allow({ stack }: { stack?: string }) {
   );
 }
 
-function RowActions({ row: { stack, permits, quota } }: { row: Row }) {
+function Demand({ stack, demands }: Pick<Row, "stack" | "demands">) {
+  const [shown, isOne] = [showDemands(demands), stack !== allStacks];
+  const levels = [["none"], ["user"], ["sandbox"]];
+  return (
+    <Action
+      label="Demand"
+      title={`Demand isolation of ${isOne ? stack : "all previews"}`}
+      command={(values) => ["stack", "demand", isOne ? stack : "--all-stacks", ...readDemands(values).flags]}
+      run={(values) => callApi("Api/UpdatePolicy", { stack, demands: readDemands(values).change })}
+    >
+      {isOne && <ChoiceField label="Services and builds" name="isolation" options={levels} value={shown.isolation} />}
+      <ChoiceField label="Previews" name="previews" options={levels} value={shown.previews} />
+      {isOne && <TextField label="Allowed outside hosts, or none" name="egress" value={shown.egress} hint="any" />}
+      <Notice tone="warn">A change replaces the affected replicas, and repeats jobs without a schedule.</Notice>
+    </Action>
+  );
+}
+
+function RowActions({ row: { stack, permits, quota, demands } }: { row: Row }) {
+  if (stack === allStacks) return <Demand stack={stack} demands={demands} />;
   const shown = showQuota(quota);
   return (
     <>
@@ -123,6 +144,7 @@ function RowActions({ row: { stack, permits, quota } }: { row: Row }) {
           </p>
         </Action>
       )}
+      {may("own") && <Demand stack={stack} demands={demands} />}
       {may("own") && (
         <Action
           label="Set quota"

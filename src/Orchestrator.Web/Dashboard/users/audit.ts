@@ -9,6 +9,7 @@ const phrases: Record<string, (value: unknown) => string> = {
   replicas: (value) => limit(value, "replicas", String),
   nanoCpus: (value) => limit(value, "CPUs", (count) => `${count / 1e9}`),
   memoryBytes: (value) => limit(value, "memory", formatBytes),
+  demands: (value) => `demand ${list(value).replace(/ISOLATION_(\w+)/g, (_, word) => word.toLowerCase())}`,
   setLabels: (value) => `set the label ${list(value)}`,
   removeLabels: (value) => `remove the label ${list(value)}`,
   availability: (value) => formatEnum(`${value}`).toLowerCase(),
