@@ -86,6 +86,16 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
             .Nest(Filter, filter => filter.Number(FilterOriginal, MatchProtocol | MatchDestinationPort)),
         flow => flow.Protocol == Udp && flow.DestinationPort == port).Count;
 
+    /// <summary>Deletes the records of all connections with ports that this address has opened.</summary>
+    public void DeleteStartedBy(IPAddress address)
+    {
+        // The filter of some kernels compares IPv6 addresses wrongly.
+        var dump = ipv6 ? Dump() : Dump()
+            .Nest(TupleOriginal, tuple => tuple.Nest(TupleIp, ip => ip.Address(IpSource, address)))
+            .Nest(Filter, filter => filter.Number(FilterOriginal, MatchIpSource));
+        DeleteAll(dump, flow => ConnectionOf(flow).Client.Address.Equals(address));
+    }
+
     public void Dispose() => _socket.Dispose();
 
     private byte[] Header => [ipv6 ? (byte)10 : (byte)2, 0, 0, 0];

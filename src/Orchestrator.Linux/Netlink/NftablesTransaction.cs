@@ -1,16 +1,19 @@
+using System.Net;
+
 namespace Orchestrator.Linux.Netlink;
 
 /// <summary>
-/// Changes one nftables table of the family ip or ip6 in one transaction. <see cref="Nftables"/> reads all chains and
+/// Changes one nftables table in one transaction. <see cref="Nftables"/> reads all chains and
 /// sets of a table before each change. This class sends only the changes, so they take no longer in a large table.
 /// </summary>
 public sealed class NftablesTransaction(string table, bool ipv6 = false)
 {
-    private const byte Subsystem = 10, Ipv4 = 2, Ipv6 = 10;
+    private const byte Subsystem = 10;
     private const ushort GetTable = 1, NewChain = 3, DelChain = 5, NewRule = 6, DelRule = 8, NewElements = 12, GetElement = 13, DelElements = 14;
     private const ushort ListElement = 1, TableName = 1;
     private const ushort ChainTable = 1, ChainName = 3, RuleTable = 1, RuleChain = 2, RuleExpressions = 4;
     private const ushort ElementsTable = 1, ElementsSet = 2, Elements = 3, ElementKey = 1, ElementData = 2;
+    private const ushort ElementTimeout = 4;
     private const ushort DataValue = 1, DataVerdict = 2, VerdictCode = 1, VerdictChain = 2;
     private const uint Goto = unchecked((uint)-4);
 
@@ -18,6 +21,8 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
     private const int ElementsMost = 400;
 
     private readonly List<NetlinkMessage> _messages = [];
+
+    public NftablesFamily Family { get; init; } = ipv6 ? NftablesFamily.Ipv6 : NftablesFamily.Ipv4;
 
     /// <summary>
     /// Opens a netfilter socket in the network namespace of the calling thread. Callers should reuse it, because the
@@ -77,10 +82,13 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
         return true;
     }
 
-    private NetlinkMessage Message(ushort type, NetlinkFlags flags) => Message(ipv6, type, flags);
+    private NetlinkMessage Message(ushort type, NetlinkFlags flags) => Message(Family, type, flags);
 
     private static NetlinkMessage Message(bool ipv6, ushort type, NetlinkFlags flags) =>
-        new((ushort)((Subsystem << 8) | type), NetlinkFlags.Request | flags, [ipv6 ? Ipv6 : Ipv4, 0, 0, 0]);
+        Message(ipv6 ? NftablesFamily.Ipv6 : NftablesFamily.Ipv4, type, flags);
+
+    private static NetlinkMessage Message(NftablesFamily family, ushort type, NetlinkFlags flags) =>
+        new((ushort)((Subsystem << 8) | type), NetlinkFlags.Request | flags, [(byte)family, 0, 0, 0]);
 
     private void ChangeElements(ushort type, NetlinkFlags flags, string set, IEnumerable<NftablesElement> elements)
     {
@@ -103,6 +111,8 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
     private static void Write(NetlinkMessage item, NftablesElement element)
     {
         item.Nest(ElementKey, key => key.Bytes(DataValue, element.Key));
+        if (element.TimeoutMs > 0)
+            item.Bytes(ElementTimeout, BitConverter.GetBytes(IPAddress.HostToNetworkOrder(element.TimeoutMs)));
         if (element.Goto is { } chain)
             item.Nest(ElementData, data => data.Nest(DataVerdict, verdict => verdict.NetworkOrder(VerdictCode, Goto).Text(VerdictChain, chain)));
         else if (element.Value is { } value)
@@ -114,4 +124,8 @@ public sealed class NftablesTransaction(string table, bool ipv6 = false)
 /// An element of an nftables set or map. An element of a map also has a value, or a chain to continue with. Each part
 /// of a key or value is padded to four bytes.
 /// </summary>
-public sealed record NftablesElement(byte[] Key, byte[]? Value = null, string? Goto = null);
+public sealed record NftablesElement(byte[] Key, byte[]? Value = null, string? Goto = null)
+{
+    /// <summary>The time after which the kernel removes the element, or 0.</summary>
+    public long TimeoutMs { get; init; }
+}
