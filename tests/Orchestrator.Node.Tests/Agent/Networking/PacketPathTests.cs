@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Orchestrator.Agent.Egress;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux.Netlink;
@@ -38,7 +39,7 @@ public sealed partial class PacketPathTests
         {
             ForwardingRules.Compute(s_plan), ForwardingRules.ComputeIpv6(s_plan), new Ruleset().ToWhole(),
             new Ruleset(ipv6: true).ToWhole(), Ipv6Redirection.Compute(port, Array.Empty<Listener>(), 1),
-            ContainerListener.Rules(1, 2),
+            ContainerListener.Rules(1, 2), EgressRules.Base,
         }.SelectMany(Created).Select(c => $"{c}").Order(StringComparer.Ordinal);
         Assert.Equal(created, Documented().Select(c => $"{c}").Order(StringComparer.Ordinal));
     }
@@ -64,8 +65,9 @@ public sealed partial class PacketPathTests
             let cells = line.Split('|', StringSplitOptions.TrimEntries)
             where cells.Length == 8 && s_hooks.Contains(cells[1])
             from version in cells[5].Split(", ")
+            let family = version switch { "4" => "ip", "6" => "ip6", _ => "inet" }
             select new Chain(
-                cells[1], PriorityOf(cells[2]), $"{(version == "6" ? "ip6" : "ip")} {cells[3].Trim('`')}",
+                cells[1], PriorityOf(cells[2]), $"{family} {cells[3].Trim('`')}",
                 cells[4].Trim('`')),
     ];
 
@@ -80,7 +82,7 @@ public sealed partial class PacketPathTests
         _ => int.Parse(text, CultureInfo.InvariantCulture),
     };
 
-    [GeneratedRegex(@"^table (?<ip>ip6?) (?<name>\w+) \{", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^table (?<ip>ip6?|inet) (?<name>\w+) \{", RegexOptions.Multiline)]
     private static partial Regex TableLine();
 
     [GeneratedRegex(@"chain (?<chain>\w+) \{\s*type \w+ hook (?<hook>\w+) priority (?<priority>[\w-]+);")]
