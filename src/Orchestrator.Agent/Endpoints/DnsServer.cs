@@ -24,6 +24,7 @@ public sealed class DnsServer : IAsyncDisposable
     private readonly Dictionary<IPAddress, DnsListener> _listeners = [];
     private readonly HashSet<IPAddress> _refused = [];
     private readonly ConcurrentDictionary<string, Attachment> _containers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DnsForwarder> _forwarders = [];
     private readonly Dictionary<string, DnsListener> _inside = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<IPAddress, IReadOnlyList<IPAddress>> _servers = [];
     private readonly ConcurrentDictionary<IPAddress, string> _stacks = [];
@@ -39,6 +40,9 @@ public sealed class DnsServer : IAsyncDisposable
         _logger = logger;
         _upstreams = new Upstreams(resolvConf, host, address => networks.Networks.Any(n => n.Gateway.Equals(address)));
     }
+
+    /// <summary>The thread in the machine's network namespace.</summary>
+    internal NetnsThread Host => _host;
 
     /// <summary>Applies changes of services. Then it opens missing sockets: on the gateway of each network of this
     /// node, and in each container that was registered by <see cref="Serve"/>. It logs failures and tries again at the
@@ -71,9 +75,12 @@ public sealed class DnsServer : IAsyncDisposable
 
     /// <summary>
     /// Registers a container. The container can look up names after the next call of <see cref="UpdateAsync"/>.
+    /// A <paramref name="forwarder"/> gets its questions for outside names.
     /// </summary>
-    public void Serve(Attachment container)
+    public void Serve(Attachment container, DnsForwarder? forwarder = null)
     {
+        if (forwarder is not null)
+            _forwarders[container.ContainerId] = forwarder;
         if (container.DnsServer is not null)
             _containers[container.ContainerId] = container;
     }
@@ -87,6 +94,7 @@ public sealed class DnsServer : IAsyncDisposable
         await _updating.WaitAsync();
         try
         {
+            _forwarders.TryRemove(containerId, out _);
             if (_inside.Remove(containerId, out var listener))
                 await listener.DisposeAsync();
         }
@@ -135,7 +143,7 @@ public sealed class DnsServer : IAsyncDisposable
     {
         var listener = new DnsListener(
             new(gateway, Port),
-            (asker, packet, tcp, closing) => AnswerAsync(gateway, asker, packet, tcp, closing), _logger);
+            (asker, packet, tcp, closing) => AnswerAsync(gateway, asker, packet, tcp, null, closing), _logger);
         try
         {
             await _host.RunAsync(listener.Open);
@@ -155,13 +163,15 @@ public sealed class DnsServer : IAsyncDisposable
 
     private async Task OpenAsync(Attachment container)
     {
+        // The forwarder belongs to the socket, so it also gets the last questions of a container that is leaving.
+        var forwarder = _forwarders.GetValueOrDefault(container.ContainerId);
         var listener = new DnsListener(
             new(Attachment.InnerDnsServer, 0),
             (_, packet, tcp, closing) =>
             {
                 // The container may have left its first network since, and another one may have that address.
                 var now = _containers.GetValueOrDefault(container.ContainerId, container);
-                return AnswerAsync(now.Gateway!, now.Addresses.Values.First(), packet, tcp, closing);
+                return AnswerAsync(now.Gateway!, now.Addresses.Values.First(), packet, tcp, forwarder, closing);
             }, _logger);
         try
         {
@@ -183,14 +193,18 @@ public sealed class DnsServer : IAsyncDisposable
         _listeners.Remove(gateway);
     }
 
-    private async Task<byte[]?> AnswerAsync(IPAddress gateway, IPAddress asker, byte[] packet, bool tcp, CancellationToken cancellationToken)
+    private async Task<byte[]?> AnswerAsync(
+        IPAddress gateway, IPAddress asker, byte[] packet, bool tcp, DnsForwarder? forwarder,
+        CancellationToken cancellationToken)
     {
         switch (DnsResolver.Decide(_zone, Asker(gateway, asker), packet, tcp ? ushort.MaxValue : null))
         {
             case DnsDecision.Reply reply:
                 return reply.Message;
             case DnsDecision.Forward forward:
-                return await _upstreams.AskAsync(forward.Query, packet, tcp, _servers.GetValueOrDefault(asker), cancellationToken);
+                Task<byte[]> AskAsync(byte[] sent) =>
+                    _upstreams.AskAsync(forward.Query, sent, tcp, _servers.GetValueOrDefault(asker), cancellationToken);
+                return await (forwarder is null ? AskAsync(packet) : forwarder(forward.Query, AskAsync));
             default:
                 return null;
         }

@@ -91,7 +91,6 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await using var dns = new DnsServer(networks, host, loggers.CreateLogger<DnsServer>());
         using var challenges = new Challenges(dispatcher);
         await using var http = IngressOf(dispatcher, challenges, logger);
-        await using var metrics = new AgentMetrics(options.Metrics, http.MetricsAsync, logger);
         await using var ipv6 = new Ipv6Ports(host, a => networks.Ipv6.ToIpv4(a) is not null, loggers.CreateLogger<Ipv6Ports>());
         using var table = new EndpointTable(networks, host) { IsOwn = l => http.IsOpen(l.IsUdp, l.Port) || l.Port == ipv6.RelayPort };
         using var dataPlane = new DataPlane(Path.Combine(options.DataDirectory, "dataplane"), options.DataAddress ?? options.Address!, networks, table, dns, http, ipv6)
@@ -101,6 +100,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             BridgeSubnet = options.Docker.BridgeSubnet,
             FullTunnel = new FullTunnel(options.ImagePort, options.IsOutboundOnly, Relay: 0),
         };
+        await using var metrics = MetricsOf(http, dataPlane, logger);
         var lease = new NodeLease(options.Time.NowMs, engine.Renew) { RenewOne = engine.Renew };
         await using var docker = new DockerFront(options, membership, dispatcher, logger);
         var secrets = SecretFilesOf(dispatcher, membership);
@@ -136,6 +136,10 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
                 reports, lease, around.Paths, kept, machine, logger, cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
+
+    private AgentMetrics MetricsOf(Ingress http, DataPlane dataPlane, ILogger logger) => new AgentMetrics(
+        options.Metrics, async () => await dataPlane.Egress.Refusals.AddMetricsAsync(await http.MetricsAsync()),
+        logger);
 
     private void WatchSleep(UseSearch use, Ingress http, ObservedReports reports, ILogger logger)
     {

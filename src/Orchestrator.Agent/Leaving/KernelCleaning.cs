@@ -1,3 +1,4 @@
+using Orchestrator.Agent.Egress;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
@@ -33,6 +34,7 @@ internal sealed class KernelCleaning(AgentOptions options)
         using var networks = new NodeNetworks(new NetworkOptions(options.DataDirectory, options.RunDirectory), host);
         using var table = new EndpointTable(networks, host);
         await table.RemoveAllAsync();
+        await host.RunAsync(EgressTable.RemoveAll);
         await host.RunAsync(() =>
         {
             using var ports = new Ipv6Redirection();

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Agent.Egress;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Networks;
@@ -33,6 +34,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         (_underlay, _table, _dns, _kept, Networks) = (underlay, table, dns, new(path), networks);
         Publisher = new(_assigned, _containers, _guests, networks, table, dns, http, ipv6);
         Drainer = new(networks, table);
+        Egress = new EgressGuard(dns.Host, TimeProvider.System);
         Bridges = new(Path.Combine(Path.GetDirectoryName(path)!, "bridge-networks"));
     }
 
@@ -46,6 +48,8 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     public EndpointPublisher Publisher { get; }
 
     public ConnectionDrainer Drainer { get; }
+
+    public EgressGuard Egress { get; }
 
     public AddressWaits Addresses { get; } = new();
 
@@ -96,14 +100,17 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     public async Task RecoverAsync(IEnumerable<(Assignment Replica, Attachment Attachment)> replicas)
     {
         foreach (var (replica, attachment) in replicas)
+        {
+            await Egress.AdoptAsync(replica, attachment);
             Put(replica, attachment, isStarting: false);
+        }
         (NodeNumber, var kept) = _kept.Load();
         foreach (var assignments in kept)
             _assigned.Merge(assignments);
         // Do not fail if the saved networks are invalid, because the agent must start. Skip them, because the leader
         // soon sends the current ones.
         if (Plan() is var plan && Addressing.Refusal(plan) is null)
-            await Networks.EnsureAsync(plan);
+            await EnsureAsync(plan);
         await Publisher.PublishAsync(whole: true, [], []);
     }
 
@@ -141,7 +148,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         foreach (var assignments in all)
             _assigned.Merge(assignments);
         if (plan || !chosen.SetEquals(ChosenVirtualIps(services)))
-            await Networks.EnsureAsync(Plan(), cancellationToken);
+            await EnsureAsync(Plan(), cancellationToken);
         await Publisher.PublishAsync(all.Any(a => a.Whole), services, []);
         if (NetworkPlanner.RangesOf(_assigned.LostNodes.Except(lost), Networks.Networks) is { Length: > 0 } gone)
             await _table.ResetConnectionsAsync(gone);
@@ -153,6 +160,8 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     {
         await Networks.MendAsync(cancellationToken);
         await Publisher.PublishAsync(whole: false, [], []);
+        // This comes last, because replicas with an egress list must stay cut off until all other rules are back.
+        await Egress.MendAsync();
     }
 
     public async Task UseRelayAsync(int relay, CancellationToken cancellationToken)
@@ -160,7 +169,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         await _planning.WaitAsync(cancellationToken);
         try
         {
-            await Networks.EnsureAsync(Plan(relay), cancellationToken);
+            await EnsureAsync(Plan(relay), cancellationToken);
         }
         finally
         {
@@ -175,14 +184,14 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         try
         {
             change();
-            await Networks.EnsureAsync(Plan());
+            await EnsureAsync(Plan());
             await Publisher.PublishAsync(whole: false, [], []);
         }
         catch when (!ReferenceEquals(before, Bridges.All))
         {
             // A network that the kernel refuses would otherwise block all later plans.
             Bridges.Save(before);
-            await Networks.EnsureAsync(Plan());
+            await EnsureAsync(Plan());
             throw;
         }
         finally
@@ -233,11 +242,12 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         new() { Guests = { _guests.OnClusterNetworks() }, FullNetworks = { Addresses.FullNetworks } };
 
     /// <summary>Publishes a replica's ports and sets the rules about its callers. Call this before the replica starts,
-    /// so that callers which are not allowed never reach it.</summary>
-    public Task PublishOnNodeAsync(Assignment replica, Attachment attachment)
+    /// so that callers which are not allowed never reach it, and its egress lists apply to its first packet.</summary>
+    public async Task PublishOnNodeAsync(Assignment replica, Attachment attachment)
     {
+        await Egress.LimitAsync(replica, attachment);
         Put(replica, attachment, isStarting: FindEndpoint(replica.ServiceId)?.Sleep is not null);
-        return Publisher.PublishAsync(whole: false, [], [replica.ReplicaId]);
+        await Publisher.PublishAsync(whole: false, [], [replica.ReplicaId]);
     }
 
     /// <summary>Lets a replica refuse connections, see <see cref="PublishedContainer.IsStarting"/>.</summary>
@@ -264,6 +274,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         if (_containers.Remove(id))
             await Publisher.PublishAsync(whole: false, [], [id]);
         await _dns.LeaveAsync(id);
+        await Egress.ReleaseAsync(id);
         await Networks.DetachAsync(id);
         _ = Drainer.ResetSoonAsync(addresses);
     }
@@ -283,13 +294,17 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     public void Dispose()
     {
         Publisher.Dispose();
+        Egress.Dispose();
         _planning.Dispose();
     }
+
+    private Task EnsureAsync(NetworkPlan plan, CancellationToken cancellationToken = default) =>
+        Egress.FollowAsync(plan, () => Networks.EnsureAsync(plan, cancellationToken));
 
     private void Put(Assignment replica, Attachment attachment, bool isStarting)
     {
         var servers = ReplicaAddresses.NameServers(replica);
-        _dns.Serve(attachment);
+        _dns.Serve(attachment, Egress.FindForwarder(replica.ReplicaId));
         foreach (var address in attachment.Addresses.Values)
         {
             _dns.SetStack(address, replica.Stack);

@@ -1,6 +1,7 @@
 using System.Net;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
 
 namespace Orchestrator.Agent.Networking;
 
@@ -12,8 +13,12 @@ internal static class ReplicaAddresses
     public static IReadOnlyList<IPAddress> NameServers(Assignment replica) =>
     [
         .. replica.Spec.Container.Dns.Select(d => IPAddress.TryParse(d, out var address) ? address : null)
-            .OfType<IPAddress>(),
+            .OfType<IPAddress>().Where(server => MayAsk(replica.Spec, server)),
     ];
+
+    // A name server decides which addresses a name opens, so a stack must not choose one outside its owner's list.
+    private static bool MayAsk(ServiceSpec spec, IPAddress server) =>
+        spec.DemandedEgress is not { } demanded || EgressLists.Covers(demanded, server.ToString());
 
     /// <summary>
     /// Returns the ports that the replica publishes only on this node (`mode: host`). They lead to

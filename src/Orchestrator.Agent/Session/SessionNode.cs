@@ -70,6 +70,7 @@ internal sealed class SessionNode(
         register.Description.KeepsStandbys = register.Description.StandbyObstacle.Length == 0;
         register.Description.ExtendsLeases = true;
         register.Description.WakesServices = true;
+        register.Description.LimitsEgress = true;
         Process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
         Data.BeginSession();
@@ -128,7 +129,7 @@ internal sealed class SessionNode(
     {
         Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds },
         Volumes = { Data.Stored }, Replaced = { Data.Replaced }, FormerIds = { _formerIds ?? [] },
-        Surroundings = Surroundings.Found,
+        Surroundings = Surroundings.Found, EgressRefusals = { dataPlane.Egress.Refusals.Report() },
     };
 
     public void Apply(StandbyOrders orders) => Standby.Apply(orders);
