@@ -89,6 +89,8 @@ internal static unsafe partial class Libc
     [DllImport(Name)] public static extern int setrlimit(int resource, ulong* limit);
     [DllImport(Name)] public static extern int getpid();
     [DllImport(Name)] public static extern uint getuid();
+    [DllImport(Name)] public static extern uint setfsuid(uint uid);
+    [DllImport(Name)] public static extern uint setfsgid(uint gid);
     [DllImport(Name)] public static extern uint getgid();
     [DllImport(Name)] public static extern int kill(int pid, int signal);
     [DllImport(Name)] public static extern int setsid();

@@ -32,6 +32,10 @@ public static class Processes
         return fields.Length == 0 || fields[0] is "Z" or "X" ? null : Start(fields);
     }
 
+    /// <summary>Returns the session of a process, or null if the process has ended.</summary>
+    public static int? SessionOf(int pid) => ReadStat(pid) is [not ("Z" or "X"), _, _, var session, ..]
+        ? int.Parse(session, CultureInfo.InvariantCulture) : null;
+
     /// <summary>
     /// Returns a pidfd of the process with this pid and start time, or null if the process has ended. A pidfd is a
     /// descriptor that never refers to a later process with the same pid.

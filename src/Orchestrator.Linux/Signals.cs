@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Linux.Abi;
 
 namespace Orchestrator.Linux;
 
@@ -35,5 +36,14 @@ public static class Signals
         var valid = from > 0 && (name.Length == 5 || int.TryParse(name[5..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out offset));
         signal = valid ? from + offset : 0;
         return signal is >= RealTimeMin and <= RealTimeMax;
+    }
+
+    /// <summary>Blocks signals for this thread, and returns the mask of those that were blocked before.</summary>
+    public static unsafe ulong Block(ulong mask)
+    {
+        ulong before = 0;
+        var result = Libc.syscall(Syscall.rt_sigprocmask, 0, (nint)(&mask), (nint)(&before), sizeof(ulong), 0, 0);
+        Libc.Check(result, "block signals");
+        return before;
     }
 }

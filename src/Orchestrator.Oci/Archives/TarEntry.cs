@@ -14,7 +14,7 @@ public enum TarEntryKind
 }
 
 /// <summary>An entry of a tar archive. Names are bytes, because they need not be UTF-8.</summary>
-public sealed class TarEntry
+public sealed record TarEntry
 {
     public required TarEntryKind Kind { get; init; }
 

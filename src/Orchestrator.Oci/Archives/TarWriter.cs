@@ -1,3 +1,5 @@
+using Orchestrator.Linux;
+
 namespace Orchestrator.Oci.Archives;
 
 /// <summary>Writes tar archives without loss, the reverse of <see cref="TarReader"/>. Names and the values of extended
@@ -9,6 +11,9 @@ public sealed class TarWriter(Stream stream)
 
     private long _dataLeft;
     private int _padding;
+
+    /// <summary>The ids of the container whose files are written. Entries get the owners that it sees.</summary>
+    public IdRange Ids { get; init; }
 
     private ReadOnlyMemory<byte> Padding => s_zeros.AsMemory(0, _padding);
 
@@ -61,6 +66,8 @@ public sealed class TarWriter(Stream stream)
     private byte[] Begin(TarEntry entry)
     {
         RequireNoDataLeft();
+        if (OperatingSystem.IsLinux() && Ids.First != 0)
+            entry = entry with { Uid = Ids.ToInside(entry.Uid), Gid = Ids.ToInside(entry.Gid) };
         var header = TarHeaderWriter.Write(entry);
         _dataLeft = entry.Kind == TarEntryKind.Regular ? entry.Size : 0;
         _padding = (int)(-_dataLeft & (TarReader.BlockSize - 1));

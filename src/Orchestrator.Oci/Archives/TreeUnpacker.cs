@@ -73,7 +73,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
 
     private bool TryCreate(ByteDirectory parent, byte[] name, TarEntry entry, TarReader reader) => entry.Kind switch
     {
-        TarEntryKind.Directory => parent.TryMakeDirectory(name, NewDirectory),
+        TarEntryKind.Directory => Create(() => parent.TryMakeDirectory(name, NewDirectory)),
         TarEntryKind.Regular => TryCreateFile(parent, name, entry, reader),
         TarEntryKind.HardLink => TryCreateHardLink(parent, name, entry),
         TarEntryKind.SymbolicLink => TryCreateSymbolicLink(parent, name, entry),
@@ -85,7 +85,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
 
     private bool TryCreateFile(ByteDirectory parent, byte[] name, TarEntry entry, TarReader reader)
     {
-        using var file = parent.TryCreateFile(name);
+        using var file = Create(() => parent.TryCreateFile(name));
         if (file is null)
             return false;
         foreach (var (offset, length) in entry.SparseMap ?? [(0, entry.Size)])
@@ -114,22 +114,23 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
         if (target.Length == 0)
             throw new IOException($"entry \"{entry.DisplayName}\" is a link without a target");
         using var from = OpenDirectory(above);
-        return parent.TryMakeHardLink(name, from, ByteName.ToBytes(target));
+        return Create(() => parent.TryMakeHardLink(name, from, ByteName.ToBytes(target)));
     }
 
     private bool TryCreateSymbolicLink(ByteDirectory parent, byte[] name, TarEntry entry)
     {
-        if (!parent.TryMakeSymbolicLink(name, entry.LinkName))
+        if (!Create(() => parent.TryMakeSymbolicLink(name, entry.LinkName)))
             return false;
         if (options.KeepsOwners)
-            parent.SetOwner(name, options.Owner?.Uid ?? entry.Uid, options.Owner?.Gid ?? entry.Gid);
+            parent.SetOwner(name, UidOf(entry), GidOf(entry));
         parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         return true;
     }
 
     private bool TryCreateFifo(ByteDirectory parent, byte[] name, TarEntry entry)
     {
-        using var fifo = parent.TryMakeNode(name, FileKind.Fifo) ? parent.Below(name, FileKind.Fifo) : null;
+        var isMade = Create(() => parent.TryMakeNode(name, FileKind.Fifo));
+        using var fifo = isMade ? parent.Below(name, FileKind.Fifo) : null;
         if (fifo is not null)
             Complete(fifo, parent, name, entry);
         return fifo is not null;
@@ -141,10 +142,16 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
         var kind = entry.Kind == TarEntryKind.BlockDevice ? FileKind.BlockDevice : FileKind.CharacterDevice;
         if (!parent.TryMakeNode(name, kind, FileSystem.DeviceNumber(entry.DeviceMajor, entry.DeviceMinor)))
             return false;
-        parent.SetOwner(name, options.Owner?.Uid ?? entry.Uid, options.Owner?.Gid ?? entry.Gid);
+        parent.SetOwner(name, UidOf(entry), GidOf(entry));
         parent.SetMode(name, entry.Mode);
         return true;
     }
+
+    private T Create<T>(Func<T> create) => options.Ids.CreateAsRoot(create);
+
+    private uint UidOf(TarEntry entry) => options.Ids.ToOutside(options.Owner?.Uid ?? entry.Uid);
+
+    private uint GidOf(TarEntry entry) => options.Ids.ToOutside(options.Owner?.Gid ?? entry.Gid);
 
     private void CompleteDirectory(string path, TarEntry entry)
     {
@@ -160,7 +167,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
     private void Complete(SafeFileHandle made, ByteDirectory parent, ReadOnlySpan<byte> name, TarEntry entry)
     {
         if (options.KeepsOwners)
-            FileSystem.ChangeOwner(made, options.Owner?.Uid ?? entry.Uid, options.Owner?.Gid ?? entry.Gid);
+            FileSystem.ChangeOwner(made, UidOf(entry), GidOf(entry));
         parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         File.SetUnixFileMode(made, (UnixFileMode)(entry.Mode & options.ModeMask));
         var attributes = options.IsWhole ? entry.ExtendedAttributes.Concat(entry.EncodedAttributes) : [];
@@ -177,7 +184,7 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
             if (found is not null)
                 return found;
             using var above = OpenDirectory(ByteName.Split(path).Parent);
-            above.TryMakeDirectory(ByteName.ToBytes(ByteName.Split(path).Name), NewDirectory);
+            Create(() => above.TryMakeDirectory(ByteName.ToBytes(ByteName.Split(path).Name), NewDirectory));
         }
         return Find(path) ?? throw new IOException(options.FollowsLinks ? $"{ByteName.ToText(path)} is no directory"
             : $"{ByteName.ToText(path)} is a symbolic link or no directory, and nothing is written through links");

@@ -13,6 +13,9 @@ public sealed record UnpackOptions
     /// <summary>The owner that all files get in place of their own. It needs <see cref="KeepsOwners"/>.</summary>
     public (uint Uid, uint Gid)? Owner { get; init; }
 
+    /// <summary>The ids of the container that gets the files. All owners are meant as it sees them.</summary>
+    public Linux.IdRange Ids { get; init; }
+
     /// <summary>The bits of a mode that are applied.</summary>
     public uint ModeMask { get; init; } = 0xfff;
 

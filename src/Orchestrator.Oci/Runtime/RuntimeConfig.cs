@@ -53,6 +53,8 @@ public sealed record ProcessConfig
     /// <summary>Parses the object process on its own, as in <c>exec --process</c>.</summary>
     public static ProcessConfig Parse(ReadOnlySpan<byte> json) =>
         ConfigReader.Parse(json, ProcessConfigReader.Process);
+
+    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, RuntimeJson.Default.ProcessConfig);
 }
 
 public sealed record ConsoleSize

@@ -39,7 +39,7 @@ internal sealed class MappedTrees : IDisposable
             catch (LinuxException e)
             {
                 trees.Dispose();
-                throw new RuntimeConfigException(field + ".uidMappings", e.Message);
+                throw new RuntimeConfigException(field + ".uidMappings", Explain(e, mount.Source));
             }
         }
         return trees;
@@ -63,6 +63,9 @@ internal sealed class MappedTrees : IDisposable
         }
     }
 
+    public static string Explain(LinuxException failure, string? path) => failure.Errno != Errno.EINVAL ? failure.Message
+        : $"{failure.Message}; the file system of {path} must support mapped ids, as ext4, XFS and btrfs do";
+
     public void Dispose()
     {
         foreach (var tree in _trees.Values)
@@ -71,9 +74,19 @@ internal sealed class MappedTrees : IDisposable
 
     private static SafeFileHandle Open(RuntimeConfig config, MountConfig mount, MountOptions options, string source)
     {
-        var tree = LaunchPipes.MoveUp(DetachedTree.Open(source, options.IsRecursiveBind));
+        var tree = LaunchPipes.MoveUp(OpenSource(source, options));
         Map(tree, config, mount, options);
         return tree;
+    }
+
+    // No link in the source may lead out of it.
+    private static SafeFileHandle OpenSource(string source, MountOptions options)
+    {
+        if (options.Subdirectory is not { } subdirectory)
+            return DetachedTree.Open(source, options.IsRecursiveBind);
+        using var above = FileSystem.Open(source, OpenFlags.Path | OpenFlags.Directory);
+        using var found = FileSystem.OpenInRoot(above, subdirectory, OpenFlags.Path);
+        return DetachedTree.Open($"/proc/self/fd/{found.Number()}", options.IsRecursiveBind);
     }
 
     private static void Map(SafeFileHandle tree, RuntimeConfig config, MountConfig mount, MountOptions options)

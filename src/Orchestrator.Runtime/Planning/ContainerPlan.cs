@@ -40,6 +40,7 @@ public sealed record ContainerPlan(IReadOnlyList<CgroupSetting> Limits, Namespac
         ProcessSteps.Begin(tape, facts);
         CgroupSteps.Join(tape, facts);
         credentials.OomScore();
+        IsolationSteps.Add(tape, config, facts);
         entry.Enter();
         SysctlSteps.Add(tape, config, namespaces);
         credentials.Labels.Open();
@@ -122,11 +123,13 @@ public sealed record ContainerPlan(IReadOnlyList<CgroupSetting> Limits, Namespac
         devices.OpenSources();
         RootSteps.Separate(tape);
         var root = RootSteps.Mount(tape, config, facts);
+        var init = InitSteps.IsAskedFor(config) ? InitSteps.Open(tape, facts.Program) : null;
         NamespaceSteps.BecomeRoot(tape, namespaces);
+        SysctlSteps.AddAsInnerRoot(tape, config);
         mounts.Add(root);
         devices.Add(root);
-        if (InitSteps.IsAskedFor(config))
-            InitSteps.Mount(tape, root, facts.Program);
+        if (init is not null)
+            InitSteps.Mount(root, init);
         var paths = new PathSteps(tape, root);
         paths.Mask(config.Linux.MaskedPaths);
         paths.MakeReadOnly(config.Linux.ReadonlyPaths);

@@ -34,6 +34,7 @@ internal static class ExecPlan
         CgroupSteps.Join(tape, facts);
         SchedulingSteps.Bind(tape, process.ExecCpuAffinity?.Final, "process.execCPUAffinity.final");
         credentials.OomScore();
+        IsolationSteps.Add(tape, config, facts, terminal);
         credentials.Labels.Open();
         // Enter all namespaces except the pid namespace. A running process cannot enter that one, so the parent has
         // already created this process inside it.

@@ -26,11 +26,14 @@ internal static class InitSteps
     public static IReadOnlyList<string> Arguments(IReadOnlyList<string> command) =>
         ["init", OwnVerbs.Init, "--", .. command];
 
-    public static void Mount(Tape tape, RootDirectory root, string program)
+    /// <summary>Opens the program, which may be in a directory that only the host's root can enter.</summary>
+    public static Step Open(Tape tape, string program)
     {
         var tree = tape.Add(Field, Syscall.open_tree, HereDirectory, program, OpenTree(recursive: false));
         tape.Add(Field, Syscall.mount_setattr, tree, "", EmptyPath,
             MountAttributes(new MountAttributes(MountAttributeFlags.ReadOnly | MountAttributeFlags.NoSetId, 0, MountFlags.Private)), MountAttributesSize);
-        root.Attach(tree, Path, isDirectory: false, Field);
+        return tree;
     }
+
+    public static void Mount(RootDirectory root, Step tree) => root.Attach(tree, Path, isDirectory: false, Field);
 }

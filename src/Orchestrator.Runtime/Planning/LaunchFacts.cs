@@ -57,6 +57,9 @@ public sealed record LaunchFacts
     /// </summary>
     public IReadOnlyDictionary<int, int> MappedTrees { get; init; } = new Dictionary<int, int>();
 
+    /// <summary>The overlay of an isolated container, which the parent has opened.</summary>
+    public MappedRoot? MappedRoot { get; init; }
+
     /// <summary>The pid of the container's process, for commands and hooks that join a running container.</summary>
     public int ContainerPid { get; init; }
 

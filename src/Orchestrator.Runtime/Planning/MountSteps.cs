@@ -124,9 +124,9 @@ internal sealed class MountSteps(Tape tape, RuntimeConfig config, NamespaceTable
         if (options.CopiesUp && (mount.Type != "tmpfs" || namespaces.Has(NamespaceKinds.User)))
             throw new RuntimeConfigException(field + ".options",
                 "tmpcopyup works only for a tmpfs and without a user namespace; leave it out");
-        if (options.Subdirectory is not null && (!options.IsBind || options.MapsIdsRecursively is not null))
+        if (options.Subdirectory is not null && !options.IsBind)
             throw new RuntimeConfigException(field + ".options",
-                "X-mount.subdir works only with bind or rbind, and without idmap; leave it out");
+                "X-mount.subdir works only with bind or rbind; leave it out");
         CheckMaps(mount, options, field);
         return options;
     }

@@ -28,7 +28,7 @@ internal static class RootSteps
     public static RootDirectory Mount(Tape tape, RuntimeConfig config, LaunchFacts facts)
     {
         var path = RootPath(config, facts);
-        if (config.Annotations.TryGetValue(RuntimeAnnotations.Overlay, out var overlay))
+        if (facts.MappedRoot is null && config.Annotations.TryGetValue(RuntimeAnnotations.Overlay, out var overlay))
             MountOverlay(tape, path, OverlayConfig.Parse(overlay), $"annotations[{RuntimeAnnotations.Overlay}]");
         else
             tape.Add("root.path", Syscall.mount, path, path, Argument.Null, Argument.Named((long)(MountFlags.Bind | MountFlags.Recursive), "Bind, Recursive"), Argument.Null);
@@ -101,7 +101,7 @@ internal static class RootSteps
         tape.Add("linux.rootfsPropagation", Syscall.mount_setattr, root, "", flags.HasFlag(MountFlags.Recursive) ? EmptyPathRecursive : EmptyPath,
             MountAttributes(new MountAttributes(0, 0, flags & ~MountFlags.Recursive)), MountAttributesSize);
 
-    private static void MountOverlay(Tape tape, string path, OverlayConfig overlay, string field)
+    public static void MountOverlay(Tape tape, string path, OverlayConfig overlay, string field)
     {
         if (overlay.Lower.Count == 0)
             throw new RuntimeConfigException(field + ".lower",
@@ -139,7 +139,7 @@ internal static class RootSteps
         return string.Join(':', numbers);
     }
 
-    private static string SharedParent(IReadOnlyList<string> paths)
+    public static string SharedParent(IReadOnlyList<string> paths)
     {
         var shared = Path.GetDirectoryName(paths[0])!;
         while (shared.Length > 1 && paths.Any(p => !p.StartsWith(shared + "/", StringComparison.Ordinal)))

@@ -26,10 +26,34 @@ internal static class SysctlSteps
             var field = $"linux.sysctl[{name}]";
             var path = Path(name);
             CheckNamespaced(namespaces, path.Replace('/', '.'), config.Hostname, field);
-            var file = tape.Add(field, Syscall.openat, HereDirectory, "/proc/sys/" + path, Argument.Flags(OpenFlags.WriteOnly | OpenFlags.NoFollow | OpenFlags.CloseOnExec), 0);
-            var bytes = Encoding.UTF8.GetBytes(value);
-            tape.Add(field, Syscall.write, file, Argument.Of(bytes, $"\"{value}\""), bytes.Length);
+            Write(tape, config, name, value);
         }
+    }
+
+    /// <summary>Writes the IPC settings of an isolated container again. The kernel's version decides whether they
+    /// belong to the host's root or to the container's, so both try.</summary>
+    public static void AddAsInnerRoot(Tape tape, RuntimeConfig config)
+    {
+        foreach (var (name, value) in config.Linux.Sysctl)
+            if (IsTriedTwice(config, name))
+                Write(tape, config, name, value);
+    }
+
+    private static bool IsTriedTwice(RuntimeConfig config, string name) =>
+        IsolationSteps.FirstIdOf(config) is not null && IsOfIpc(Path(name).Replace('/', '.'));
+
+    private static bool IsOfIpc(string name) =>
+        s_ipc.Contains(name) || name.StartsWith("fs.mqueue.", StringComparison.Ordinal);
+
+    private static void Write(Tape tape, RuntimeConfig config, string name, string value)
+    {
+        var field = $"linux.sysctl[{name}]";
+        var flags = Argument.Flags(OpenFlags.WriteOnly | OpenFlags.NoFollow | OpenFlags.CloseOnExec);
+        var file = tape.Add(field, Syscall.openat, HereDirectory, "/proc/sys/" + Path(name), flags, 0);
+        var bytes = Encoding.UTF8.GetBytes(value);
+        tape.Add(field, Syscall.write, file, Argument.Of(bytes, $"\"{value}\""), bytes.Length);
+        if (IsTriedTwice(config, name))
+            file.OnError(tape.End, Errno.EACCES);
     }
 
     // If the first separator is a dot, dots separate the parts of the name, as in sysctl(8). Otherwise slashes do. So
@@ -42,7 +66,7 @@ internal static class SysctlSteps
         if (name == "kernel.hostname")
             throw new RuntimeConfigException(field, $"has a field of its own; accepted: hostname{(string.IsNullOrEmpty(hostname) ? "" : ", which is set")}");
         var kind = name.StartsWith("net.", StringComparison.Ordinal) ? NamespaceKinds.Network
-            : s_ipc.Contains(name) || name.StartsWith("fs.mqueue.", StringComparison.Ordinal) ? NamespaceKinds.Ipc
+            : IsOfIpc(name) ? NamespaceKinds.Ipc
             : name == "kernel.domainname" ? NamespaceKinds.Uts
             : throw new RuntimeConfigException(field,
                 "applies to the whole machine; accepted: net.*, fs.mqueue.*, kernel.domainname, "

@@ -106,7 +106,8 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
             NoPivot = Options.NoPivot,
         };
         using var trees = MappedTrees.Open(config, facts);
-        facts = facts with { MappedTrees = trees.Numbers };
+        using var overlay = new MappedOverlay();
+        facts = facts with { MappedTrees = trees.Numbers, MappedRoot = overlay.Open(config, facts) };
         var plan = ContainerPlan.Compile(config, facts);
         foreach (var warning in plan.Warnings)
             FileDescriptors.Write(2, $"orc-runtime: warning: {warning}\n");
