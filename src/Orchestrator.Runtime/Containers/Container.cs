@@ -53,6 +53,9 @@ public sealed class Container
     /// <summary>Criu writes the pid of the restored first process into this file.</summary>
     public string RestoredPidPath => Path.Combine(_directory, "restored.pid");
 
+    /// <summary>The root directory of the container around a sandbox.</summary>
+    public string SandboxPath => Path.Combine(_directory, "sandbox");
+
     public bool Exists => FileSystem.Exists(_directory);
 
     public ContainerRecord? Record => Read("state.json", ContainerRecord.Parse);

@@ -63,7 +63,8 @@ internal sealed class MappedTrees : IDisposable
         }
     }
 
-    public static string Explain(LinuxException failure, string? path) => failure.Errno != Errno.EINVAL ? failure.Message
+    public static string Explain(LinuxException failure, string? path) =>
+        failure.Errno != Errno.EINVAL ? failure.Message
         : $"{failure.Message}; the file system of {path} must support mapped ids, as ext4, XFS and btrfs do";
 
     public void Dispose()

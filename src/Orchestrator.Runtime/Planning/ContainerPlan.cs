@@ -127,6 +127,7 @@ public sealed record ContainerPlan(IReadOnlyList<CgroupSetting> Limits, Namespac
         NamespaceSteps.BecomeRoot(tape, namespaces);
         SysctlSteps.AddAsInnerRoot(tape, config);
         mounts.Add(root);
+        IsolationSteps.RepeatMounts(tape, root, facts);
         devices.Add(root);
         if (init is not null)
             InitSteps.Mount(root, init);

@@ -38,6 +38,21 @@ internal static class IsolationSteps
         RaiseLimits(tape, config.Process!.Rlimits);
     }
 
+    /// <summary>Shows the mounts of a sandbox at the paths that its program knows, for copies of files.</summary>
+    public static void RepeatMounts(Tape tape, RootDirectory root, LaunchFacts facts)
+    {
+        if (facts.SandboxMounts.Count == 0)
+            return;
+        var files = new RootDirectory(tape, root.Open("root.path", IsolationMarks.SandboxRoot, PathOnly));
+        foreach (var (source, target, isDirectory) in facts.SandboxMounts)
+        {
+            var field = $"the mount on {target}";
+            var found = root.Open(field, source, PathOnly);
+            var tree = tape.Add(field, Syscall.open_tree, found, "", OpenTree(recursive: true, emptyPath: true));
+            files.Attach(tree, target, isDirectory, field);
+        }
+    }
+
     // Only the host's root can read the marks of deleted directories in layers, so it must mount the overlay.
     private static void Mount(Tape tape, MappedRoot root, uint id)
     {

@@ -60,6 +60,9 @@ public sealed record LaunchFacts
     /// <summary>The overlay of an isolated container, which the parent has opened.</summary>
     public MappedRoot? MappedRoot { get; init; }
 
+    /// <summary>The mounts that are repeated among a sandbox's files. Their sources are in the container.</summary>
+    public IReadOnlyList<(string Source, string Target, bool IsDirectory)> SandboxMounts { get; init; } = [];
+
     /// <summary>The pid of the container's process, for commands and hooks that join a running container.</summary>
     public int ContainerPid { get; init; }
 
@@ -106,7 +109,10 @@ public sealed record LaunchDescriptors(int ErrorPipe, int GoPipe, int TerminalAn
     /// </summary>
     public int Listening { get; init; }
 
-    public int ErrorPipeNumber => ErrorPipeInChild + Preserved;
+    /// <summary>Descriptors of the parent that the program gets under the numbers after the preserved ones.</summary>
+    public IReadOnlyList<int> Passed { get; init; } = [];
+
+    public int ErrorPipeNumber => ErrorPipeInChild + Preserved + Passed.Count;
 
     /// <summary>
     /// The number that the master side of the terminal has in the child. The parent takes a copy of this descriptor, so

@@ -24,6 +24,9 @@ internal sealed class ProcessSteps(Tape tape, ProcessConfig process, LaunchFacts
     {
         if (facts.Descriptors.ErrorPipe != facts.Descriptors.ErrorPipeNumber)
             tape.Add("", Syscall.dup3, Argument.Named(facts.Descriptors.ErrorPipe, "error-pipe"), facts.Descriptors.ErrorPipeNumber, CloseOnExec);
+        var next = LaunchDescriptors.FirstPreserved + facts.Descriptors.Preserved;
+        foreach (var passed in facts.Descriptors.Passed)
+            tape.Add("", Syscall.dup3, passed, next++, 0);
         if (facts.Keyring is { } keyring)
             tape.Add("", Syscall.keyctl, Argument.Named(JoinSessionKeyring, "JOIN_SESSION_KEYRING"), keyring).Tolerate(Errno.ENOSYS, Errno.EACCES);
         tape.Add("", Syscall.umask, 0);

@@ -12,14 +12,16 @@ internal sealed class SignalForwarding : IDisposable
     private static readonly int[] s_signals = [Signals.Hangup, Signals.Interrupt, 3, 10, 12, Signals.Terminate];
     private readonly List<PosixSignalRegistration> _registrations = [];
 
-    public static SignalForwarding To(SafeFileHandle pidFd)
+    public static SignalForwarding To(SafeFileHandle pidFd) => To(signal => Processes.Signal(pidFd, signal));
+
+    public static SignalForwarding To(Action<int> send)
     {
         var forwarding = new SignalForwarding();
         foreach (var signal in s_signals)
             forwarding._registrations.Add(PosixSignalRegistration.Create((PosixSignal)signal, context =>
             {
                 context.Cancel = true;
-                Processes.Signal(pidFd, signal);
+                send(signal);
             }));
         return forwarding;
     }

@@ -8,6 +8,7 @@ using Orchestrator.Runtime.Checkpoints;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Keeping;
 using Orchestrator.Runtime.Planning;
+using Orchestrator.Runtime.Sandboxing;
 
 namespace Orchestrator.Runtime.Verbs;
 
@@ -105,9 +106,13 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
             Keyring = Options.NewKeyring ? KeyringOf(container.Id) : null,
             NoPivot = Options.NoPivot,
         };
-        using var trees = MappedTrees.Open(config, facts);
         using var overlay = new MappedOverlay();
-        facts = facts with { MappedTrees = trees.Numbers, MappedRoot = overlay.Open(config, facts) };
+        facts = facts with { MappedRoot = overlay.Open(config, facts) };
+        using var sandbox = SandboxConfig.IsAskedFor(config) ? new SandboxStart() : null;
+        if (sandbox is not null)
+            (config, facts) = sandbox.Prepare(config, facts, container.SandboxPath);
+        using var trees = MappedTrees.Open(config, facts);
+        facts = facts with { MappedTrees = trees.Numbers };
         var plan = ContainerPlan.Compile(config, facts);
         foreach (var warning in plan.Warnings)
             FileDescriptors.Write(2, $"orc-runtime: warning: {warning}\n");
@@ -132,7 +137,7 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
             LimitWriter.Write(cgroup, plan.Limits);
             if (_kept is not null && ContainerRestore.IsAskedFor(config))
                 return Restore(facts);
-            return Clone(plan, cgroup, facts, errorPipe);
+            return Clone(plan, cgroup, facts, errorPipe, sandbox);
         }
         catch
         {
@@ -169,7 +174,8 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
         }
     }
 
-    private ChildProcess Clone(ContainerPlan plan, Cgroup cgroup, LaunchFacts facts, Pipe errorPipe)
+    private ChildProcess Clone(
+        ContainerPlan plan, Cgroup cgroup, LaunchFacts facts, Pipe errorPipe, SandboxStart? sandbox)
     {
         using var unified = facts.Cgroups.Unified is { } u ? FileSystem.Open(u.Directory(cgroup.Path), OpenFlags.Path | OpenFlags.Directory) : null;
         var child = Launcher.Launch(plan.Tape, facts.Descriptors.ErrorPipeNumber, new CloneOptions(plan.Namespaces, unified?.Number() ?? -1, Sibling: _kept is not null));
@@ -179,6 +185,7 @@ public sealed class ContainerLaunch(Container container, string bundle, RuntimeC
         try
         {
             talk.Run(errorPipe.Reader.Number());
+            sandbox?.Await();
             Terminal = talk.Terminal;
             hasStarted = true;
             if (!facts.WaitsForStart)

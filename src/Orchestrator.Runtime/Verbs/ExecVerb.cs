@@ -7,6 +7,7 @@ using Orchestrator.Oci.Runtime;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Planning;
 using Orchestrator.Runtime.Relaying;
+using Orchestrator.Runtime.Sandboxing;
 
 namespace Orchestrator.Runtime.Verbs;
 
@@ -18,7 +19,8 @@ internal static class ExecVerb
 {
     private const int NotFound = 127, CannotRun = 126;
 
-    private static readonly string[] s_flags = ["--tty", "-t", "--detach", "-d", "--no-new-privs", "--ignore-paused"];
+    private static readonly string[] s_flags =
+        ["--tty", "-t", "--detach", "-d", "--no-new-privs", "--ignore-paused", SandboxExec.KeepChildren];
     private static readonly string[] s_values =
     [
         "--user", "-u", "--additional-gids", "-g", "--cwd", "--env", "-e", "--env-from", "--cap", "-c", "--apparmor", "--process-label", "--cgroup", "--process", "-p",
@@ -42,6 +44,9 @@ internal static class ExecVerb
         using var errorPipe = LaunchPipes.Create(options.Preserved);
         using var goPipe = FilterTalk.NeedsAnswers(config) ? LaunchPipes.Create(options.Preserved) : null;
         var facts = ExecGroups.Enter(record, arguments, Facts(container, record, config, options.Streams(errorPipe.Writer.Number(), goPipe?.Reader.Number() ?? -1, goPipe?.Writer.Number() ?? -1)));
+        using var sandbox = SandboxConfig.IsAskedFor(config) ? new SandboxExec() : null;
+        if (sandbox is not null)
+            (config, process, facts) = sandbox.Prepare(config, process, facts, arguments);
         var tape = ExecPlan.Compile(config, process, facts, target.Number(), terminal?.Slave.Number() ?? -1, !detaches);
         using var child = Launch(config, target, tape, facts, record);
         errorPipe.Writer.Dispose();
@@ -49,7 +54,7 @@ internal static class ExecVerb
         var state = new HookRunner(container.Id, record.Bundle, config, facts).State("running", record.Pid);
         if (FilterTalk.Follow(errorPipe.Reader.Number(), facts.Descriptors.TerminalAnswer, config, child, state) is { } failure)
             throw Refused(tape, failure, process);
-        return WaitForEnd(arguments, child, terminal, detaches);
+        return WaitForEnd(arguments, child, terminal, detaches, sandbox);
     }
 
     private static LaunchFacts Facts(Container container, ContainerRecord record, RuntimeConfig config, LaunchDescriptors descriptors) =>
@@ -69,14 +74,15 @@ internal static class ExecVerb
                 $"cannot exec in container {container.Id}: it is paused; resume it first, or use --ignore-paused");
     }
 
-    private static int WaitForEnd(Arguments arguments, ChildProcess child, ExecTerminal? terminal, bool detaches)
+    private static int WaitForEnd(
+        Arguments arguments, ChildProcess child, ExecTerminal? terminal, bool detaches, SandboxExec? sandbox)
     {
         if (arguments.Value("--pid-file") is { } pidFile)
             File.WriteAllText(pidFile, child.Pid.ToString(CultureInfo.InvariantCulture));
         ConsoleSocket.Send(arguments, terminal?.Master);
         if (detaches)
             return 0;
-        using var signals = SignalForwarding.To(child.PidFd);
+        using var signals = sandbox is null ? SignalForwarding.To(child.PidFd) : SignalForwarding.To(sandbox.Signal);
         if (terminal is not null)
             TerminalRelay.Run(terminal.Master, child.PidFd, arguments.Value("--resize-pipe"));
         return Processes.Reap(child.PidFd).Code;

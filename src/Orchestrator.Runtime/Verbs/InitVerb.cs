@@ -5,6 +5,7 @@ using Orchestrator.Linux.Abi;
 using Orchestrator.Linux.Tapes;
 using Orchestrator.Runtime.Containers;
 using Orchestrator.Runtime.Planning;
+using Orchestrator.Runtime.Relaying;
 
 namespace Orchestrator.Runtime.Verbs;
 
@@ -25,12 +26,13 @@ internal static class InitVerb
     public static int Run(string[] args)
     {
         string[] command = [.. args.SkipWhile(a => a == "--")];
-        using var signals = FileDescriptors.OpenSignals(SignalSet.ForwardableMask);
+        using var signals = BlockedSignals.Open();
         var child = Launch(command, out var exitCode);
         return child == 0 ? exitCode : ForwardSignalsUntilExit(signals.Number(), child);
     }
 
-    private static int Launch(string[] command, out int exitCode)
+    /// <returns>The pid of the command, or 0 if it cannot run.</returns>
+    public static int Launch(string[] command, out int exitCode)
     {
         exitCode = 0;
         using var errorPipe = LaunchPipes.Create();
@@ -71,7 +73,8 @@ internal static class InitVerb
         }
     }
 
-    private static ExitStatus? Reap(int child)
+    /// <summary>Reaps all ended children, and returns the status of this one if it is among them.</summary>
+    public static ExitStatus? Reap(int child)
     {
         ExitStatus? end = null;
         while (Processes.ReapAny() is { } ended)

@@ -77,6 +77,8 @@ public static class Program
             OwnVerbs.Launch => LaunchVerb.Run(root, rest),
             SaveVerb.Name => SaveVerb.Run(root, rest),
             OwnVerbs.Init => InitVerb.Run(rest),
+            OwnVerbs.Sandbox => SandboxVerb.Run(),
+            OwnVerbs.Guard => GuardVerb.Run(rest),
             "features" => FeaturesVerb.Run(),
             "help" => VersionVerb.Help(),
             var verb => throw new UsageException($"\"{verb}\" is not a command; accepted: {VersionVerb.Verbs}"),
