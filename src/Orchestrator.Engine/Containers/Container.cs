@@ -25,6 +25,7 @@ public sealed class Container : IContainer
     public string Id => _record.Id;
     public ContainerRecord Record => _record;
     public ContainerState State => _record.State;
+    public IdRange Ids => new IdRange(_record.FirstId);
 
     /// <summary>Completes when the container's process has ended. If that happened while no agent was running, the next
     /// agent finds it out and completes this task.</summary>

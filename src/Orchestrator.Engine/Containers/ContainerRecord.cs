@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orchestrator.Keeping;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Containers;
@@ -68,6 +69,13 @@ public sealed record ContainerRecord
     /// <summary>True if neither the image nor the user sets TERM.</summary>
     public bool LacksTerm { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IsolationLevel Isolation { get; init; }
+
+    /// <summary>The machine's id for the container's root during this run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public uint FirstId { get; init; }
+
     /// <summary>True if this run continues from a checkpoint.</summary>
     public bool IsRestored { get; init; }
 
@@ -80,6 +88,10 @@ public sealed record ContainerRecord
     public long StartedAtUnixMs { get; init; }
     public ProcessMark? Process { get; init; }
     public ContainerExit? Exit { get; init; }
+
+    /// <summary>The path of the files that the running program sees.</summary>
+    internal string RootPath =>
+        $"/proc/{Process?.Pid}/root{(Isolation == IsolationLevel.Sandbox ? IsolationMarks.SandboxRoot : "")}";
 
     /// <summary>Returns null if there is no record, or if a crash damaged it.</summary>
     internal static ContainerRecord? Load(string path)

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Confining;
 using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Engine.Networks;
@@ -10,8 +11,6 @@ namespace Orchestrator.Engine.Networks;
 /// pair know each other's MAC address, so they need no ARP.</summary>
 internal sealed class ContainerInterfaces(RouteSocket route, string directory)
 {
-    private const long NamespaceFileSystem = 0x6E736673;
-
     // The first interface index inside containers, which is higher than all indexes on machines. The two ends of a veth
     // pair must not have the same index in their namespaces. Otherwise the kernel takes them for one device
     // (net/core/link_watch.c), and the link may come up a second late.
@@ -19,10 +18,10 @@ internal sealed class ContainerInterfaces(RouteSocket route, string directory)
 
     public string PathOf(string containerId) => Path.Combine(directory, containerId);
 
-    public void Ensure(string containerId, ContainerRecord record, int mtu)
+    public void Ensure(string containerId, ContainerRecord record, int mtu, string? userNamespace = null)
     {
         var path = PathOf(containerId);
-        using var inside = EnsureNamespace(path, record.Interfaces.Any(i => i.Ipv6 is not null));
+        using var inside = EnsureNamespace(path, record.Interfaces.Any(i => i.Ipv6 is not null), userNamespace);
         using var ns = FileSystem.Open(path, OpenFlags.ReadOnly);
         var cables = record.Interfaces.Select((r, i) =>
             new VethPair(Addressing.Veth(containerId, r.NetworkId), r.Number ?? i, r)).ToList();
@@ -121,18 +120,21 @@ internal sealed class ContainerInterfaces(RouteSocket route, string directory)
         public MacAddress InsideMac => Addressing.ContainerMac(Record.Address);
     }
 
-    private RouteSocket EnsureNamespace(string path, bool ipv6)
+    private RouteSocket EnsureNamespace(string path, bool ipv6, string? userNamespace)
     {
         if (File.Exists(path))
         {
-            if (FileSystem.Space(path).MagicType == NamespaceFileSystem)
+            if (NamespaceFiles.IsMounted(path))
                 return Namespaces.InNetwork(path, () => PrepareInside(ipv6));
             // The file exists, but no namespace is mounted there. The agent crashed before the mount, or the machine
             // has rebooted.
             File.Delete(path);
         }
         Directory.CreateDirectory(directory);
-        return Namespaces.CreateNetwork(path, () => PrepareInside(ipv6));
+        if (userNamespace is null)
+            return Namespaces.CreateNetwork(path, () => PrepareInside(ipv6));
+        NamespaceFiles.CreateNetwork(path, userNamespace);
+        return Namespaces.InNetwork(path, () => PrepareInside(ipv6));
     }
 
     private static RouteSocket PrepareInside(bool ipv6)

@@ -96,7 +96,14 @@ public sealed class NodeNetworks : IDisposable
     /// <exception cref="ArgumentException">The id is not a file name.</exception>
     /// <exception cref="InvalidOperationException">A network is not in the plan.</exception>
     /// <exception cref="NetworkFullException">All addresses that this node has in a network are in use.</exception>
-    public async Task<Attachment> AttachAsync(string containerId, IReadOnlyList<NetworkJoin> networks, CancellationToken cancellationToken = default)
+    public Task<Attachment> AttachAsync(
+        string containerId, IReadOnlyList<NetworkJoin> networks, CancellationToken cancellationToken = default) =>
+        AttachAsync(containerId, networks, null, cancellationToken);
+
+    /// <summary>Does the same inside the user namespace at this path, which an isolated container needs.</summary>
+    public async Task<Attachment> AttachAsync(
+        string containerId, IReadOnlyList<NetworkJoin> networks, string? userNamespace,
+        CancellationToken cancellationToken)
     {
         if (containerId is "" or "." or ".." || containerId.Contains('/', StringComparison.Ordinal))
             throw new ArgumentException($"container id '{containerId}' cannot name a file", nameof(containerId));
@@ -105,7 +112,7 @@ public sealed class NodeNetworks : IDisposable
             var plan = _records.Plan ?? throw new InvalidOperationException("the node has no networks yet");
             if (!_records.Containers.TryGetValue(containerId, out var record))
                 record = Reserve(plan, containerId, new ContainerRecord([]), networks);
-            Interfaces(route).Ensure(containerId, record, _mtu ??= OverlayDevices.Mtu(plan, route));
+            Interfaces(route).Ensure(containerId, record, _mtu ??= OverlayDevices.Mtu(plan, route), userNamespace);
             return record;
         }, cancellationToken);
         return ToAttachment(containerId, made);
