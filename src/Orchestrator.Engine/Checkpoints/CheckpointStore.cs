@@ -39,6 +39,8 @@ public sealed class CheckpointStore(ContainerEngine engine, Container container)
     {
         if (!IsName(name))
             throw new ArgumentException($"\"{name}\" is no name of a checkpoint", nameof(name));
+        if (container.Record.Isolation != IsolationLevel.None)
+            throw new ContainerException("isolation cannot be combined with checkpoints");
         var searchPath = Criu.RequireSearchPath();
         if (List().Count >= CountMax)
             throw new ContainerException($"it has {CountMax} checkpoints already; remove one first");

@@ -5,7 +5,7 @@ namespace Orchestrator.Engine.Containers;
 
 /// <summary>Writes a container's bundle. This directory has config.json for the runtime, the container's hosts and
 /// resolv.conf, and its writable layer.</summary>
-internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string directory)
+internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserNamespaces namespaces, string directory)
 {
     public const string UpperDirectory = "upper", WorkDirectory = "work", RootDirectory = "rootfs";
 
@@ -13,6 +13,8 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
 
     public ContainerRecord Write(ContainerOptions options)
     {
+        IsolationChecks.Check(options);
+        var runsc = options.Isolation == IsolationLevel.Sandbox ? Gvisor.Require(engine.SearchPath) : null;
         var image = new LayerView(options.Image.LayerDirectories);
         var hostname = options.Hostname.Length > 0 ? options.Hostname : options.HostNetwork || options.HostUts ? Environment.MachineName : options.Id[..Math.Min(12, options.Id.Length)];
         var process = ContainerProcess.Resolve(options, options.Image.Config, hostname);
@@ -21,6 +23,7 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
         // The user's own mount of such a file has priority.
         mounts = [.. mounts, .. WriteNetworkFiles(options, hostname).Where(f => mounts.All(m => m.Target != f.Target))];
         var user = ImageUser.Resolve(process.User, image.ReadText("/etc/passwd"), image.ReadText("/etc/group"), options.AddGroups);
+        var users = Isolate(options, user, mounts);
         CreateWritableLayer(options.ImitatesDocker);
         var group = engine.CgroupPathOf(options.Id, options.IsIdle);
         var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)
@@ -28,6 +31,8 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
             AppArmorProfile = options.Privileged || options.AppArmorUnconfined ? null : AppArmor.EnsureProfile(),
             CriuSearchPath = options.Checkpoint is null ? "" : Engine.Containers.Criu.RequireSearchPath(),
             DefaultOomScore = engine.OomScore,
+            Users = users,
+            Runsc = runsc,
         };
         File.WriteAllBytes(Path.Combine(directory, "config.json"), config.ToRuntimeConfig().ToJson());
         return new ContainerRecord
@@ -44,6 +49,8 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
             Input = options.Input,
             IsKept = options.IsKept,
             IsIdle = options.IsIdle,
+            Isolation = options.Isolation,
+            FirstId = users?.Ids.First ?? 0,
             LacksHome = !process.Sets("HOME"),
             LacksTerm = !process.Sets("TERM"),
             IsRestored = options.Checkpoint is not null,
@@ -58,6 +65,16 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
     {
         foreach (var name in s_writable)
             FileTree.Delete(Path.Combine(directory, name));
+    }
+
+    private UserNamespace? Isolate(ContainerOptions options, ImageUser user, List<PlannedMount> mounts)
+    {
+        if (namespaces.Provide(options.Id, options.Isolation) is not { } users)
+            return null;
+        IsolationChecks.Check(user);
+        foreach (var mount in mounts.Where(mount => mount.Owners == BindOwners.Changed))
+            users.Give(mount.Source);
+        return users;
     }
 
     private void CreateWritableLayer(bool withDockerMark)
@@ -82,8 +99,10 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, string d
     private PlannedMount WriteFile(string name, string text)
     {
         var path = Path.Combine(directory, name);
+        // The file of an earlier run may have another owner.
+        File.Delete(path);
         File.WriteAllText(path, text);
         FileSystem.ChangeMode(path, 0x1a4);
-        return new PlannedMount("/etc/" + name, "bind", path, ["rbind", "rw", "rprivate"]);
+        return new PlannedMount("/etc/" + name, "bind", path, ["rbind", "rw", "rprivate"], BindOwners.Changed);
     }
 }

@@ -20,6 +20,12 @@ internal sealed record BundleConfig(
 
     public string? AppArmorProfile { get; init; }
 
+    /// <summary>The user namespace of an isolated container.</summary>
+    public UserNamespace? Users { get; init; }
+
+    /// <summary>The path of runsc for a sandbox.</summary>
+    public string? Runsc { get; init; }
+
     public string CriuSearchPath { get; init; } = "";
 
     /// <summary>Has the meaning of <see cref="EngineOptions.OomScore"/>.</summary>
@@ -29,6 +35,7 @@ internal sealed record BundleConfig(
     {
         var capabilities = Options.Privileged ? KnownCapabilities.Available : Capabilities(Options.AddCapabilities, Options.DropCapabilities);
         var devices = Options.Privileged ? HostDevices.All() : HostDevices.Of(Options.Devices.Concat(Options.Gpus.Devices).DistinctBy(d => d.Target));
+        var limits = Gvisor.Widen(Options.Limits, Options.Isolation);
         return new RuntimeConfig
         {
             Hostname = Options.HostNetwork || Options.HostUts ? null : Hostname,
@@ -38,9 +45,9 @@ internal sealed record BundleConfig(
             Mounts = [.. DefaultMounts().Where(d => !Mounts.Any(m => m.Target == d.Destination)), .. Mounts.Select(ToConfig)],
             Linux = new LinuxConfig
             {
-                Namespaces = [.. Namespaces()],
+                Namespaces = [.. Namespaces(), .. IsolatingNamespaces()],
                 CgroupsPath = CgroupsPath,
-                Resources = ResourcesOf(Options.Limits) with { Devices = DeviceRules(devices) },
+                Resources = ResourcesOf(limits) with { Devices = DeviceRules(devices) },
                 Devices = [.. devices.Select(d => d.Node)],
                 Sysctl = Options.Sysctls,
                 MaskedPaths = Options.Privileged ? [] : DefaultProfile.MaskedPaths,
@@ -109,6 +116,14 @@ internal sealed record BundleConfig(
             _ => n,
         });
 
+    private IEnumerable<NamespaceConfig> IsolatingNamespaces()
+    {
+        if (Users is not null)
+            yield return new NamespaceConfig { Type = "user", Path = Users.Path };
+        if (Runsc is not null)
+            yield return new NamespaceConfig { Type = IsolationMarks.Sandbox, Path = Runsc };
+    }
+
     private SeccompConfig? Seccomp(IReadOnlyList<string> capabilities)
     {
         if (Options.Privileged || Options.SeccompUnconfined)
@@ -153,6 +168,8 @@ internal sealed record BundleConfig(
                 Work = Path.Combine(Directory, Bundle.WorkDirectory),
             }.ToJson(),
         };
+        if (Users is not null)
+            annotations[IsolationMarks.FirstId] = Users.Ids.First.ToString(CultureInfo.InvariantCulture);
         if (Options.Init)
             annotations[RuntimeAnnotations.Init] = "true";
         if (Options.Checkpoint is { } checkpoint)
@@ -217,8 +234,12 @@ internal sealed record BundleConfig(
         Shares = limits.CpuShares > 0 ? (ulong)limits.CpuShares : null,
     };
 
-    private static MountConfig ToConfig(PlannedMount mount) =>
-        new() { Destination = mount.Target, Type = mount.Type, Source = mount.Source, Options = mount.Options };
+    private MountConfig ToConfig(PlannedMount mount) => new MountConfig
+    {
+        Destination = mount.Target, Type = mount.Type, Source = mount.Source,
+        Options = Users is not null && mount is { Type: "bind", Owners: BindOwners.Mapped }
+            ? [.. mount.Options, "ridmap"] : mount.Options,
+    };
 
     private static string Name(string capability)
     {

@@ -28,11 +28,17 @@ public sealed class ContainerEngine : IDisposable
         _state = new RuntimeState(options);
         _keeper = new KeeperClient(options, _runtime, Reconcile, Note);
         Volumes = new(options.Volumes, options.PoolBytes) { HasEnded = id => Find(id)?.State == ContainerState.Ended };
+        Users = new UserNamespaces(Path.Combine(options.RunDirectory, "users"), _containers);
+        Trials = new IsolationTrials(this, options);
         StartRoom = new StartRoom(options);
         IdleGroup = new IdleGroup(_cgroups, "/" + options.IdleCgroupParent);
     }
 
     public VolumeStore Volumes { get; }
+
+    public UserNamespaces Users { get; }
+
+    public IsolationTrials Trials { get; }
 
     public StartRoom StartRoom { get; }
 
@@ -90,13 +96,14 @@ public sealed class ContainerEngine : IDisposable
             if (options.IsIdle)
                 IdleGroup.Prepare();
             LimitMemory();
-            var record = new Bundle(_options, Volumes, directory).Write(options);
+            var record = new Bundle(_options, Volumes, Users, directory).Write(options);
             record.Save(Container.RecordPath(directory));
             return _containers[options.Id] = new Container(directory, record);
         }
         catch
         {
             Volumes.Leave(options.Id);
+            Users.Release(options.Id);
             FileTree.Delete(directory);
             throw;
         }
@@ -120,7 +127,10 @@ public sealed class ContainerEngine : IDisposable
             throw new ContainerException($"container {container.Id} cannot be started: it is {container.State}");
         if (container.State == ContainerState.Ended)
             await _state.DeleteAsync(container.Record);
-        var record = new Bundle(_options, Volumes, container.Directory).Write(options) with { CreatedAtUnixMs = container.Record.CreatedAtUnixMs };
+        var record = new Bundle(_options, Volumes, Users, container.Directory).Write(options) with
+        {
+            CreatedAtUnixMs = container.Record.CreatedAtUnixMs,
+        };
         record.Save(Container.RecordPath(container.Directory));
         return _containers[container.Id] = new Container(container.Directory, record);
     }
@@ -166,6 +176,8 @@ public sealed class ContainerEngine : IDisposable
             container.Become(container.Record with { State = ContainerState.Starting });
             if (container.Record.IsRestored)
                 await _keeper.AwaitVersionAsync(KeeperProtocol.RestoreVersion);
+            if (container.Record.Isolation != IsolationLevel.None)
+                await _keeper.AwaitVersionAsync(KeeperProtocol.IsolationVersion);
             BecomeRunning(container, await _keeper.StartAsync(new StartRequest(
                 container.Id, container.Directory, container.LogPath, LogBytesMax(container), LogFilesMax(container), (InputMode)container.Record.Input)
             {
@@ -231,23 +243,28 @@ public sealed class ContainerEngine : IDisposable
     /// <exception cref="ContainerException">The container does not run, or it has no such user.</exception>
     public ExecSession Exec(Container container, ExecOptions options)
     {
-        if (container.State != ContainerState.Running || container.Record.Process is not { } process)
+        if (container.State != ContainerState.Running || container.Record.Process is null)
             throw new ContainerException($"container {container.Id} does not run: it is {container.State}");
+        if (options.IsPrivileged && container.Record.Isolation != IsolationLevel.None)
+            throw new ContainerException($"container {container.Id} is isolated, so it runs no privileged commands");
         // Snapshots of a group freeze its containers for a moment, which must fail no health check.
         options = ExecSession.AddUsualVariables(options, container.Record) with
         {
             WaitsIfFrozen = !container.IsFrozen && container.Record.Volumes.Any(Volumes.IsPooled),
         };
-        return ExecSession.Start(
-            _runtime, container.Id, process, options, CgroupPathOf(container), _options.RunDirectory);
+        return ExecSession.Start(_runtime, container.Record, options, CgroupPathOf(container), _options.RunDirectory);
     }
 
     /// <summary>Changes the limits of a running container. Only limits that differ from <paramref name="before"/> are
     /// written.</summary>
     /// <exception cref="ContainerException">The kernel refuses a value, for example a memory limit below the current
     /// use.</exception>
-    public Task UpdateAsync(Container container, ContainerLimits before, ContainerLimits limits) =>
-        _runtime.RunAsync(["update", "--resources", "-", container.Id], BundleConfig.ChangeOf(before, limits).ToJson());
+    public Task UpdateAsync(Container container, ContainerLimits before, ContainerLimits limits)
+    {
+        var level = container.Record.Isolation;
+        var change = BundleConfig.ChangeOf(Gvisor.Widen(before, level), Gvisor.Widen(limits, level));
+        return _runtime.RunAsync(["update", "--resources", "-", container.Id], change.ToJson());
+    }
 
     /// <summary>Attaches a client to the container's stdin, stdout and stderr. Attach before the start to receive all
     /// output.</summary>
@@ -293,6 +310,7 @@ public sealed class ContainerEngine : IDisposable
     private void Forget(Container container, bool ownVolumes)
     {
         Volumes.Leave(container.Id);
+        Users.Release(container.Id);
         foreach (var volume in ownVolumes ? container.Record.OwnVolumes : [])
             Volumes.Remove(volume);
         FileTree.Delete(container.Directory);

@@ -9,6 +9,7 @@ public sealed record ContainerOptions
 {
     public required string Id { get; init; }
     public required StoredImage Image { get; init; }
+    public IsolationLevel Isolation { get; init; }
 
     /// <summary>The entrypoint. An empty list removes that of the image. A list with elements replaces it, and also
     /// removes the image's command. Null means the image's entrypoint.</summary>
@@ -227,6 +228,8 @@ public sealed record BindMount(string Source, string Target, bool ReadOnly = fal
     /// <summary>The mount propagation. With "rslave", the container also sees file systems that the machine mounts
     /// below the source later. If it is empty, the container does not see them.</summary>
     public string Propagation { get; init; } = "";
+
+    public BindOwners Owners { get; init; }
 }
 
 /// <summary>A tmpfs mount. A size of 0 means half of the machine's memory, which is the kernel's default. A mode of 0

@@ -32,6 +32,9 @@ public sealed record EngineOptions(string DataDirectory, string RunDirectory, st
     /// <summary>The OOM score of containers that set none. With null, they inherit that of this process.</summary>
     public int? OomScore { get; init; }
 
+    /// <summary>The directories in which runsc is searched.</summary>
+    public string SearchPath { get; init; } = Environment.GetEnvironmentVariable("PATH") ?? "";
+
     public static string IdleCgroupParentOf(string cgroupParent) => cgroupParent + "-builds";
 
     internal string CgroupPathOf(string container, bool isIdle) =>

@@ -55,20 +55,22 @@ public sealed class ExecSession : IAsyncDisposable
     private bool KeepsChildren { get; init; }
 
     /// <param name="runtime">Starts the command.</param>
-    /// <param name="id">The container's id.</param>
-    /// <param name="container">The container's first process.</param>
+    /// <param name="container">The running container.</param>
     /// <param name="options">The command.</param>
     /// <param name="cgroup">The path of the container's cgroup.</param>
     /// <param name="runDirectory">The directory for a named pipe. Through it, the runtime learns the size of the user's
     /// terminal.</param>
-    internal static ExecSession Start(RuntimeCommand runtime, string id, ProcessMark container, ExecOptions options, string cgroup, string runDirectory)
+    internal static ExecSession Start(
+        RuntimeCommand runtime, ContainerRecord container, ExecOptions options, string cgroup, string runDirectory)
     {
         var fifo = options.Tty ? Path.Combine(runDirectory, $"exec-{Guid.NewGuid():N}") : null;
         // Build the arguments before the pipe is created. This throws if the user is unknown, and the pipe would then
         // remain.
-        var arguments = Arguments(id, container, options, fifo).ToList();
+        var arguments = Arguments(container, options, fifo).ToList();
         if (options.WaitsIfFrozen)
             arguments.Insert(0, "--ignore-paused");
+        if (options.KeepsChildren && container.Isolation == IsolationLevel.Sandbox)
+            arguments.Insert(0, "--keep-children");
         FileStream? sizes = null;
         if (fifo is not null)
         {
@@ -89,7 +91,7 @@ public sealed class ExecSession : IAsyncDisposable
         if (options.Tty && container.LacksTerm)
             environment.TryAdd("TERM", "xterm");
         if (options.User.Length > 0 && container.LacksHome)
-            environment.TryAdd("HOME", ResolveUser(container.Process!, options.User).Home);
+            environment.TryAdd("HOME", ResolveUser(container, options.User).Home);
         return options with { Environment = environment };
     }
 
@@ -150,7 +152,7 @@ public sealed class ExecSession : IAsyncDisposable
             await _group.EndAsync();
     }
 
-    private static IEnumerable<string> Arguments(string id, ProcessMark container, ExecOptions options, string? fifo)
+    private static IEnumerable<string> Arguments(ContainerRecord container, ExecOptions options, string? fifo)
     {
         if (options.Tty)
             yield return "--tty";
@@ -180,7 +182,7 @@ public sealed class ExecSession : IAsyncDisposable
             yield return "--env-from";
             yield return name;
         }
-        yield return id;
+        yield return container.Id;
         foreach (var argument in options.Command)
             yield return argument;
     }
@@ -190,11 +192,11 @@ public sealed class ExecSession : IAsyncDisposable
     private static IEnumerable<KeyValuePair<string, string>> Variables(ExecOptions options) =>
         options.Environment.Select((v, i) => KeyValuePair.Create(string.Create(CultureInfo.InvariantCulture, $"ORC_EXEC_{i}"), $"{v.Key}={v.Value}"));
 
-    private static ImageUser ResolveUser(ProcessMark container, string user)
+    private static ImageUser ResolveUser(ContainerRecord container, string user)
     {
         try
         {
-            using var root = FileSystem.Open($"/proc/{container.Pid}/root", OpenFlags.Path | OpenFlags.Directory);
+            using var root = FileSystem.Open(container.RootPath, OpenFlags.Path | OpenFlags.Directory);
             return ImageUser.Resolve(user, ReadIn(root, "etc/passwd"), ReadIn(root, "etc/group"));
         }
         catch (LinuxException e)

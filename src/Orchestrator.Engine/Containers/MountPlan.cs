@@ -6,7 +6,8 @@ using Orchestrator.Engine.Volumes;
 namespace Orchestrator.Engine.Containers;
 
 /// <summary>A mount of a container as config.json describes it. Its type is "bind" or "tmpfs".</summary>
-internal sealed record PlannedMount(string Target, string Type, string Source, IReadOnlyList<string> Options);
+internal sealed record PlannedMount(
+    string Target, string Type, string Source, IReadOnlyList<string> Options, BindOwners Owners = BindOwners.Mapped);
 
 /// <summary>Creates the sources of a container's mounts on this machine, such as new volumes. It also sorts the mounts,
 /// so that no mount hides another one that is inside it.</summary>
@@ -36,7 +37,8 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
             throw new ContainerException($"mount target \"{mount.Target}\" cannot be used: expected an absolute path other than /");
         return mount switch
         {
-            BindMount bind => Bind(target, BindSource(bind), mount.ReadOnly, bind.Propagation),
+            BindMount bind =>
+                Bind(target, BindSource(bind), mount.ReadOnly, bind.Propagation) with { Owners = bind.Owners },
             VolumeMount volume => Volume(volume, target),
             TemporaryMount temporary => new PlannedMount(target, "tmpfs", "tmpfs", TmpfsOptions(temporary)),
             _ => throw new InvalidOperationException($"no such kind of mount: {mount}"),
