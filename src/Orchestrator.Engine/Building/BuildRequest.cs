@@ -1,5 +1,6 @@
 using Orchestrator.Dockerfiles.Evaluation;
 using Orchestrator.Engine.Building.Running;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
 
@@ -46,6 +47,9 @@ public sealed record BuildRequest
 
     /// <summary>"none", "host" or the name of a network; empty: the default network.</summary>
     public string Network { get; init; } = "";
+
+    /// <summary>The level of all RUN steps.</summary>
+    public IsolationLevel Isolation { get; init; }
 
     /// <summary>Further entries for /etc/hosts, as HOST=ADDRESS.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];

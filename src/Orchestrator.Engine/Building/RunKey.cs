@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Dockerfiles.Steps;
 using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Building.Running;
+using Orchestrator.Engine.Containers;
 
 namespace Orchestrator.Engine.Building;
 
@@ -13,6 +14,9 @@ internal static class RunKey
     {
         key.Add(step.Arguments).Add(step.Environment).Add(step.User).Add(step.WorkingDirectory);
         key.Add(step.Network.ToString()).Add(request.Network).Add(step.IsPrivileged ? 1 : 0);
+        // Equal steps of two builds run only once, and that run must have the level of both.
+        if (request.Isolation != IsolationLevel.None)
+            key.Add(request.Isolation.ToString());
         foreach (var file in step.Files)
             key.Add(file.Name).Add(file.Content);
         foreach (var (mount, source) in step.Mounts.Zip(sources))

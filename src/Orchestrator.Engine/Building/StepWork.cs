@@ -131,6 +131,7 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
             Sources = sources,
             Network = session.Request.Network,
             Hosts = session.Request.Hosts,
+            Isolation = session.Request.Isolation,
             Limits = session.Request.Limits,
             Secrets = await MountedLogins.FindSecretsAsync(step, session.Request, session.Stop),
             SshIds = await MountedLogins.FindSshIdsAsync(step, session.Request, session.Stop),

@@ -18,17 +18,21 @@ public sealed class ContainerFiles : IDisposable
 
     private ContainerFiles(SafeFileHandle root, IReadOnlyList<(string Target, string Source, string Subpath)> mounts) => (_root, _mounts) = (root, mounts);
 
+    private IdRange Ids { get; init; }
+
     /// <summary>Opens the files of a container. The container's volumes and bind mounts (<paramref name="mounts"/>) are
     /// needed only if it does not run, because they are not mounted then.</summary>
     /// <exception cref="ContainerException">The container's files cannot be opened.</exception>
     public static ContainerFiles Open(Container container, StoredImage image, IEnumerable<(string Target, string Source, string Subpath)> mounts)
     {
         var runs = container.State == ContainerState.Running && !container.Ended.IsCompleted;
-        return new ContainerFiles(ContainerRoot.Open(container, image), runs ? [] : [.. mounts.OrderByDescending(m => m.Target.Length)]);
+        var root = ContainerRoot.Open(container, image, out var ids);
+        return new ContainerFiles(root, runs ? [] : [.. mounts.OrderByDescending(m => m.Target.Length)]) { Ids = ids };
     }
 
     /// <exception cref="ContainerException">The container has ended.</exception>
-    public static ContainerFiles OpenRunning(Container container) => new(ContainerRoot.Open(container, null), []);
+    public static ContainerFiles OpenRunning(Container container) =>
+        new ContainerFiles(ContainerRoot.Open(container, null, out var ids), []) { Ids = ids };
 
     /// <summary>Writes a tar of the file or directory at the path. The first entry has the name of that file or
     /// directory. If the path ends with "/.", the first entry is ".", so that the content of a directory is copied
@@ -38,7 +42,7 @@ public sealed class ContainerFiles : IDisposable
     public Task PackAsync(string path, bool followLink, Stream output, CancellationToken cancellation) =>
         RunAsync(path, (directory, rest) =>
         {
-            var tar = new TarWriter(output);
+            var tar = new TarWriter(output) { Ids = Ids };
             Pack(new TreePacker(tar, cancellation), directory, rest, IsContents(path), followLink);
             tar.Finish();
         });
@@ -59,8 +63,8 @@ public sealed class ContainerFiles : IDisposable
             using var target = ByteDirectory.Open(opened);
             var name = existing is null ? ByteName.FromText(Last(rest)) : null;
             (uint, uint)? ids = owner is null ? null : (owner.Uid, owner.Gid);
-            new TreeUnpacker(target, new() { Name = name, KeepsOwners = keepOwners, Owner = ids }, cancellation)
-                .Unpack(tar);
+            var options = new UnpackOptions { Name = name, KeepsOwners = keepOwners, Owner = ids, Ids = Ids };
+            new TreeUnpacker(target, options, cancellation).Unpack(tar);
         });
 
     public PathStatus? FindStatus(string path)

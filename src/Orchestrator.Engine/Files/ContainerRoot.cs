@@ -11,14 +11,17 @@ namespace Orchestrator.Engine.Files;
 internal static class ContainerRoot
 {
     /// <param name="image">The image, or null if the container must run.</param>
+    /// <param name="ids">The ids that the files have. Those of a container that does not run are plain.</param>
     /// <exception cref="ContainerException">The directory cannot be opened.</exception>
-    public static SafeFileHandle Open(Container container, StoredImage? image)
+    public static SafeFileHandle Open(Container container, StoredImage? image, out IdRange ids)
     {
         try
         {
-            return container is { State: ContainerState.Running, Record.Process: { } process } && !container.Ended.IsCompleted
-                ? OpenRootOf(container, process)
-                : image is null ? throw new ContainerException($"container {container.Id} has just ended")
+            ids = container.Ids;
+            if (container is { State: ContainerState.Running, Record.Process: { } process, Ended.IsCompleted: false })
+                return OpenRootOf(container, process);
+            ids = default;
+            return image is null ? throw new ContainerException($"container {container.Id} has just ended")
                 : OpenOverlay(Path.GetDirectoryName(container.LogPath)!, image);
         }
         catch (LinuxException e)
@@ -31,7 +34,7 @@ internal static class ContainerRoot
     // its pid may belong to another process by then.
     private static SafeFileHandle OpenRootOf(Container container, ProcessMark process)
     {
-        var root = FileSystem.Open($"/proc/{process.Pid}/root", OpenFlags.Path | OpenFlags.Directory);
+        var root = FileSystem.Open(container.Record.RootPath, OpenFlags.Path | OpenFlags.Directory);
         using var alive = Processes.Find(process.Pid, process.StartTime);
         if (alive is not null)
             return root;

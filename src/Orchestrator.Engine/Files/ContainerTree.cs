@@ -15,8 +15,8 @@ public static class ContainerTree
     {
         try
         {
-            using var root = ContainerRoot.Open(container, image);
-            LayerWriter.WriteTree(root, output, cancellation);
+            using var root = ContainerRoot.Open(container, image, out var ids);
+            LayerWriter.WriteTree(root, output, cancellation, ids);
         }
         catch (Exception e) when (e is LinuxException or InvalidDataException)
         {

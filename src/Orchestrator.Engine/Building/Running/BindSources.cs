@@ -13,6 +13,9 @@ internal sealed class BindSources(string directory) : IDisposable
 {
     private int _count;
 
+    /// <summary>If true, copies replace overlays, because Linux 6.1 cannot map the ids of an overlay.</summary>
+    public bool Copies { get; init; }
+
     /// <summary>Unmounts and deletes what an earlier process has left.</summary>
     public static void RemoveLeftovers(string root)
     {
@@ -37,6 +40,11 @@ internal sealed class BindSources(string directory) : IDisposable
         if (isReadOnly && (!isDirectory || layers.Count == 1))
             return new BindMount(found, target, ReadOnly: true);
         var own = MakeDirectory((_count++).ToString(CultureInfo.InvariantCulture));
+        if (isDirectory && Copies)
+        {
+            FileTree.CopyDirectory(image, path, Path.Combine(own, "files"));
+            return new BindMount(Path.Combine(own, "files"), target, isReadOnly);
+        }
         if (isDirectory)
             return new BindMount(Mount(layers, own, isReadOnly) + image.Resolve(path), target, isReadOnly);
         var copy = Path.Combine(own, "file");

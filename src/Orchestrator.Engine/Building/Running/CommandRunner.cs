@@ -49,8 +49,27 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
         RunRequest request, IProgress<StepOutput> output, CancellationToken cancellation)
     {
         var id = $"build-{Guid.NewGuid():N}";
-        await using var mounts = new RunMounts(
-            _caches, Path.Combine(options.SecretDirectory, id), new BindSources(Path.Combine(BindDirectory, id)));
+        try
+        {
+            engine.Users.Provide(id, request.Isolation);
+            return await RunAsync(id, request, output, cancellation);
+        }
+        catch (ContainerException e)
+        {
+            throw new BuildException(e.Message, e);
+        }
+        finally
+        {
+            engine.Users.Release(id);
+        }
+    }
+
+    private async Task<string> RunAsync(
+        string id, RunRequest request, IProgress<StepOutput> output, CancellationToken cancellation)
+    {
+        var isIsolated = request.Isolation != IsolationLevel.None;
+        var binds = new BindSources(Path.Combine(BindDirectory, id)) { Copies = isIsolated };
+        await using var mounts = new RunMounts(_caches, Path.Combine(options.SecretDirectory, id), binds);
         await mounts.MakeAsync(request, cancellation);
         var points = images.NewTemporary();
         var network = await AttachAsync(request, id, cancellation);
@@ -59,10 +78,6 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
             var layers = MountPoints.TryMake(new LayerView(request.Layers), TargetsOf(mounts), points)
                 ? [points, .. request.Layers] : request.Layers;
             return await RunAsync(Describe(request, id, layers, mounts, network), request, output, cancellation);
-        }
-        catch (ContainerException e)
-        {
-            throw new BuildException(e.Message, e);
         }
         finally
         {
@@ -186,6 +201,7 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
             Dns = network.Dns,
             Privileged = step.IsPrivileged,
             IsIdle = true,
+            Isolation = request.Isolation,
             NoNewPrivileges = false,
             Labels = new Dictionary<string, string> { [Label] = "" },
             Limits = new ContainerLimits(limits.NanoCpus, limits.MemoryBytes, limits.Pids),

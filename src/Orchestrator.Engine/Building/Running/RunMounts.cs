@@ -30,7 +30,7 @@ internal sealed class RunMounts(CacheDirectories caches, string memory, BindSour
         foreach (var (mount, source) in request.Step.Mounts.Zip(request.Sources))
             await MakeAsync(mount, source, request, cancellation);
         foreach (var file in request.Step.Files)
-            Mounts.Add(new BindMount(Write(file.Content, 0, 0, FileMode), file.Name, ReadOnly: true));
+            AddOwn(Write(file.Content, 0, 0, FileMode), file.Name, isReadOnly: true);
     }
 
     public async ValueTask DisposeAsync()
@@ -86,8 +86,7 @@ internal sealed class RunMounts(CacheDirectories caches, string memory, BindSour
         if (mount.Variable is { } variable)
             Variables[variable] = Encoding.UTF8.GetString(content.Span);
         if (mount.Target is { } target)
-            Mounts.Add(new BindMount(
-                Write(content.Span, mount.Uid, mount.Gid, mount.Mode ?? SecretMode), target, ReadOnly: true));
+            AddOwn(Write(content.Span, mount.Uid, mount.Gid, mount.Mode ?? SecretMode), target, isReadOnly: true);
     }
 
     private void AddSsh(RunMount mount, RunRequest request)
@@ -102,9 +101,12 @@ internal sealed class RunMounts(CacheDirectories caches, string memory, BindSour
         var target = mount.Target ?? $"/run/buildkit/ssh_agent.{_sockets.Count}";
         _sockets.Add(new SshSocket(
             path, mount.Uid, mount.Gid, mount.Mode ?? SocketMode, c => request.ConnectSsh(mount.Id, c)));
-        Mounts.Add(new BindMount(path, target));
+        AddOwn(path, target, isReadOnly: false);
         Variables.TryAdd("SSH_AUTH_SOCK", target);
     }
+
+    private void AddOwn(string path, string target, bool isReadOnly) =>
+        Mounts.Add(new BindMount(path, target, isReadOnly) { Owners = BindOwners.Changed });
 
     private string Write(ReadOnlySpan<byte> content, uint uid, uint gid, uint mode)
     {

@@ -1,4 +1,5 @@
 using Orchestrator.Dockerfiles.Steps;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building.Running;
@@ -22,6 +23,8 @@ internal sealed record RunRequest
     public string Network { get; init; } = "";
 
     public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    public IsolationLevel Isolation { get; init; }
 
     public required BuildLimits Limits { get; init; }
 

@@ -26,8 +26,8 @@ internal sealed class LayerWriter
     private readonly Dictionary<(ulong Device, ulong Inode), byte[]> _linked = [];
     private readonly byte[] _buffer = new byte[1 << 17];
 
-    private LayerWriter(Stream to, bool isLayer, CancellationToken cancellation) =>
-        (_tar, _isLayer, _cancellation) = (new TarWriter(to), isLayer, cancellation);
+    private LayerWriter(Stream to, bool isLayer, CancellationToken cancellation, IdRange ids = default) =>
+        (_tar, _isLayer, _cancellation) = (new TarWriter(to) { Ids = ids }, isLayer, cancellation);
 
     /// <summary>Writes an upper directory of overlayfs. Its marks for deleted files and opaque directories become those
     /// of image layers.</summary>
@@ -41,10 +41,11 @@ internal sealed class LayerWriter
     /// <summary>Writes the files that a container sees. If something is mounted on a directory or file, the tar has it
     /// as an empty one.</summary>
     /// <inheritdoc cref="WriteLayer"/>
-    public static void WriteTree(SafeFileHandle directory, Stream to, CancellationToken cancellation)
+    public static void WriteTree(
+        SafeFileHandle directory, Stream to, CancellationToken cancellation, IdRange ids = default)
     {
         using var root = ByteDirectory.Open(directory);
-        new LayerWriter(to, isLayer: false, cancellation).Write(root);
+        new LayerWriter(to, isLayer: false, cancellation, ids).Write(root);
     }
 
     private void Write(ByteDirectory root)
