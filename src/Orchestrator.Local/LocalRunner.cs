@@ -384,7 +384,8 @@ internal sealed class LocalRunner : IDisposable
         image = await _around.Images.CompleteAsync(image, _around.Stopping);
         try
         {
-            var attachment = await AttachAsync();
+            var level = _record.Spec.Container.Isolation.ForEngine();
+            var attachment = await AttachAsync(_around.Engine.Users.Provide(Id, level, _table.Shared(_record).Owners));
             var options = LocalSetup.Of(_record, image, attachment, _table.Shared(_record));
             options = _around.ProvideSockets(options) with { Checkpoint = checkpoint };
             var container = Container is { } before
@@ -525,7 +526,7 @@ internal sealed class LocalRunner : IDisposable
         run.IsPaused = false;
     }
 
-    private async Task<Attachment?> AttachAsync()
+    private async Task<Attachment?> AttachAsync(UserNamespace? users)
     {
         if (_record.Spec.Network != "none" && !LocalNetworks.AreJoined(_record.Spec.Network))
             return null;
@@ -536,9 +537,9 @@ internal sealed class LocalRunner : IDisposable
             r.Ports.Clear();
             r.Ports.AddRange(ports);
         }));
+        var joins = LocalNetworks.Of(_record.Spec);
         return await _around.DataPlane.AwaitAddressesAsync(
-            () => _around.DataPlane.Networks.AttachAsync(Id, LocalNetworks.Of(_record.Spec), _around.Stopping),
-            _around.Stopping);
+            () => _around.DataPlane.Networks.AttachAsync(Id, joins, users?.Path, _around.Stopping), _around.Stopping);
     }
 
     private Task PublishAsync(Attachment attachment) =>
@@ -549,6 +550,7 @@ internal sealed class LocalRunner : IDisposable
     {
         await _around.DataPlane.UnpublishLocalAsync(Id);
         await _around.DataPlane.DetachAsync(Id);
+        _around.Engine.Users.Release(Id);
     }
 
     private void Note(Action<LocalRecord> change)

@@ -37,7 +37,8 @@ internal sealed class LocalSurroundings(
         return [.. Directory.EnumerateFiles(directory, "*.container").Select(Load).OfType<LocalRecord>()];
     }
 
-    public void Save(LocalRecord record) => DurableFile.Write(PathOf(record.Id), record.ToByteArray());
+    public void Save(LocalRecord record) =>
+        DurableFile.Write(PathOf(record.Id), DowngradeGuard.Add(record, r => r.Spec?.Container).ToByteArray());
 
     public void Forget(string id) => DurableFile.Delete(PathOf(id));
 
@@ -86,7 +87,7 @@ internal sealed class LocalSurroundings(
     {
         try
         {
-            return LocalRecord.Parser.ParseFrom(File.ReadAllBytes(path));
+            return DowngradeGuard.Remove(LocalRecord.Parser.ParseFrom(File.ReadAllBytes(path)), r => r.Spec?.Container);
         }
         catch (InvalidProtocolBufferException)
         {

@@ -145,6 +145,7 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
         return new(network?.Pid ?? 0, pids?.Pid ?? 0)
         {
             NetworkOwner = network?.Record,
+            Owners = [.. new[] { network?.Record.Id, pids?.Record.Id }.OfType<string>()],
             OwnerAttachment = network is { Record.Id: var id } ? around.DataPlane.Networks.Find(id) : null,
         };
     }

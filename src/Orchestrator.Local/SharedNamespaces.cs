@@ -9,5 +9,8 @@ internal sealed record SharedNamespaces(int Network, int Pids)
     /// <summary>The container whose network is joined.</summary>
     public LocalRecord? NetworkOwner { get; init; }
 
+    /// <summary>The ids of all containers whose namespaces are joined.</summary>
+    public IReadOnlyList<string> Owners { get; init; } = [];
+
     public Attachment? OwnerAttachment { get; init; }
 }

@@ -27,6 +27,7 @@ internal static class SpecMeaning
         {
             Id = id,
             Image = image,
+            Isolation = spec.Isolation.ForEngine(),
             Entrypoint = spec.EntrypointSet || spec.Entrypoint.Count > 0 ? spec.Entrypoint : null,
             Command = spec.CommandSet || spec.Command.Count > 0 ? spec.Command : null,
             Environment = Environment(spec),

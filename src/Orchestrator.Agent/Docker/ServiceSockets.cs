@@ -30,7 +30,7 @@ internal sealed class ServiceSockets(
         Remove(replica.ReplicaId);
         var path = Listen(replica);
         ContainerMount Replace(ContainerMount mount) => mount is BindMount bind && replaced.Contains(bind)
-            ? bind with { Source = path, Propagation = "rslave" } : mount;
+            ? WithSocket(bind, path) : mount;
         return options with { Mounts = [.. options.Mounts.Select(Replace)] };
     }
 
@@ -46,7 +46,7 @@ internal sealed class ServiceSockets(
             return options;
         var path = ListenForLocal();
         ContainerMount Replace(ContainerMount mount) =>
-            mount is BindMount bind && IsOwn(bind) ? bind with { Source = path, Propagation = "rslave" } : mount;
+            mount is BindMount bind && IsOwn(bind) ? WithSocket(bind, path) : mount;
         return options with { Mounts = [.. options.Mounts.Select(Replace)] };
     }
 
@@ -73,6 +73,9 @@ internal sealed class ServiceSockets(
     }
 
     public void Dispose() => _open.Values.ToList().ForEach(listener => listener.Dispose());
+
+    private static BindMount WithSocket(BindMount bind, string path) =>
+        bind with { Source = path, Propagation = "rslave", Owners = BindOwners.Foreign };
 
     // The socket of a real Docker stays, because the service was written to use that one.
     private bool IsReplaced(BindMount mount) =>

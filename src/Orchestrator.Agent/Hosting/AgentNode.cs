@@ -48,6 +48,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private SurroundingsLook _surroundings = null!;
     private StandbyNode _standby = null!;
     private SleepWatch _sleep = null!;
+    private TrialLoop _trials = null!;
     private volatile OrderlyStop? _orderlyStop;
 
     /// <exception cref="JoinException">The cluster refused the node, the node has neither joined nor a token, or
@@ -279,8 +280,9 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Random.Shared, logger);
         _orderlyStop = OrderlyStopOf(node.Process, servers, replicas, lease, logger);
         var renewal = new CertificateRenewal(membership.Identity, servers, options.Time);
+        await _trials.AwaitFirstAsync();
         await await Task.WhenAny(
-            session.RunAsync(cancellationToken),
+            session.RunAsync(cancellationToken), _trials.RunAsync(),
             new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
             new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
             Mending.RunAsync(dataPlane, logger, cancellationToken), node.Relays.RunAsync(cancellationToken),
@@ -344,7 +346,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         return ImageBuilder.OpenAsync(images, engine, new BuilderOptions
         {
             SecretDirectory = secrets,
-            Network = new BuildNetworks(dataPlane).AttachAsync,
+            Network = new BuildNetworks(dataPlane, engine.Users).AttachAsync,
             Clock = options.Time,
             HelperProgram = "/proc/self/exe",
         });
@@ -407,7 +409,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         return cleaner;
     }
 
-    private static async Task RecoverAsync(ReplicaSurroundings around, ReplicaTable replicas, LocalTable local, DataPlane dataPlane, ILogger logger)
+    private async Task RecoverAsync(
+        ReplicaSurroundings around, ReplicaTable replicas, LocalTable local, DataPlane dataPlane, ILogger logger)
     {
         local.Load();
         var records = around.Load();
@@ -428,6 +431,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         await around.RecoverAsync(records, local.Owns);
         replicas.Resume(records);
         await local.RecoverAsync();
+        _trials = new TrialLoop(around.Engine.Trials, options.Time, local.Around.Stopping);
         logger.LogInformation("{Count} replicas found", records.Count);
     }
 }

@@ -18,6 +18,10 @@ internal sealed class ContainersEndpoint(MachineUseCases machine, ReplicaList re
         return new CreateLocalResponse { Id = container.Id, Name = container.Name };
     }
 
+    public override Task<ListIsolationsResponse> ListIsolations(
+        ListIsolationsRequest request, ServerCallContext context) =>
+        Task.FromResult(new ListIsolationsResponse { Trials = { machine.Isolations } });
+
     public override Task<LocalContainer> Start(LocalName request, ServerCallContext context) =>
         machine.Lifecycle.StartAsync(request.Name);
 

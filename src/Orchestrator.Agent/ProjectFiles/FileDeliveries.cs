@@ -25,6 +25,9 @@ internal sealed class FileDeliveries(
 
     public PathSurvey Survey => new(paths, directories, readBlob);
 
+    /// <summary>Returns whether the path is that of a copy in memory, which replicas share.</summary>
+    public bool IsCopy(string path) => DataPaths.IsWithin(path, memory);
+
     /// <summary>Provides the files of a replica until <see cref="Release"/> is called.</summary>
     /// <param name="replica">The replica.</param>
     /// <param name="contents">The answers of the servers by version.</param>

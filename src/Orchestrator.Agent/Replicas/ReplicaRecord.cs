@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Orchestrator.Local;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
@@ -13,7 +14,8 @@ internal sealed record ReplicaRecord(Assignment Assignment, Observed Observed)
         try
         {
             using var file = File.OpenRead(path);
-            return new ReplicaRecord(Assignment.Parser.ParseDelimitedFrom(file), Observed.Parser.ParseDelimitedFrom(file));
+            var replica = DowngradeGuard.Remove(Assignment.Parser.ParseDelimitedFrom(file), r => r.Spec?.Container);
+            return new ReplicaRecord(replica, Observed.Parser.ParseDelimitedFrom(file));
         }
         catch (InvalidProtocolBufferException)
         {
@@ -27,7 +29,7 @@ internal sealed record ReplicaRecord(Assignment Assignment, Observed Observed)
     {
         using (var file = File.Create(path + ".new"))
         {
-            Assignment.WriteDelimitedTo(file);
+            DowngradeGuard.Add(Assignment, r => r.Spec?.Container).WriteDelimitedTo(file);
             Observed.WriteDelimitedTo(file);
         }
         File.Move(path + ".new", path, overwrite: true);

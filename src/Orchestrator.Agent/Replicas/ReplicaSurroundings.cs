@@ -87,6 +87,7 @@ internal sealed class ReplicaSurroundings(
         foreach (var stray in Networks.Attachments.Select(a => a.ContainerId).ToList())
             if (!known.Contains(stray) && !isOthers(stray))
                 await Networks.DetachAsync(stray);
+        Engine.Users.ReleaseOthers(id => known.Contains(id) || isOthers(id));
         // Begin with the newest replica. If several replicas of a slot, such as "web.1", have volumes, the slot keeps
         // those of the newest one.
         foreach (var replica in records.Select(r => r.Assignment)
@@ -213,6 +214,8 @@ internal sealed class ReplicaSurroundings(
         await Files.UpdateDirectoriesAsync(replica, contents, () => CheckData(replica), cancellationToken);
         var owners = await Owners.AwaitAsync(replica, report, cancellationToken);
         var joined = Owners.FindNetworkOwner(replica, owners);
+        CheckEgress(replica.Spec, (joined?.Assignment ?? replica).Spec);
+        Owners.ProvideIds(replica, owners);
         var attachment = joined is null ? await AttachAsync(replica, report, cancellationToken) : null;
         var options = joined is null ? ContainerSetup.Of(replica, image, attachment, files)
             : ContainerSetup.Of(InNetworkOf(joined.Assignment, replica), image, AttachmentOf(joined), files);
@@ -222,6 +225,15 @@ internal sealed class ReplicaSurroundings(
     }
 
     public Task? FindEndOfOwner(string replicaId) => Owners.FindEndOfOwner(replicaId);
+
+    // The rules belong to the interfaces of the replica that has made the network.
+    private static void CheckEgress(ServiceSpec own, ServiceSpec owner)
+    {
+        if ((own.Egress ?? own.DemandedEgress) is not null && owner.NetworkMode == "host")
+            throw new ContainerException("x-orc-egress cannot be combined with the host's network");
+        if (!Equals(own.Egress, owner.Egress) || !Equals(own.DemandedEgress, owner.DemandedEgress))
+            throw new OwnerGoneException("the replica whose network it joins has another x-orc-egress on this node");
+    }
 
     private static Assignment InNetworkOf(Assignment owner, Assignment sidecar)
     {
@@ -237,6 +249,10 @@ internal sealed class ReplicaSurroundings(
     private void Create(Assignment replica, ContainerOptions options)
     {
         CheckData(replica);
+        ContainerMount Separate(ContainerMount mount) =>
+            mount is BindMount bind && Files.IsCopy(bind.Source) ? Secrets.Copy(replica.ReplicaId, bind) : mount;
+        if (options.Isolation != IsolationLevel.None)
+            options = options with { Mounts = [.. options.Mounts.Select(Separate)] };
         Paths.Note(replica, Engine.Create(Sockets.Provide(replica, options)).Record.CreatedAtUnixMs);
         _identities.Write(replica);
     }
@@ -310,7 +326,8 @@ internal sealed class ReplicaSurroundings(
     private async Task<Attachment> AttachOnceAsync(Assignment replica, CancellationToken cancellationToken)
     {
         using var turn = await TakeTurnAsync(cancellationToken);
-        return await Networks.AttachAsync(replica.ReplicaId, ContainerSetup.Networks(replica), cancellationToken);
+        var (id, joins) = (replica.ReplicaId, ContainerSetup.Networks(replica));
+        return await Networks.AttachAsync(id, joins, Engine.Users.Find(id)?.Path, cancellationToken);
     }
 
     /// <summary>Waits until a replica that gets no new connections has finished its open requests, at most for
@@ -353,6 +370,7 @@ internal sealed class ReplicaSurroundings(
             await Engine.ReleaseAsync(container);
         }
         await dataPlane.DetachAsync(replica.ReplicaId);
+        Engine.Users.Release(replica.ReplicaId);
         Secrets.Remove(replica.ReplicaId);
         Sockets.Remove(replica.ReplicaId);
         Files.Release(replica.ReplicaId);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Grpc.Core;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Engine.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
@@ -44,6 +45,17 @@ internal sealed class SecretFiles(
         Assignment replica, IReadOnlyDictionary<string, SecretContent> contents) =>
         replica.Spec.Container.Secrets is { Count: > 0 } mounts
             ? Write(replica.ReplicaId, mounts, new SecretRendering(replica, contents, _node)) : [];
+
+    /// <summary>Gives an isolated replica its own copy of files in memory, because their owners must change.</summary>
+    public BindMount Copy(string replicaId, BindMount shared)
+    {
+        MemoryDirectory.Ensure(directory);
+        var files = Path.Combine(directory, replicaId);
+        Directory.CreateDirectory(files, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var copy = Path.Combine(files, Guid.NewGuid().ToString("N"));
+        FileTree.Copy(shared.Source, copy);
+        return shared with { Source = copy, Owners = BindOwners.Changed };
+    }
 
     public void Remove(string replicaId)
     {
@@ -95,7 +107,7 @@ internal sealed class SecretFiles(
             FileSystem.WriteAll(path, rendering.Of(mount));
             FileSystem.ChangeOwner(path, (uint)mount.Uid, (uint)mount.Gid);
             FileSystem.ChangeMode(path, (uint)(mount.Mode == 0 ? DefaultMode : mount.Mode));
-            made.Add(new BindMount(path, mount.Target, ReadOnly: true));
+            made.Add(new BindMount(path, mount.Target, ReadOnly: true) { Owners = BindOwners.Changed });
         }
         return made;
     }

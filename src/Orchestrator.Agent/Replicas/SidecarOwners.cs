@@ -1,6 +1,7 @@
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 
@@ -43,6 +44,19 @@ internal sealed class SidecarOwners(ContainerEngine engine, SharedMemory memory,
             owner = Replicas().FirstOrDefault(r => r.Assignment.Service == next && OwnersOf(owner.Id).Contains(r.Id))
                 ?? throw Gone(next);
         return owner;
+    }
+
+    /// <summary>Gives an isolated replica its ids. A sidecar gets those of the replicas whose namespaces it joins.
+    /// </summary>
+    public void ProvideIds(Assignment replica, IReadOnlyDictionary<string, ReplicaRunner> owners)
+    {
+        var spec = replica.Spec.Container;
+        string[] modes = [replica.Spec.NetworkMode, spec.PidMode, spec.IpcMode];
+        var joined = modes.Select(mode => Find(owners, mode)).OfType<ReplicaRunner>().ToList();
+        // During a change of the level, the sidecar must wait for the owner's next replica.
+        if (joined.Find(owner => owner.Assignment.Spec.Container.Isolation != spec.Isolation) is { } other)
+            throw new OwnerGoneException($"{other.Assignment.Service} runs with another isolation on this node");
+        engine.Users.Provide(replica.ReplicaId, spec.Isolation.ForEngine(), joined.ConvertAll(owner => owner.Id));
     }
 
     /// <summary>Adds everything but the network to the options of a container.</summary>

@@ -125,6 +125,8 @@ internal sealed class AgentSession(
             throw new IOException("this node has followed the rotation of the CA, and connects again");
         if (node.TunnelKey != (register.Description?.WireguardKey ?? ""))
             throw new IOException("this node has a new WireGuard key, and connects again");
+        if (node.Isolations?.SequenceEqual(register.Description?.Isolations ?? []) == false)
+            throw new IOException("this node has finished a trial of isolation, and connects again");
     }
 
     private void Answer(Ping ping)

@@ -12,6 +12,9 @@ internal interface ISessionNode
     /// <summary>The node's present WireGuard key, or an empty text.</summary>
     string TunnelKey { get; }
 
+    /// <summary>The present results of the trials, or null if they never change.</summary>
+    IReadOnlyList<IsolationTrial>? Isolations => null;
+
     /// <summary>Creates the first message of a session, without the replicas.</summary>
     Register Introduce();
 

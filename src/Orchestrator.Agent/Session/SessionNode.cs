@@ -8,6 +8,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -63,6 +64,7 @@ internal sealed class SessionNode(
             Description = Agent.Machine.Describe(options, membership.Servers),
             Labels = { options.Labels.ToDictionary() },
         };
+        register.Description.Isolations.Add(Isolations);
         register.Description.WireguardKey = TunnelKey;
         register.Description.AuthorityStep = Authority.Step;
         register.Description.StandbyObstacle =
@@ -141,6 +143,8 @@ internal sealed class SessionNode(
     public SleepReport Sleep() => Sleepers.Report;
 
     public ImageReport? Images(bool isFirst) => images.Next(isFirst);
+
+    public IReadOnlyList<IsolationTrial> Isolations => IsolationMeaning.TrialsOf(Engine);
 
     public UsageReport Measure() => meter.Measure();
 

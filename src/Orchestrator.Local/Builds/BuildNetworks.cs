@@ -8,7 +8,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Local.Builds;
 
 /// <summary>Gives the RUN steps of image builds the same networks as `orc run`.</summary>
-internal sealed class BuildNetworks(IDataPlane dataPlane)
+internal sealed class BuildNetworks(IDataPlane dataPlane, UserNamespaces users)
 {
     /// <summary>Connects the container of a RUN step to a network. The engine calls this method as a <see
     /// cref="BuildNetworkSource"/>.</summary>
@@ -27,7 +27,8 @@ internal sealed class BuildNetworks(IDataPlane dataPlane)
         Check(network);
         var join = new NetworkJoin(LocalNetworks.IdOf(network));
         var attachment = await dataPlane.AwaitAddressesAsync(
-            () => dataPlane.Networks.AttachAsync(container, [join], cancellation), cancellation);
+            () => dataPlane.Networks.AttachAsync(container, [join], users.Find(container)?.Path, cancellation),
+            cancellation);
         try
         {
             // Only a chosen network has neighbours whose names a step may need.

@@ -40,6 +40,7 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             SshIds = options.SshIds,
             Network = options.Network,
             Hosts = options.ExtraHosts,
+            Isolation = options.Isolation.ForEngine(),
             Limits = Limits(),
             SourceDateEpoch = options.HasSourceDateEpoch ? Epoch(options.SourceDateEpoch) : null,
             ContextImages = new Dictionary<string, string>(options.Contexts),

@@ -22,6 +22,8 @@ internal sealed class MachineUseCases(
 
     public MachineNetworks Networks { get; } = new(table, clock);
 
+    public IReadOnlyList<IsolationTrial> Isolations => IsolationMeaning.TrialsOf(table.Around.Engine);
+
     public ContainerLifecycle Lifecycle { get; } = new(table);
 
     public ContainerList List { get; } = new(table, clock);
