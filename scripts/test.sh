@@ -21,7 +21,8 @@ together() { # FUNCTION...
 
 compile() { quietly dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
 fetch_tools() {
-  quietly scripts/setup.sh test site headers && quietly scripts/images.sh busybox && quietly scripts/conda.sh git
+  quietly scripts/setup.sh test site headers && quietly scripts/images.sh busybox && quietly scripts/runsc.sh &&
+    quietly scripts/conda.sh git
 }
 lint() { quietly scripts/lint.sh && count 1 0; }
 check_site() { quietly scripts/site.sh && count 1 0; }

@@ -3,6 +3,7 @@ using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Containers;
 using Orchestrator.Http.Serving;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
@@ -48,6 +49,8 @@ internal sealed class MachineLab : IAsyncDisposable
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("orc-machine-").FullName;
 
     public MachineUseCases UseCases { get; }
+
+    public ContainerEngine Engine => _builder.Engine.Engine;
 
     public ImageBuilder Builder => _builder.Builder;
 

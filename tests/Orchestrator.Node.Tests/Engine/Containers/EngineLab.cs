@@ -26,6 +26,9 @@ internal sealed class EngineLab : IAsyncDisposable
 
     public StoredImage Image { get; }
 
+    /// <summary>The directory of runsc for the next engine.</summary>
+    public string SearchPath { get; set; } = Path.Combine(SourceTree.Root, ".cache/runsc");
+
     public static string? RuntimePath { get; } = FindRuntime();
 
     /// <summary>Skips the test if root privileges or the needed programs are missing.</summary>
@@ -46,6 +49,7 @@ internal sealed class EngineLab : IAsyncDisposable
         new(Path.Combine(_directory, "data"), Path.Combine(_directory, "run"), _runtime, _cgroup)
         {
             PoolBytes = _poolBytes,
+            SearchPath = SearchPath,
         };
 
     /// <summary>Replaces the runtime's program file by another one, as an upgrade does.</summary>
