@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Agent.Endpoints;
 
@@ -18,8 +19,32 @@ internal static class ContainerListener
     {
         listener.Open();
         using var nftables = new Nftables();
-        return nftables.Run(Rules(listener.UdpPort, listener.TcpPort));
+        if (!IsIsolated())
+            return nftables.Run(Rules(listener.UdpPort, listener.TcpPort));
+        var answer = nftables.Run(NatRules(listener.UdpPort, listener.TcpPort));
+        // A program that keeps its socket would go on asking the port of an earlier agent.
+        using var connections = new ConntrackSocket();
+        connections.DeleteUdpAnsweredBy(Attachment.InnerDnsServer);
+        return answer;
     });
+
+    // These files belong to the root of the user namespace that owns the network.
+    private static bool IsIsolated() => FileSystem.Status("/proc/thread-self/net/dev") is { Uid: not 0 };
+
+    // In a user namespace, new kernels change ports only by NAT.
+    private static string NatRules(int udp, int tcp) => $$"""
+        add table ip {{Table}}
+        delete table ip {{Table}}
+        table ip {{Table}} {
+          chain questions {
+            type nat hook output priority -100;
+            ip daddr != {{Attachment.InnerDnsServer}} accept
+            udp dport 53 dnat to {{Attachment.InnerDnsServer}}:{{udp}}
+            tcp dport 53 dnat to {{Attachment.InnerDnsServer}}:{{tcp}}
+          }
+        }
+
+        """;
 
     // The container's own programs may use port 53, so the agent listens on other ports, and these rules rewrite the
     // port. The rules do not use NAT, because that needs connection tracking, which would slow down all traffic of the
