@@ -27,6 +27,7 @@ parts_of() { # FILE
     src/Model/Changes/* | src/Model/State/* | src/Model/*Changes.cs) echo search cluster release ;;
     src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
     src/Agent/Endpoints/* | src/Engine/Networks/* | src/Linux/Nftables.cs) echo shipped search cluster peers nftables ;;
+    src/Agent/Egress/*) echo shipped cluster release nftables ;;
     src/Linux/Abi/* | src/Linux/Arm64/* | src/Oci/Runtime/Seccomp/* | */arm64-*) echo shipped peers arm ;;
     src/Agent/Sources/*) echo shipped cluster peers ;;
     src/Agent/*) echo shipped search cluster ;;

@@ -9,6 +9,7 @@
 #     power                 a server whose machine loses its power (tests/cgroup-v2/power)
 #     standby               a standby and an owner of a volume that lose their power (tests/cgroup-v2/standby.sh)
 #     storage               NFS, SMB, AppArmor and the memory of all containers (tests/cgroup-v2/storage)
+#     isolation             tests of isolation and egress (tests/cgroup-v2/isolation); SANDBOX=1 adds gVisor
 # KERNEL=PACKAGE chooses another kernel of Debian's; VERBOSE=1 shows the guest's console.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -118,12 +119,12 @@ cluster() {
 }
 
 # A disk with Debian's programs and what lies in disk/ already.
-make_disk() { # TAR
+make_disk() { # TAR [SIZE]
   tar -C "$work/disk" -xf "$1"
   cp -r "$kernel/lib/modules" "$work/disk/lib/"
   chroot "$work/disk" depmod "$(ls "$kernel/lib/modules")"
   rm -f "$work/disk.img"
-  truncate -s 3G "$work/disk.img"
+  truncate -s "${2:-3G}" "$work/disk.img"
   PATH=$PATH:/usr/sbin:/sbin mke2fs -q -t ext4 -d "$work/disk" "$work/disk.img"
 }
 
@@ -189,6 +190,26 @@ storage() {
   boot storage 900 2000 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
 }
 
+# Linux 6.1 maps the ids of fewer file systems than later kernels. ORC_NODE_TESTS names tests that are built already.
+isolation() {
+  local tests=${ORC_NODE_TESTS:-tests/Orchestrator.Node.Tests/bin/Release/net10.0} tree=$work/disk/tree
+  . scripts/sdk.sh
+  [ -n "${ORC_NODE_TESTS:-}" ] || dotnet build tests/Orchestrator.Node.Tests -c Release -v quiet -nologo
+  scripts/images.sh guest
+  begin
+  mkdir -p "$work/root/project" "$tree"/{dotnet,out/bin,.cache/runsc}
+  cp -r "$DOTNET_ROOT"/{host,shared} "$tree/dotnet/"
+  cp -r "$tests" "$tree/tests"
+  cp "$bin/orc-runtime" "$tree/out/bin/"
+  cp Orchestrator.sln "$tree/"
+  [ -z "${SANDBOX:-}" ] || cp "$(scripts/runsc.sh)/runsc" "$tree/.cache/runsc/"
+  cp tests/cgroup-v2/isolation "$work/root/project/cases"
+  install -m 755 tests/cgroup-v2/init-disk "$work/root/init"
+  modules virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk
+  make_disk .cache/images/guest.tar 8G
+  boot isolation 1500 2000 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
+}
+
 # The server and a second agent run here, so the guest can be paused.
 paused() {
   scripts/setup.sh v2 demo
@@ -210,7 +231,7 @@ standby() {
 }
 
 # The parts run in turn, because each emulated machine keeps two processors busy.
-[ $# -gt 0 ] || set -- bookworm runtime cluster paused power standby storage
+[ $# -gt 0 ] || set -- bookworm runtime cluster paused power standby storage isolation
 for part in "$@"; do
   began=$SECONDS
   $part

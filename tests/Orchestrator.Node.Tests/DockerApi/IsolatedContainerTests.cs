@@ -14,10 +14,10 @@ public sealed class IsolatedContainerTests
         await using var lab = await MachineLab.OpenAsync();
         var spec = Shell(Isolation.User, """
             busybox httpd -p 80; busybox ping -c 1 $(hostname); echo >>/etc/hosts; echo >>/runs; cd /proc/sys
-            test "$(echo $(cat net/core/somaxconn kernel/shmmni fs/mqueue/msg_max))" = '77 78 79'
+            test "$(echo $(cat net/ipv4/tcp_keepalive_time kernel/shmmni fs/mqueue/msg_max))" = '77 78 79'
             exit $((10 + $(wc -l </runs)))
             """);
-        spec.Container.Sysctls["net.core.somaxconn"] = "77";
+        spec.Container.Sysctls["net.ipv4.tcp_keepalive_time"] = "77";
         spec.Container.Sysctls["kernel.shmmni"] = "78";
         spec.Container.Sysctls["fs.mqueue.msg_max"] = "79";
         var id = (await lab.UseCases.Lifecycle.CreateAsync("box", spec)).Id;

@@ -15,8 +15,9 @@ public sealed class IsolatedFilesTests
     public async Task Layers_and_volumes_keep_plain_owners(IsolationLevel level)
     {
         await using var lab = await EngineLab.OpenAsync();
-        var secret = Path.Combine(lab.Options.RunDirectory, "secret");
-        FileSystem.WriteAll(secret, "word"u8);
+        // The agent keeps secrets on a tmpfs.
+        var secret = $"/dev/shm/orc-test-{Guid.NewGuid():N}";
+        await using var file = File.Create(secret, 1, FileOptions.DeleteOnClose);
         FileSystem.ChangeOwner(secret, 123, 45);
         var container = await lab.StartAsync(lab.At(level) with
         {
