@@ -27,6 +27,7 @@
 # ORC_LAB_FLAGS and ORC_LAB_SERVER_FLAGS have more flags for each orcd, or for each server.
 # With ORC_LAB_OWN_PROGRAMS=1, each host has its own copy of the programs, so that `orc upgrade` can replace them.
 # With ORC_LAB_SOPS=1, all machines have the sops of `scripts/conda.sh git`. gitea.sh adds a forge to a lab.
+# All machines have the runsc of scripts/runsc.sh, if that has run.
 # ORC_LAB_PAUSE is the number of seconds between two checks of a condition.
 set -euo pipefail
 
@@ -42,7 +43,8 @@ registry=10.99.0.254:5000
 user=65534
 sops=
 [ -z "${ORC_LAB_SOPS:-}" ] || sops=$(realpath -qe "$root/.cache/go-sops/bin") || true
-PATH+=${sops:+:$sops}
+runsc=$(realpath -qe "$root/.cache/runsc") || true
+PATH+=${sops:+:$sops}${runsc:+:$runsc}
 
 prefix() { cat "$dir/prefix"; }
 netns() { echo "/run/netns/$(prefix)-$1"; }
@@ -118,7 +120,7 @@ make_laptop() {
 
 mount_disk() { # HOST|laptop
   local disk=$dir/disks/$1 mounts=("rw:$dir/$1") programs
-  for programs in "$bin" "$(dirname "${ORC_CLI:-$bin/orc}")" "${DOTNET_ROOT:-/usr}" "${sops:-/usr}"; do
+  for programs in "$bin" "$(dirname "${ORC_CLI:-$bin/orc}")" "${DOTNET_ROOT:-/usr}" "${sops:-/usr}" "${runsc:-/usr}"; do
     [[ $programs/ = /usr/* ]] || mounts+=("ro:$programs")
   done
   [[ $1 != server* ]] || mounts+=("rw:$dir/backups:/mnt/backups")

@@ -23,7 +23,8 @@ part_arm() { suite_seconds=9900 marked arm; }
 part_nftables() {
   local around=scripts/old-nftables.sh
   short tests/Orchestrator.Node.Tests -namespace Orchestrator.Tests.Engine.Networks \
-    -namespace Orchestrator.Tests.Agent.Endpoints -namespace Orchestrator.Tests.Agent.Networking
+    -namespace Orchestrator.Tests.Agent.Endpoints -namespace Orchestrator.Tests.Agent.Networking \
+    -namespace Orchestrator.Tests.Agent.Egress
   short integration/Orchestrator.Integration
 }
 
@@ -54,7 +55,7 @@ fetch_for_parts() {
   for part in "${chosen[@]}"; do
     case $part in
       shipped) scripts/setup.sh peers ;;
-      cluster) scripts/setup.sh peers && scripts/images.sh debian postgres ;;
+      cluster) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/arm64-image.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server worker &&
