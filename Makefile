@@ -94,9 +94,10 @@ bench-deploy: ## 60 replicas from apply to running, beside Docker Swarm
 	@scripts/setup.sh bench
 	@scripts/bench-deploy.sh
 
-bench-runtime: ## A container from start to exit, beside crun and runc
+bench-runtime: ## A container from start to exit, beside crun and runc; the levels of isolation
 	@scripts/setup.sh bench
 	@scripts/bench-runtime.sh
+	@scripts/bench-isolation.sh
 
 bench-memory: ## The memory of the keeper and the daemons with 100 containers, beside conmon, dockerd and containerd
 	@scripts/setup.sh bench
