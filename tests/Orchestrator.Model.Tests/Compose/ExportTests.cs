@@ -18,8 +18,8 @@ public sealed class ExportTests
         "ServiceSpec.image_platforms", "ServiceSpec.partner_platforms", "ContainerSpec.image_digest",
         "ContainerSpec.unnamed_volumes", "MountSpec.kept_volumes", "MountSpec.files", "SecretMount.version",
         "SecretSpec.content", "SecretSpec.version", "RouteSecret.version", "HttpRoute.certificate_version",
-        "HttpRoute.options_port", "CronSpec.zone", "AutoUpdate.zone", "Resources.memory_reservation_bytes",
-        "Resources.cpuset_mems",
+        "HttpRoute.options_port", "CronSpec.zone", "AutoUpdate.zone", "ServiceSpec.demanded_egress",
+        "ServiceSpec.raised", "Resources.memory_reservation_bytes", "Resources.cpuset_mems",
     ];
 
     public static TheoryData<string> Examples { get; } = [.. ExampleFiles.All.Keys.Order(StringComparer.Ordinal)];

@@ -35,7 +35,10 @@ public sealed class SpecFieldTests
         Callers: services
         Autoscale: min max cpu_percent memory_percent down_after_ms warmup_ms requests_per_second
         AutoUpdate: min_age_ms every_ms window time_zone zone
-        ServiceSpec: sleep stays_awake
+        ServiceSpec: sleep stays_awake egress demanded_egress raised
+        ContainerSpec: isolation
+        EgressList: allowed
+        RaisedIsolation: written demanded
         SleepSpec: after_ms timeout_ms queue cpu_percent ignore with
         JobSpec: parallelism deadline_ms cron
         CronSpec: schedule time_zone zone overlap skip_missed keep

@@ -103,9 +103,11 @@ public sealed class StackPlanTests
         everything.Container.PreStop.Add(new Hook());
         everything.AutoUpdate = new AutoUpdate();
         (everything.Sleep, everything.StaysAwake) = (new SleepSpec(), true);
+        (everything.Egress, everything.DemandedEgress) = (new EgressList(), new EgressList());
+        everything.Container.Isolation = Isolation.User;
         var shown = ServiceFields.Differences(new ServiceSpec { Name = "web", Container = new() }, everything);
-        // The two lists of platforms follow from the images, whose changes are shown.
-        var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 5
+        // The two lists of platforms follow from the images, whose changes are shown. `raised` is part of the level.
+        var fields = ServiceSpec.Descriptor.Fields.InDeclarationOrder().Count - 6
             + ContainerSpec.Descriptor.Fields.InDeclarationOrder().Count - 3;
         Assert.Equal(fields, shown.Count);
     }
