@@ -55,8 +55,8 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         var trial = new Change { Operations = { new Operation { ChangeAccounts = change } } };
         var after = state.Apply(trial, state.Revision + 1, state.Term).State;
         foreach (var service in after.Services.Values.Where(s => s.SpecRevision == after.Revision && !s.Stopped))
-            if (IsolationFindings.FindNoNode(after, service.Spec) is { } reason
-                && IsolationFindings.FindNoNode(state, state.Services[service.Id].Spec) is null)
+            if (IsolationFindings.FindNoNode(after, service.Stack, service.Spec) is { } reason
+                && IsolationFindings.FindNoNode(state, service.Stack, state.Services[service.Id].Spec) is null)
                 throw Refusals.Precondition(
                     $"service {service.Id}: with this demand, {reason}; prepare a node, or first run "
                     + $"`orc stack stop {service.Stack}`");

@@ -97,8 +97,8 @@ public static class IsolationConflicts
         .. OfBoth(spec),
         new Setting("cap_add", spec.IsolationLevel() == Isolation.None && CapabilitiesOf(spec).Any(RulesKernel)),
         new Setting(
-            "dns", spec is { DemandedEgress: not null, Container.Dns.Count: > 0 },
-            "that server could answer an allowed name with any address"),
+            "dns", spec.DemandedEgress is { } list && !spec.Container.Dns.All(dns => EgressLists.Covers(list, dns)),
+            "the list lacks that server"),
     ];
 
     private static IEnumerable<Setting> OfBoth(ServiceSpec spec) =>

@@ -26,18 +26,25 @@ public static class IsolationFindings
     /// <summary>Returns the warnings for a stack that is applied.</summary>
     public static IEnumerable<string> Warnings(ClusterState state, StackSpec stack) =>
         from spec in StackDemands.Raise(state, stack).Services
-        from warning in new[] { FindNoNode(state, spec), FindUncovered(spec) }.OfType<string>()
+        from warning in new[] { FindNoNode(state, stack.Name, spec), FindUncovered(spec) }.OfType<string>()
         select $"service {spec.Name}: {warning}";
 
-    /// <summary>Returns the reason if none of the nodes that the service may use offers its isolation.</summary>
-    public static string? FindNoNode(ClusterState state, ServiceSpec spec)
+    /// <summary>Returns the reason if replicas would find no node that offers their isolation.</summary>
+    public static string? FindNoNode(ClusterState state, string stack, ServiceSpec spec)
     {
         if (!IsolationLevels.KeysOf(spec).Any())
             return null;
         var nodes = state.Nodes.Values.Where(node => NodeRules.Suits(spec, node, state.Cluster)).ToList();
+        var live = state.ReplicasOf(ServiceIds.Of(stack, spec.Name)).All.Where(replica => replica.IsLive());
+        if (nodes.Find(node => !NodeOffers.Offers(node, spec) && live.Any(r => IsTied(state, r, node))) is { } needed)
+            return $"it needs node {needed.Hostname}, which {NodeOffers.FindLack(needed, spec)}";
         return nodes.Count == 0 || nodes.Exists(node => NodeOffers.Offers(node, spec)) ? null
             : $"no node can run it; {nodes[0].Hostname} {NodeOffers.FindLack(nodes[0], spec)}";
     }
+
+    private static bool IsTied(ClusterState state, Replica replica, Node node) => replica.NodeId == node.Id
+        && (replica.Spec.Mode == ServiceMode.Global || state.Volumes.Values.SelectMany(volume => volume.Copies)
+            .Any(copy => copy.NodeId == node.Id && copy.Users.Any(user => user.ServiceId == replica.ServiceId)));
 
     // The start of the rollout would not do, because each new version moves it.
     private static long DemandedSinceMs(ClusterState state, Service service) => service.History

@@ -1,0 +1,36 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Tests.Model.Isolating;
+
+internal static class IsolatingCluster
+{
+    /// <summary>Describes an agent that offers "user", and "sandbox" unless there is an obstacle.</summary>
+    public static NodeDescription Agent(string obstacle = "") => new NodeDescription(Specs.Node(4, 8192))
+    {
+        LimitsEgress = true, KnowsPreviews = true,
+        Isolations =
+        {
+            new IsolationTrial { Level = Isolation.User },
+            new IsolationTrial { Level = Isolation.Sandbox, Obstacle = obstacle },
+        },
+    };
+
+    public static void Offer(this FakeCluster cluster, string node, string obstacle = "")
+    {
+        if (!cluster.State.Nodes.ContainsKey(node))
+            cluster.AddNode(node);
+        var put = new PutNode { Id = node, Hostname = node, Description = Agent(obstacle) };
+        cluster.Do(new Operation { PutNode = put });
+    }
+
+    public static ServiceSpec At(this ServiceSpec spec, Isolation level) =>
+        spec.With(own => own.Container.Isolation = level);
+
+    public static Operation Demand(DemandsUpdate demands, string stack = "shop") => new Operation
+    {
+        ChangeAccounts =
+            new ChangeAccounts { UpdatePolicy = new UpdatePolicyRequest { Stack = stack, Demands = demands } },
+    };
+
+    public static Operation Demand(Isolation level) => Demand(new DemandsUpdate { Isolation = level });
+}
