@@ -111,6 +111,11 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
         return Task.FromResult(Backups);
     }
 
+    public PolicyStatus Policy { get; } = new PolicyStatus { Policy = new StackPolicy { Stack = "shop" } };
+
+    public override Task<PolicyStatus> UpdatePolicy(UpdatePolicyRequest request, ServerCallContext context) =>
+        Answer(request, Policy);
+
     public override Task<PlanStackResponse> PlanStack(PlanStackRequest request, ServerCallContext context) =>
         Answer(request, new PlanStackResponse { Actions = { Applied.Actions }, Warnings = { Applied.Warnings } });
 

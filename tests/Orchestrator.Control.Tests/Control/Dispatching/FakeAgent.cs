@@ -64,6 +64,9 @@ internal sealed class FakeAgent : IDisposable
         Observed = new() { Replicas = { replicaIds.Select(id => new SetObservedReport { ReplicaId = id, Observed = new() { State = state } }) } },
     });
 
+    public Task ReportAsync(MachineReport machine) =>
+        _session.RequestStream.WriteAsync(new AgentMessage { Machine = machine });
+
     public Task ReportAsync(SleepReport sleep) => _session.RequestStream.WriteAsync(new AgentMessage { Sleep = sleep });
 
     /// <summary>Reports a container that a user started by hand.</summary>

@@ -1,0 +1,83 @@
+using Orchestrator.Model;
+using Orchestrator.Tests.Cli.Building;
+using Xunit;
+
+namespace Orchestrator.Tests.Cli;
+
+public sealed class IsolationCommandTests : IDisposable
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("orc-isolation-").FullName;
+
+    public IsolationCommandTests()
+    {
+        File.WriteAllText($"{_directory}/Dockerfile", "FROM base\nRUN make\n");
+        File.WriteAllText($"{_directory}/list.yaml", "name: shop\nservices: {web: {image: a, x-orc-egress: []}}");
+        File.WriteAllText($"{_directory}/build.yaml", "name: shop\nservices: {web: {build: ., runtime: runsc}}");
+    }
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory]
+    [InlineData("apply --detach -f DIR/list.yaml")]
+    [InlineData("plan -f DIR/list.yaml")]
+    [InlineData("run --cluster -d --isolation user app")]
+    [InlineData("stack demand shop --isolation user")]
+    public async Task Servers_that_would_ignore_a_limit_get_no_request(string line)
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        cluster.Info.FormatLevel = FormatLevel.Third;
+
+        Assert.Contains("earlier release", (await cluster.OrcAsync(Words(line))).Error);
+        Assert.All(cluster.Requests, request => Assert.IsType<GetClusterInfoRequest>(request));
+        cluster.Info.FormatLevel = FormatLevel.Fourth;
+        Assert.Equal(0, (await cluster.OrcAsync(Words(line))).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("run --isolation sandbox app")]
+    [InlineData("build --isolation sandbox DIR")]
+    [InlineData("compose build -f DIR/build.yaml")]
+    public async Task An_agent_that_would_ignore_the_level_gets_no_request(string line)
+    {
+        await using var old = await FakeBuilder.StartAsync();
+
+        Assert.Contains("sandbox: the agent is of an earlier release", (await old.OrcAsync(Words(line))).Error);
+        Assert.Empty(old.Options.Dockerfile);
+    }
+
+    [Theory]
+    [InlineData("shop --isolation none", "'stack':'shop','demands':{'isolation':0}")]
+    [InlineData("shop --egress a,b --egress c", "'stack':'shop','demands':{'egress':{'allowed':['a','b','c']}}")]
+    [InlineData("shop --egress none", "'stack':'shop','demands':{'egress':{}}")]
+    [InlineData("shop --egress any", "'stack':'shop','demands':{'removesEgress':true}")]
+    [InlineData("--all-stacks --previews sandbox", "'stack':'*','demands':{'previews':2}")]
+    public async Task A_demand_sends_only_what_is_named_and_tells_what_it_replaces(string flags, string json)
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        cluster.Info.FormatLevel = FormatLevel.Fourth;
+        cluster.Policy.Policy.Demands = new Demands { Previews = Isolation.User, Egress = new EgressList() };
+        cluster.Policy.Replacing.Add("shop/web");
+
+        var (_, output, _) = await cluster.OrcAsync(Words($"stack demand {flags}"));
+
+        Assert.Equal(UpdatePolicyRequest.Parser.ParseJson($"{{{json}}}".Replace('\'', '"')), cluster.Requests.Last());
+        Assert.EndsWith("previews user, egress []\nreplacing the replicas of shop/web\n", output);
+    }
+
+    [Theory]
+    [InlineData("shop", "add --isolation")]
+    [InlineData("--previews user", "name a stack")]
+    [InlineData("shop --isolation vm", "expected none, user or sandbox")]
+    [InlineData("shop --egress any,a", "the only entry")]
+    [InlineData("shop --egress https://a", "must not be a URL")]
+    [InlineData("--all-stacks --isolation user", "takes only --previews")]
+    public async Task A_bad_demand_is_not_sent(string flags, string error)
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+
+        Assert.Contains(error, (await cluster.OrcAsync(Words($"stack demand {flags}"))).Error);
+        Assert.Empty(cluster.Requests);
+    }
+
+    private string[] Words(string line) => line.Replace("DIR", _directory, StringComparison.Ordinal).Split(' ');
+}
