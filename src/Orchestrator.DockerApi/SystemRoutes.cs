@@ -8,6 +8,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 using static Orchestrator.DockerApi.Wire.RouteAccess;
 
@@ -27,6 +28,9 @@ internal sealed class SystemRoutes(MachineUseCases machine, SwarmAccess swarm, H
     ];
 
     private static string Kernel => File.ReadAllText("/proc/sys/kernel/osrelease").Trim();
+
+    private IEnumerable<string> Offered => machine.Isolations.Where(trial => trial.Obstacle.Length == 0)
+        .Select(trial => trial.Level).Prepend(Isolation.None).Select(IsolationLevels.Runtime);
 
     private Task PingAsync(DockerCall call)
     {
@@ -77,7 +81,7 @@ internal sealed class SystemRoutes(MachineUseCases machine, SwarmAccess swarm, H
         ["LoggingDriver"] = Containers.ContainerJson.UsualLogDriver, ["Debug"] = false,
         ["CgroupDriver"] = "cgroupfs", ["Labels"] = Json.List(),
         ["CgroupVersion"] = File.Exists("/sys/fs/cgroup/cgroup.controllers") ? "2" : "1",
-        ["Runtimes"] = Json.Set(["orc-runtime"]), ["DefaultRuntime"] = "orc-runtime", ["InitBinary"] = "orc-runtime",
+        ["Runtimes"] = Json.Set(Offered), ["DefaultRuntime"] = "orc-runtime", ["InitBinary"] = "orc-runtime",
         ["SecurityOptions"] = Json.List("name=seccomp,profile=builtin"), ["LiveRestoreEnabled"] = true,
         ["MemoryLimit"] = true, ["CpuCfsPeriod"] = true, ["CpuCfsQuota"] = true, ["CPUShares"] = true,
         ["CPUSet"] = true, ["PidsLimit"] = true, ["IPv4Forwarding"] = true, ["ExperimentalBuild"] = true,

@@ -7,6 +7,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 
 namespace Orchestrator.DockerApi.Containers;
@@ -127,7 +128,8 @@ internal sealed class ContainerJson(MachineUseCases machine, SocketRights rights
             .Select(m => $"{m.Source}:{m.Target}{(m.ReadOnly ? ":ro" : "")}")),
         ["Tmpfs"] = Json.Map(spec.Container.Mounts.Where(m => m.Type == MountType.Tmpfs), m => m.Target, m =>
             string.Join(',', m.TmpfsOptions)),
-        ["PidMode"] = spec.Container.PidMode, ["Runtime"] = "orc-runtime", ["UTSMode"] = spec.Container.UtsMode,
+        ["PidMode"] = spec.Container.PidMode, ["UTSMode"] = spec.Container.UtsMode,
+        ["Runtime"] = spec.Container.Isolation.Runtime(),
         ["IpcMode"] = spec.Container.IpcMode.Length > 0 ? spec.Container.IpcMode : "private",
         ["CgroupnsMode"] = spec.Container.CgroupMode.Length > 0 ? spec.Container.CgroupMode : "private",
         ["CpuPeriod"] = 0, ["CpuQuota"] = 0, ["PublishAllPorts"] = false, ["OomKillDisable"] = false,

@@ -1,9 +1,10 @@
-using Orchestrator.Display;
 using System.Text.Json.Nodes;
+using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci;
 using Orchestrator.Units;
 
@@ -58,7 +59,7 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
     // A warning is not enough for these, because the container would be less isolated or lack its devices.
     private void RefuseMissingFeatures()
     {
-        _host["Runtime"].OneOf("orc-runtime", "runc");
+        _host["Runtime"].OneOf("orc-runtime", "runc", IsolationLevels.UserRuntime, IsolationLevels.SandboxRuntime);
         _host["UsernsMode"].OneOf("host");
         _host["VolumeDriver"].OneOf("local");
         if (_host["DeviceRequests"].Items.Count > 0)
@@ -94,6 +95,8 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
         Annotations = { _host["Annotations"].Map }, DeviceRules = { _host["DeviceCgroupRules"].Texts },
         Ulimits = { _host["Ulimits"].Items.Select(ReadUlimit) },
         Devices = { _host["Devices"].Items.Select(ReadDevice) },
+        Isolation = IsolationLevels.OfRuntime(_host["Runtime"].Text)
+            .AtLeast(IsolationLevels.Parse(_host["Isolation"].Text) ?? Isolation.None),
     };
 
     private void AddNetworks(LocalSpec spec)

@@ -10,6 +10,7 @@ using Orchestrator.Engine.Images;
 using Orchestrator.Local.Builds;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.DockerApi.Images;
 
@@ -83,6 +84,7 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
             Cpus = (query.Number("cpuquota", -1) ?? 0) / (query.Number("cpuperiod") is > 0 and var period ? period
                 : 1e5),
             Logins = { RequestLogins.ForBuild(call) },
+            Isolation = IsolationLevels.Parse(query["isolation"]) ?? Isolation.None,
         };
     }
 

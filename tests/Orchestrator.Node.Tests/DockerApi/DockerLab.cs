@@ -31,6 +31,8 @@ internal sealed class DockerLab : IAsyncDisposable
 
     public HttpClient Root { get; }
 
+    public Task TryIsolationAsync() => _machine.Engine.Trials.TryAsync(TestContext.Current.CancellationToken);
+
     /// <summary>Skips the test if root privileges or the needed programs are missing.</summary>
     public static async Task<DockerLab> OpenAsync()
     {

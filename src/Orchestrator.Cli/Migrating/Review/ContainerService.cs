@@ -85,9 +85,10 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
 
     private JsonObject WriteIsolation()
     {
-        if (_host["Runtime"].Text is not ("" or "runc"))
+        if (_host["Runtime"].Text is not ("" or "runc" or "runsc"))
             _host.MarkUnread("Runtime");
         return Section(
+            ("runtime", _host["Runtime"].Text == "runsc" ? Word(_host["Runtime"]) : null),
             ("init", Switch(_host["Init"])), ("read_only", Switch(_host["ReadonlyRootfs"])),
             ("privileged", Switch(_host["Privileged"])), ("cap_add", Words(_host["CapAdd"])),
             ("cap_drop", Words(_host["CapDrop"])), ("group_add", Words(_host["GroupAdd"])),
