@@ -1,4 +1,5 @@
 using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Placement;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -39,7 +40,7 @@ public static class StandbyPlaces
             && facts.ProblemOn(group.OwnerId, group) is null && NextInTurn(group, facts) is { } next)
             return next.Id;
         if (group.Standby is { } present && (present.Status == NodeStatus.NodeReady
-            ? Obstacle(group, facts, present) is null
+            ? Obstacle(group, facts, present) is null || MayBeOnTrial(group, facts, present)
             : !group.MustLeave && facts.SilenceOf(present.Id).Ms < PatienceMs))
             return present.Id;
         // A node that has snapshots of the volumes needs only the changes since then.
@@ -50,6 +51,11 @@ public static class StandbyPlaces
             .FirstOrDefault(node => Obstacle(group, facts, node) is null);
         return (best ?? group.Standby)?.Id ?? "";
     }
+
+    // After a reboot, an agent may register before its trials of isolation have ended.
+    private static bool MayBeOnTrial(StandbyGroup group, StandbyFacts facts, Node node) =>
+        !group.MustLeave && group.Members.Any(member => !NodeOffers.Offers(node, member.Service.Spec))
+        && facts.ClusterMs + (group.State.Cluster?.ClockShiftMs ?? 0) - node.StatusSinceMs < PatienceMs;
 
     // The order of the ids keeps two failing nodes from passing the work to each other.
     private static Node? NextInTurn(StandbyGroup group, StandbyFacts facts) => group.State.Nodes.Values

@@ -7,7 +7,7 @@ internal static class IsolatingCluster
     /// <summary>Describes an agent that offers "user", and "sandbox" unless there is an obstacle.</summary>
     public static NodeDescription Agent(string obstacle = "") => new NodeDescription(Specs.Node(4, 8192))
     {
-        LimitsEgress = true, KnowsPreviews = true,
+        LimitsEgress = true, KnowsPreviews = true, KeepsStandbys = true,
         Isolations =
         {
             new IsolationTrial { Level = Isolation.User },

@@ -97,14 +97,17 @@ public sealed class OfferTests
     }
 
     [Fact]
-    public void A_standby_without_the_level_cannot_take_over()
+    public void A_standby_without_the_level_cannot_take_over_but_gets_time_for_its_trial()
     {
         var story = new StandbyStory();
+        story.Cluster.Offer("c");
         story.Cluster.Do(IsolatingCluster.Demand(Isolation.User));
 
         var group = StandbyGroups.Of(story.Cluster.State).Single();
 
         Assert.Contains("isolation user", StandbyPlaces.Obstacle(group, story.Facts, story.Cluster.State.Nodes["b"]));
+        Assert.Equal("b", StandbyPlaces.Choose(group, story.Facts));
+        Assert.Equal("c", StandbyPlaces.Choose(group, story.Facts with { ClusterMs = story.ClusterMs + 180_000 }));
     }
 
     private Replica Only => Assert.Single(_cluster.Live("web"));
