@@ -143,5 +143,16 @@ async function readTrail(page: Page): Promise<void> {
   await awaitText(page, "accept an invitation");
 }
 
+async function limitEgress(page: Page): Promise<void> {
+  await page.goto(`${url}#/policies`);
+  await act(rowOf(page, stack), "Demand", { egress: "a.example:443" }, "--egress a.example:443");
+  await awaitText(rowOf(page, stack), "egress a.example:443");
+  await page.goto(`${url}#/services/${stack}/web`);
+  await awaitText(cardOf(page, "Settings"), "a.example:443");
+  await inspect(page, "egress", "DNS questions");
+  await page.goto(`${url}#/policies`);
+  await act(rowOf(page, stack), "Demand", { egress: "" }, "--egress any");
+}
+
 await apply(stack, { services: { web: { image, command: ["sleep", "600"], stop_signal: "SIGKILL" } } });
-await asOwner(url, manageUser, limit, readTrail);
+await asOwner(url, manageUser, limit, readTrail, limitEgress);
