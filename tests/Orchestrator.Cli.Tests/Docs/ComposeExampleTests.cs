@@ -56,6 +56,9 @@ public sealed partial class ComposeExampleTests
             var update = new PutNode { Id = name, Hostname = name, Description = Specs.Node(8, 16384) };
             update.Description.GenericResources["gpu"] = 2;
             (update.Description.Ipv6, update.Description.RunsHooks) = (true, true);
+            update.Description.LimitsEgress = true;
+            update.Description.Isolations.Add(
+                Enum.GetValues<Isolation>().Select(level => new IsolationTrial { Level = level }));
             update.Description.WireguardKey = "key";
             update.Description.OwnAddresses.Add("10.0.0.1");
             cluster.Do(new Operation { PutNode = update });
