@@ -17,7 +17,14 @@ public sealed class EgressTests : IAsyncLifetime
             image: {{Lab.Registry}}/busybox:1
             command: [sh, -c, "nc -w 9 {{Unlisted}} 8000 -e true >/index.html 2>&1; exec httpd -f -p 8000"]
             ports: ["8080:8000"]
-            x-orc-egress: ["api.outside.test:8000", {{Listed}}]
+            x-orc-egress: &list ["api.outside.test:8000", {{Listed}}]
+            x-orc-isolation: user
+          side:
+            image: {{Lab.Registry}}/busybox:1
+            command: [sleep, infinity]
+            network_mode: service:job
+            x-orc-egress: *list
+            x-orc-isolation: user
           free:
             image: {{Lab.Registry}}/busybox:1
             command: [httpd, -f, -p, "8000"]
@@ -44,8 +51,8 @@ public sealed class EgressTests : IAsyncLifetime
         await AssertFirstCallWasRefusedAsync();
         Assert.Equal("", await CallAsync("free", await ResolveAsync("free", "other.outside.test")));
         Assert.Equal("", await CallAsync("job", await ResolveAsync("job", "free")));
-        await AssertRefusedAsync(Named);
-        Assert.Equal(Named, await ResolveAsync("job", "api.outside.test"));
+        Assert.Contains("Connection refused", await CallAsync("side", Named), StringComparison.Ordinal);
+        Assert.Equal(Named, await ResolveAsync("side", "api.outside.test"));
         await AssertLimitedAsync();
 
         (await _lab.ScriptAsync("kill", Host)).Succeeded();
