@@ -102,10 +102,12 @@ internal sealed class LaunchTalk(Container container, string bundle, RuntimeConf
 
     private void TakeOver(int pid)
     {
-        Await(Child);
-        Child.Dispose();
-        Child = new ChildProcess(pid, LaunchPipes.MoveUp(Processes.OpenPidFd(pid)));
+        var clone = new ChildProcess(pid, LaunchPipes.MoveUp(Processes.OpenPidFd(pid)));
+        using var intermediate = Child;
+        Child = clone;
         Known(Child);
+        FileDescriptors.Write(facts.Descriptors.TerminalAnswer, "."u8);
+        Await(intermediate);
     }
 
     private void RunCreateHooks()

@@ -115,6 +115,8 @@ internal sealed class NamespaceSteps(Tape tape, RuntimeConfig config, NamespaceT
         _reports.Send(report, "linux.namespaces");
         tape.Add("", Syscall.exit_group, 0);
         clone.NextIfZero = tape.End;
+        // Otherwise a short program could end before the parent has opened its pid.
+        _reports.WaitForGo("linux.namespaces");
     }
 
     // Sets the loopback device up. Without CAP_NET_ADMIN, the device remains down.

@@ -11,6 +11,17 @@ public sealed class IsolatedProcessTests
 {
     private const string Polite = "trap 'echo bye; exit 7' TERM; echo up; while true; do sleep 0.1; done";
 
+    [Fact]
+    public async Task Programs_that_end_at_once_count_as_started()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+
+        var runs = await Task.WhenAll(
+            Enumerable.Range(0, 50).Select(_ => lab.RunAsync(lab.At(IsolationLevel.User, "exit 5"))));
+
+        Assert.All(runs, run => Assert.Equal(5, run.Exit.ExitCode));
+    }
+
     [Theory, InlineData(IsolationLevel.User), InlineData(IsolationLevel.Sandbox)]
     public async Task Output_exit_codes_and_failed_starts_are_reported(IsolationLevel level)
     {
