@@ -39,7 +39,9 @@ internal sealed class SandboxConfig(RuntimeConfig config, string program)
         Linux = config.Linux with
         {
             Namespaces = [.. config.Linux.Namespaces.Where(n => n.Type != IsolationMarks.Sandbox)],
-            Seccomp = null, MaskedPaths = [], ReadonlyPaths = [],
+            Seccomp = null,
+            MaskedPaths = [],
+            ReadonlyPaths = [],
         },
         Annotations = config.Annotations.Where(a => a.Key == IsolationMarks.FirstId).ToDictionary(),
     };

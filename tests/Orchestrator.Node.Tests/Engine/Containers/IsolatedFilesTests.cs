@@ -69,7 +69,8 @@ public sealed class IsolatedFilesTests
         await using var lab = await EngineLab.OpenAsync();
         var options = lab.At(level, "touch /v/file; touch /file 2>/dev/null; echo $?") with
         {
-            Mounts = [new VolumeMount("v", "/v") { InPool = true }], ReadOnly = true,
+            Mounts = [new VolumeMount("v", "/v") { InPool = true }],
+            ReadOnly = true,
         };
 
         Assert.Equal("1\n", (await lab.RunAsync(options)).Output);

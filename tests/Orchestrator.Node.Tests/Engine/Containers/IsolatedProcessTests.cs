@@ -28,7 +28,9 @@ public sealed class IsolatedProcessTests
         await using var lab = await EngineLab.OpenAsync();
         var options = lab.At(level, "echo $(id -u; hostname; ulimit -n) >/dev/stderr; exit 3") with
         {
-            User = "web", Hostname = "box", Ulimits = [new ResourceLimit("nofile", 500, 2000)],
+            User = "web",
+            Hostname = "box",
+            Ulimits = [new ResourceLimit("nofile", 500, 2000)],
         };
 
         var (exit, output) = await lab.RunAsync(options);
@@ -45,7 +47,8 @@ public sealed class IsolatedProcessTests
         await using var lab = await EngineLab.OpenAsync();
         var container = await lab.StartAsync(lab.At(level, "test -t 0 || exit; " + Polite) with
         {
-            Init = true, Terminal = true,
+            Init = true,
+            Terminal = true,
         });
         await Wait.UntilAsync(async () => (await EngineLab.LogAsync(container)).Length > 0);
 
