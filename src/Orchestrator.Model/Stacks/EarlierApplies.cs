@@ -1,4 +1,5 @@
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -42,8 +43,9 @@ public static class EarlierApplies
     public static IEnumerable<string> FindRolledBack(ClusterState state, StackApply apply) =>
         from spec in apply.Spec.Services
         let service = state.Services.GetValueOrDefault(ServiceIds.Of(apply.Stack, spec.Name))
-        where service is not null && SpecDifference.ReplacesReplicas(service.Spec, spec)
-        let version = service.History.LastOrDefault(old => !SpecDifference.ReplacesReplicas(old.Spec, spec))
+        where service is not null && SpecDifference.ReplacesReplicas(service.Spec.WithoutDemands(), spec)
+        let version = service.History
+            .LastOrDefault(old => !SpecDifference.ReplacesReplicas(old.Spec.WithoutDemands(), spec))
         where version is not null && service.History.SkipWhile(old => old.Version != version.Version)
             .Select(later => later.Version).Append(service.Version).ElementAt(1) < version.Version
         select $"service {spec.Name} returns to version {version.Version}, which was rolled back after this apply";
