@@ -21,10 +21,11 @@ public sealed class UnitFileTests
         var directory = Directory.CreateTempSubdirectory("orc-units-");
         try
         {
-            // systemd-analyze requires that the program exists, but orcd need not be installed here.
+            // systemd-analyze requires that the program exists, but it need not be installed here.
             var copy = Path.Combine(directory.FullName, Path.GetFileName(file));
             var text = await File.ReadAllTextAsync(file, stop);
-            text = text.Replace("/usr/local/bin/orcd", "/bin/true", StringComparison.Ordinal);
+            foreach (var program in new[] { "/usr/local/bin/orcd", "/usr/bin/wireguard-go" })
+                text = text.Replace(program, "/bin/true", StringComparison.Ordinal);
             await File.WriteAllTextAsync(copy, text, stop);
             var verify = new ProcessStartInfo(Analyzer, ["verify", "--man=no", copy]) { RedirectStandardError = true };
             using var process = Process.Start(verify)!;
