@@ -88,7 +88,7 @@ function Steering({ service, report }: { service: Service; report?: Report }) {
           run={({ count }) => callApi("Api/ScaleService", { service: id, replicas: Number(count) })}
         >
           <Field label="Replicas">
-            <input type="number" name="count" min={0} defaultValue={`${service.status.asked}`} required />
+            <input type="number" name="count" min={0} defaultValue={`${service.spec?.replicas}`} required />
           </Field>
         </Action>
       )}

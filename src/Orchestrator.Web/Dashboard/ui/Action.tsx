@@ -114,7 +114,7 @@ function Question({ asked }: { asked: Asked }) {
           </button>
         }
       >
-        <h2 tabIndex={-1}>{title}</h2>
+        <h2 tabIndex={asked.isFromLink ? -1 : undefined}>{title}</h2>
         {typeof children === "function" ? children(values) : children}
         {confirmName !== undefined && (
           <Field label={`Type ${confirmName} to confirm`}>
