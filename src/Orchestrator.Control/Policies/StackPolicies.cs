@@ -46,6 +46,7 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
             from run in services
             where run.Run is not null && !run.IsEndedRun() && !state.Accounts.DemandsOn(run.Stack).AreMetBy(run.Spec)
             select $"the run {run.Id} goes on with less isolation; `orc service rm {run.Id}` ends it");
+        status.Warnings.Add(status.Replacing.SelectMany(id => IsolationFindings.Warnings(state, state.Services[id])));
         return status;
     }
 
@@ -60,6 +61,9 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
                 throw Refusals.Precondition(
                     $"service {service.Id}: with this demand, {reason}; prepare a node, or first run "
                     + $"`orc stack stop {service.Stack}`");
+            else if (IsolationFindings.FindStrandedOwner(after, service) is { } stranded)
+                throw Refusals.Precondition(
+                    $"service {service.Id}: with this demand, {stranded}; first run `orc stack stop {service.Stack}`");
     }
 
     private PolicyStatus StatusOf(string stack) =>

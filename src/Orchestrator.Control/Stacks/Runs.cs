@@ -53,6 +53,9 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         var change = new Change { RequestId = request.RequestId, Operations = { new Operation { StartRun = start } } };
         if (start.Spec is not null)
             change.Operations.Add(images.RecordMade([start.Spec], store.State));
+        if (service is not null && start.Spec is not null
+            && SandboxVolumes.FindShared(start.Spec, [service.Spec]) is { } shared)
+            warnings = [.. warnings, shared];
         var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
         var name = start.Spec is null ? service!.Id : $"{start.Stack}/{start.Spec.Name}";
         return result.Refusal is null

@@ -9,7 +9,7 @@ public static class IsolationConflicts
 {
     private const string OpensNode = "it gives access to the node", HighId = "ids above 65535 are not mapped";
     private const string OwnKernel = "each sandbox has its own kernel";
-    private const int IdMost = 65_535;
+    private const int IdMost = 65_535, SandboxMebibytes = 32;
 
     private static readonly string[] s_kernelCapabilities =
         ["ALL", "SYS_ADMIN", "SYS_MODULE", "SYS_RAWIO", "SYS_BOOT", "BPF", "DAC_READ_SEARCH"];
@@ -73,6 +73,7 @@ public static class IsolationConflicts
         new Setting("security_opt", spec.Container.SecurityOptions.Any(Loosens), "it replaces the standard filters"),
         .. Mounts(spec, mount => mount.Propagation is "shared" or "rshared", "its mounts would appear on the node"),
         .. Mounts(spec, IsRemote, "the owners of files on NFS or SMB cannot be mapped"),
+        .. Mounts(spec, IsOfKernel, "the owners of files in /dev, /proc and /sys cannot be mapped"),
         new Setting(
             "cap_add", CapabilitiesOf(spec).Any(name => name is "ALL" or "SYS_ADMIN"),
             "SYS_ADMIN exposes too much of the kernel"),
@@ -80,11 +81,14 @@ public static class IsolationConflicts
         new Setting("group_add", spec.Container.GroupAdd.Any(IsHighId), HighId),
         .. spec.Container.Secrets.Select(file => new Setting(
             file.Kind == SecretKind.Config ? "configs" : "secrets", Math.Max(file.Uid, file.Gid) > IdMost, HighId)),
-        .. spec.IsolationLevel() == Isolation.Sandbox ? OfSandbox(spec.Container) : [],
+        .. spec.IsolationLevel() == Isolation.Sandbox ? OfSandbox(spec.Container, spec.Limits) : [],
     ];
 
-    private static Setting[] OfSandbox(ContainerSpec container) =>
+    private static Setting[] OfSandbox(ContainerSpec container, Resources? limits) =>
     [
+        new Setting(
+            "mem_limit", limits?.MemoryBytes is > 0 and < SandboxMebibytes << 20,
+            $"gVisor needs a memory limit of at least {SandboxMebibytes}M"),
         new Setting("pid", container.PidMode.Length > 0, OwnKernel),
         new Setting("ipc", container.IpcMode.Length > 0, OwnKernel),
         new Setting(
@@ -139,6 +143,9 @@ public static class IsolationConflicts
 
     private static bool IsHighId(string id) =>
         long.TryParse(id, CultureInfo.InvariantCulture, out var number) && number > IdMost;
+
+    private static bool IsOfKernel(MountSpec mount) => mount.Type == MountType.Bind
+        && DataPaths.Normalize(mount.Source).Split('/') is ["", "dev" or "proc" or "sys", ..];
 
     private static bool IsRemote(MountSpec mount) =>
         mount.DriverOptions.GetValueOrDefault("type") is "nfs" or "nfs4" or "cifs" or "smb3";

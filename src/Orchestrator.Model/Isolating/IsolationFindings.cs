@@ -26,8 +26,23 @@ public static class IsolationFindings
     /// <summary>Returns the warnings for a stack that is applied.</summary>
     public static IEnumerable<string> Warnings(ClusterState state, StackSpec stack) =>
         from spec in StackDemands.Raise(state, stack).Services
-        from warning in new[] { FindNoNode(state, stack.Name, spec), FindUncovered(spec) }.OfType<string>()
+        from warning in FindRisks(state, stack, spec).Prepend(FindNoNode(state, stack.Name, spec)).OfType<string>()
         select $"service {spec.Name}: {warning}";
+
+    /// <summary>Returns the warnings for a service or a run that has just got its spec.</summary>
+    public static IEnumerable<string> Warnings(ClusterState state, Service service) =>
+        from warning in FindRisks(
+            state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec(),
+            new ServiceSpec(service.Spec) { Name = service.Name }).OfType<string>()
+        select $"service {service.Id}: {warning}";
+
+    /// <summary>A sidecar can join only an owner with its own isolation. So it would leave the old version of the
+    /// owner, which keeps the traffic until a promotion.</summary>
+    public static string? FindStrandedOwner(ClusterState state, Service sidecar) => (
+        from name in SidecarLinks.OwnersOf(sidecar.Spec)
+        where state.Services.GetValueOrDefault(ServiceIds.Of(sidecar.Stack, name))?.Spec.Update
+            is { BlueGreen: true } or { Canary: > 0 }
+        select $"it would leave the replicas of {name} that have the traffic").FirstOrDefault();
 
     /// <summary>Returns the reason if replicas would find no node that offers their isolation.</summary>
     public static string? FindNoNode(ClusterState state, string stack, ServiceSpec spec)
@@ -41,6 +56,19 @@ public static class IsolationFindings
         return nodes.Count == 0 || nodes.Exists(node => NodeOffers.Offers(node, spec)) ? null
             : $"no node can run it; {nodes[0].Hostname} {NodeOffers.FindLack(nodes[0], spec)}";
     }
+
+    private static string?[] FindRisks(ClusterState state, StackSpec stack, ServiceSpec spec) =>
+    [
+        FindUncovered(spec), FindWeakStandby(state, stack.Name, spec),
+        SandboxVolumes.FindShared(spec, stack.Services.Where(other => other.Name != spec.Name)),
+    ];
+
+    private static string? FindWeakStandby(ClusterState state, string stack, ServiceSpec spec) => (
+        from copy in IsolationLevels.KeysOf(spec).Any() ? state.Volumes.Values.SelectMany(volume => volume.Copies) : []
+        where copy.Users.Any(user => user.ServiceId == ServiceIds.Of(stack, spec.Name))
+        let node = state.Nodes.GetValueOrDefault(copy.Standby?.NodeId ?? "")
+        where node is not null && !NodeOffers.Offers(node, spec)
+        select $"it cannot fail over to {node.Hostname}, which {NodeOffers.FindLack(node, spec)}").FirstOrDefault();
 
     private static bool IsTied(ClusterState state, Replica replica, Node node) => replica.NodeId == node.Id
         && (replica.Spec.Mode == ServiceMode.Global || state.Volumes.Values.SelectMany(volume => volume.Copies)

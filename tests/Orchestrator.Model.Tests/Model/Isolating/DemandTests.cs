@@ -145,6 +145,39 @@ public sealed class DemandTests
         Assert.Equal(2, LevelRules.Errors(Specs.Stack("shop", web), FormatLevel.Third).Count());
     }
 
+    [Fact]
+    public void A_demand_is_refused_for_a_service_that_could_never_start_with_it()
+    {
+        Apply(Specs.Service("web").With(spec => spec.Limits = new Resources { MemoryBytes = 12 << 20 }));
+        Assert.Contains("at least 32M", RefusalOf(Demand(Isolation.Sandbox)));
+
+        var hidden = new MountSpec { Type = MountType.Bind, Source = "/dev/null", Target = "/etc/x" };
+        Apply(Specs.Service("web").With(spec => spec.Container.Mounts.Add(hidden)));
+        Assert.Contains("cannot be mapped (/etc/x)", RefusalOf(Demand(Isolation.User)));
+    }
+
+    [Theory, InlineData(Isolation.Sandbox, false, 1), InlineData(Isolation.Sandbox, true, 0)]
+    [InlineData(Isolation.User, false, 0)]
+    public void A_sandbox_beside_another_writer_of_its_volume_gets_a_warning(Isolation level, bool onlyReads, int count)
+    {
+        var (web, job) = (Specs.Service("web"), Specs.Service("job"));
+        web.Container.Mounts.Add(new MountSpec { Source = "data", Target = "/data" });
+        job.Container.Mounts.Add(new MountSpec { Source = "data", Target = "/data", ReadOnly = onlyReads });
+        Do(Specs.Put(Specs.Stack("shop", web, job).With(stack => stack.Volumes.Add(new VolumeSpec { Name = "data" }))));
+
+        Do(Demand(level));
+
+        Assert.Equal(count, IsolationFindings.Warnings(_cluster.State, Web).Count());
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_sidecar_strands_only_an_owner_that_keeps_its_old_version(bool isBlueGreen)
+    {
+        Apply(Specs.Service("web").With(spec => spec.Update = new RolloutPolicy { BlueGreen = isBlueGreen }));
+        var sidecar = new Service(Web) { Spec = { NetworkMode = "service:web" } };
+        Assert.Equal(isBlueGreen, IsolationFindings.FindStrandedOwner(_cluster.State, sidecar) is not null);
+    }
+
     private static Operation Steer(RolloutVerb verb, int version = 0) =>
         new Operation { SteerRollout = new SteerRollout { ServiceId = "shop/web", Verb = verb, ToVersion = version } };
 
