@@ -116,6 +116,11 @@ bench-git: ## A pushed line until it is live, through a real Gitea; and the cost
 	@scripts/setup.sh test
 	@scripts/bench-git.sh
 
+.PHONY: bench-preview
+bench: bench-preview
+bench-preview: ## Waking a service, the memory of 100 sleeping previews, and a preview of a database of 5 GB
+	@scripts/bench-preview.sh
+
 .PHONY: bench-volume
 bench: bench-volume
 bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
