@@ -37,6 +37,7 @@ public sealed class ContainerSetupTests
         ["mounts"] = new MountSpec { Target = "/m" }, ["ulimits"] = new Ulimit { Name = "nofile", Soft = 1, Hard = 2 },
         ["devices"] = new Device { Source = "/dev/null", Target = "/dev/x", Permissions = "r" }, ["extra_hosts"] = "a:10.1.2.3", ["security_options"] = "seccomp=unconfined",
         ["log"] = new LogOptions { MaxFiles = 7 }, ["pid_mode"] = "host", ["ipc_mode"] = "host", ["cgroup_mode"] = "host", ["uts_mode"] = "host",
+        ["isolation"] = Isolation.User,
     };
 
     public static TheoryData<string> ContainerFields { get; } = [.. ContainerSpec.Descriptor.Fields.InDeclarationOrder().Select(f => f.Name).Except(s_elsewhere)];
