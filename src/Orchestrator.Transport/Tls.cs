@@ -20,6 +20,7 @@ public static class Tls
         TargetHost = "orchestrator",
         EnabledSslProtocols = SslProtocols.Tls13,
         ApplicationProtocols = [SslApplicationProtocol.Http2],
+        CertificateChainPolicy = WithoutDownloads(),
         ClientCertificates = mine is null ? null : [mine.ClientCertificate],
         LocalCertificateSelectionCallback = mine is null ? null : (_, _, _, _, _) => mine.ClientCertificate,
         RemoteCertificateValidationCallback = (_, peer, _, _) => peer is X509Certificate2 certificate && accept(certificate),
@@ -34,7 +35,7 @@ public static class Tls
         ServerCertificateContext = mine,
         EnabledSslProtocols = SslProtocols.Tls13,
         ClientCertificateRequired = true,
-        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        CertificateChainPolicy = WithoutDownloads(),
         // Resumed TLS sessions are disabled, because they skip the check of the client's certificate.
         AllowTlsResume = false,
         RemoteCertificateValidationCallback = (_, peer, _, _) => accept(peer as X509Certificate2),
@@ -82,6 +83,11 @@ public static class Tls
             throw new IOException($"{address}: {e.Message}", e);
         }
     }
+
+    /// <summary>.NET builds a chain before it asks a callback. Without this policy, it would fetch any address that a
+    /// stranger's certificate names for its issuer.</summary>
+    public static X509ChainPolicy WithoutDownloads() =>
+        new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
 
     private static async Task<Stream> HandshakeAsync(Socket socket, SslClientAuthenticationOptions options, CancellationToken cancellation)
     {

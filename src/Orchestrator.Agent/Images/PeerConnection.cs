@@ -81,6 +81,7 @@ internal sealed class PeerConnection(BlobPeer peer, Descriptor blob) : IDisposab
         {
             ConnectTimeout = s_connecting, UseProxy = false, AllowAutoRedirect = false, ConnectCallback = ConnectAsync,
         };
+        handler.SslOptions.CertificateChainPolicy = Transport.Tls.WithoutDownloads();
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
             certificate is X509Certificate2 shown && CryptographicOperations.FixedTimeEquals(
                 SHA256.HashData(shown.PublicKey.ExportSubjectPublicKeyInfo()), peer.PublicKeyHash.Span);

@@ -29,6 +29,7 @@ internal static class RaftTls
                 EnabledSslProtocols = SslProtocols.Tls13,
                 ClientCertificateRequired = true,
                 AllowTlsResume = false,
+                CertificateChainPolicy = Tls.WithoutDownloads(),
                 RemoteCertificateValidationCallback = (_, peer, _, _) => IsServer(peer),
             },
             new SslClientAuthenticationOptions
@@ -36,6 +37,7 @@ internal static class RaftTls
                 TargetHost = "orchestrator",
                 EnabledSslProtocols = SslProtocols.Tls13,
                 AllowTlsResume = false,
+                CertificateChainPolicy = Tls.WithoutDownloads(),
                 LocalCertificateSelectionCallback = (_, _, _, _, _) => identity.Current.Certificate,
                 RemoteCertificateValidationCallback = (_, peer, _, _) => IsServer(peer),
             },

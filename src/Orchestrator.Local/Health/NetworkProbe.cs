@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Model;
 
 namespace Orchestrator.Local.Health;
@@ -17,7 +18,15 @@ internal sealed class NetworkProbe(Probe probe, ProbeTarget target) : IHealthPro
         UseCookies = false,
         UseProxy = false,
 #pragma warning disable CA5359 // The certificate is for the service's name, and traffic never leaves this machine.
-        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
+        SslOptions =
+        {
+            RemoteCertificateValidationCallback = (_, _, _, _) => true,
+            // A container must not make the agent call an address that its certificate names.
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck,
+            },
+        },
 #pragma warning restore CA5359
     })
     {
