@@ -1,16 +1,24 @@
 #!/usr/bin/env bash
 # Requests per second, and CPU time for each, through HTTP routes, HAProxy, nginx, Caddy and Traefik to one server.
-# In a network namespace of its own; as root. ROUNDS rounds of SECONDS_EACH, in turn; medians. KINDS chooses some.
+# All run on the worker of a lab, and the server is a replica there. The routes are those of the program that ships.
+# ROUNDS rounds of SECONDS_EACH, in turn; medians. KINDS chooses some, and PEERS some of the other programs.
 # The kind "options" has headers, a password and a rate limit, but only at the routes and at Traefik.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 if [ "${1:-}" != inside ]; then
   [ "$(id -u)" -eq 0 ] || { echo "bench-http: root is needed" >&2; exit 1; }
-  . scripts/sdk.sh
   scripts/conda.sh
-  [ -n "${BENCH_BUILT:-}" ] || dotnet build bench/Orchestrator.Bench -c Release -v quiet -nologo
-  exec unshare --net "$0" inside
+  scripts/images.sh nginx
+  [ -n "${ORC_BIN:-}" ] || scripts/publish.sh
+  dir=$(mktemp -d)
+  . integration/standby/common.sh
+  trap 'lab down' EXIT
+  lab up 1 1
+  lab run agent1 scripts/bench-http.sh inside "$dir"
+  exit
 fi
+dir=$2
+. integration/standby/common.sh
 
 rounds=${ROUNDS:-5} seconds=${SECONDS_EACH:-2}
 read -ra kinds <<<"${KINDS:-kept new large tls-kept tls-new tls-large h2-kept h2-streams h2-new h2-large options}"
@@ -22,24 +30,22 @@ declare -A says=(
 names=(routes haproxy nginx caddy)
 traefik=.cache/traefik/bin/traefik
 if [ -x $traefik ]; then names+=(traefik); else echo "bench-http: Traefik is left out, as it needs micromamba" >&2; fi
-declare -A port=([routes]=8001 [haproxy]=8002 [nginx]=8003 [caddy]=8004 [traefik]=8005) pid=()
-backend=127.0.0.1:8000
+[ -z "${PEERS:-}" ] || read -ra names <<<"routes $PEERS"
+declare -A port=([routes]=80 [haproxy]=8002 [nginx]=8003 [caddy]=8004 [traefik]=8005) pid=()
+tls_port() { if [ "$1" = 80 ]; then echo 443; else echo "1$1"; fi; } # PORT
 
-ip link set lo up
-dir=$(mktemp -d)
 clean_up() {
   local all=("${pid[@]}")
   [ ${#all[@]} -eq 0 ] || kill "${all[@]}" 2>/dev/null || true
   wait
-  rm -rf "$dir"
 }
 trap clean_up EXIT
 
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=tls.test -days 2 \
   -keyout "$dir/key.pem" -out "$dir/cert.pem" 2>/dev/null
 cat "$dir/cert.pem" "$dir/key.pem" >"$dir/all.pem"
-head -c 1048576 /dev/zero >"$dir/large"
-chmod 755 "$dir"; chmod 644 "$dir"/*
+# Traefik checks the hash for each request, so the benchmark uses the cheapest one.
+echo "ops:{SHA}$(printf secret | openssl sha1 -binary | base64)" >"$dir/users"
 
 nginx_begin='worker_processes auto; daemon off; error_log error.log; events { worker_connections 4096; }'
 cat >"$dir/backend.conf" <<END
@@ -48,12 +54,34 @@ pid backend.pid;
 http {
   access_log off; keepalive_requests 1000000000;
   server {
-    listen $backend backlog=4096;
+    listen 80 backlog=4096;
     location = / { return 200 "hello world\n"; }
-    location /large { root $dir; }
+    location /large { root /tmp; }
   }
 }
 END
+lab push nginx:1 .cache/images/nginx.tar --cmd sh >/dev/null
+apply <<END
+name: bench
+services:
+  web:
+    image: $registry/nginx:1
+    command: [sh, -c, "head -c 1048576 /dev/zero >/tmp/large; exec nginx -p /tmp -c /settings"]
+    configs: [settings]
+    x-orc-http:
+      - {host: plain.test, port: 80}
+      - {host: "*", port: 80, tls: certificate}
+      - host: options.test
+        port: 80
+        request_headers: {X-Tenant: shop}
+        response_headers: {X-Frame-Options: DENY}
+        basic_auth: users
+        rate_limit: 1000000
+configs: {settings: {file: $dir/backend.conf}}
+secrets: {certificate: {file: $dir/all.pem}, users: {file: $dir/users}}
+END
+backend=$(orc ps -o json | jq -r '.[0].observed.addresses[]'):80
+pid[routes]=$(pgrep --ns $$ --nslist net -f 'orcd http ')
 cat >"$dir/nginx.conf" <<END
 $nginx_begin
 pid nginx.pid;
@@ -98,8 +126,6 @@ https://:1${port[caddy]} {
   reverse_proxy $backend
 }
 END
-# Traefik checks the hash for each request, so the benchmark uses the cheapest one.
-echo "ops:{SHA}$(printf secret | openssl sha1 -binary | base64)" >"$dir/users"
 cat >"$dir/traefik.yaml" <<END
 http:
   routers:
@@ -120,17 +146,13 @@ run() { # NAME CMD...
   "$@" >"$dir/$name.log" 2>&1 &
   pid[$name]=$!
 }
-run backend nginx -e error.log -p "$dir" -c "$dir/backend.conf"
-# The shipped program is compiled ahead of time, so this one must not be at work on that while it is measured.
-DOTNET_TieredCompilation=0 DOTNET_ReadyToRun=0 run routes bench/Orchestrator.Bench/bin/Release/net10.0/Orchestrator.Bench http \
-  "${port[routes]}" "1${port[routes]}" "$backend" "$dir/all.pem" "$dir/access.log"
 run haproxy haproxy -db -f "$dir/haproxy.cfg"
 run nginx nginx -e error.log -p "$dir" -c "$dir/nginx.conf"
 XDG_DATA_HOME=$dir XDG_CONFIG_HOME=$dir run caddy caddy run --config "$dir/Caddyfile" --adapter caddyfile
 [ ! -x $traefik ] || run traefik $traefik --global.checknewversion=false --providers.file.filename="$dir/traefik.yaml" \
   --entrypoints.web.address="127.0.0.1:${port[traefik]}" --entrypoints.tls.address="127.0.0.1:1${port[traefik]}"
 for name in "${names[@]}"; do
-  for url in "http://plain.test:${port[$name]}/" "https://tls.test:1${port[$name]}/"; do
+  for url in "http://plain.test:${port[$name]}/" "https://tls.test:$(tls_port "${port[$name]}")/"; do
     until curl -skf -o "$dir/answer" --connect-to "::127.0.0.1:" "$url"; do
       kill -0 "${pid[$name]}" 2>/dev/null || { cat "$dir/$name.log" >&2; exit 1; }
       sleep 0.1
@@ -170,19 +192,20 @@ by_new_h2load() { # PORT
   echo $sum
 }
 ask() { # KIND PORT
-  local kept='X-Mode: kept' new='Connection: close' timed=(-D"$seconds" --warm-up-time=0)
+  local kept='X-Mode: kept' new='Connection: close' timed=(-D"$seconds" --warm-up-time=0) tls
+  tls=$(tls_port "$2")
   case $1 in
   kept) by_wrk "http://127.0.0.1:$2/" plain.test "$kept" ;;
   options) by_wrk "http://127.0.0.1:$2/" options.test "Authorization: Basic $(printf ops:secret | base64)" ;;
   new) by_wrk "http://127.0.0.1:$2/" plain.test "$new" ;;
   large) by_wrk "http://127.0.0.1:$2/large" plain.test "$kept" ;;
-  tls-kept) by_wrk "https://127.0.0.1:1$2/" tls.test "$kept" ;;
-  tls-new) by_wrk "https://127.0.0.1:1$2/" tls.test "$new" ;;
-  tls-large) by_wrk "https://127.0.0.1:1$2/large" tls.test "$kept" ;;
-  h2-kept) by_h2load "1$2" / -c32 -m1 "${timed[@]}" ;;
-  h2-streams) by_h2load "1$2" / -c8 -m16 "${timed[@]}" ;;
-  h2-new) by_new_h2load "1$2" ;;
-  h2-large) by_h2load "1$2" /large -c32 -m1 "${timed[@]}" ;;
+  tls-kept) by_wrk "https://127.0.0.1:$tls/" tls.test "$kept" ;;
+  tls-new) by_wrk "https://127.0.0.1:$tls/" tls.test "$new" ;;
+  tls-large) by_wrk "https://127.0.0.1:$tls/large" tls.test "$kept" ;;
+  h2-kept) by_h2load "$tls" / -c32 -m1 "${timed[@]}" ;;
+  h2-streams) by_h2load "$tls" / -c8 -m16 "${timed[@]}" ;;
+  h2-new) by_new_h2load "$tls" ;;
+  h2-large) by_h2load "$tls" /large -c32 -m1 "${timed[@]}" ;;
   *) echo "bench-http: unknown kind $1; one of: ${!says[*]}" >&2; exit 2 ;;
   esac
 }
@@ -208,7 +231,7 @@ for round in $(seq 0 "$rounds"); do
 done
 # Programs that choose another key exchange differ in new connections for that reason alone.
 key_exchange() { # PORT
-  OPENSSL_CONF=$dir/client.cnf openssl s_client -connect "127.0.0.1:1$1" -servername tls.test </dev/null 2>/dev/null | sed -n 's/^Server Temp Key: //p'
+  OPENSSL_CONF=$dir/client.cnf openssl s_client -connect "127.0.0.1:$(tls_port "$1")" -servername tls.test </dev/null 2>/dev/null | sed -n 's/^Server Temp Key: //p'
 }
 for name in "${names[@]}"; do printf 'TLS key exchange of %s: %s\n' "$name" "$(key_exchange "${port[$name]}")"; done
 printf '%-30s' 'requests/s, CPU us for each'

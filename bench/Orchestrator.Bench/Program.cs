@@ -1,6 +1,5 @@
 using Orchestrator.Bench.Cluster;
 using Orchestrator.Bench.History;
-using Orchestrator.Bench.Http;
 using Orchestrator.Bench.Network;
 using Orchestrator.Bench.Scale;
 using Orchestrator.Bench.Store;
@@ -20,16 +19,10 @@ if (args is ["history", var orcd, var browserProgram, var directory])
 }
 if (args is ["network", ..])
     return await NetworkBench.RunAsync(Numbers(args, "--services", "10,1000"), backends: Number(args, "--backends", 5), changes: Number(args, "--changes", 300));
-if (args is ["http", var port, var tlsPort, var backend, var certificate, var log])
-    return await RouteHost.RunAsync(
-        int.Parse(port, System.Globalization.CultureInfo.InvariantCulture),
-        int.Parse(tlsPort, System.Globalization.CultureInfo.InvariantCulture), System.Net.IPEndPoint.Parse(backend),
-        certificate, log);
 Console.Error.WriteLine("usage: Orchestrator.Bench store [--clients N,N] [--seconds N] [--runs N]");
 Console.Error.WriteLine("       Orchestrator.Bench scale [--nodes N] [--containers N]");
 Console.Error.WriteLine("       Orchestrator.Bench cluster [--nodes N] [--replicas N,N]");
 Console.Error.WriteLine("       Orchestrator.Bench network [--services N,N] [--backends N] [--changes N]");
-Console.Error.WriteLine("       Orchestrator.Bench http PORT TLS-PORT BACKEND:PORT CERTIFICATE-FILE LOG-FILE");
 Console.Error.WriteLine("       Orchestrator.Bench history ORCD BROWSER-PROGRAM DIRECTORY");
 return 2;
 
