@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
@@ -13,7 +14,9 @@ public sealed class LoopListener : LoopSource, IDisposable
 {
     private const int NonBlocking = 0x800, CloseOnExec = 0x80000, AtOnce = 16;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10), s_look = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_handover = TimeSpan.FromSeconds(10), s_laterLook = TimeSpan.FromSeconds(1);
 
+    private readonly long _began = Stopwatch.GetTimestamp();
     private readonly Socket _socket;
     private readonly int _descriptor;
     private readonly Action<LoopSocket, IPAddress?> _accepted;
@@ -35,7 +38,7 @@ public sealed class LoopListener : LoopSource, IDisposable
         Watch(isWatched: true);
         // The kernel wakes only one waiter for a connection. That may be another process with the same socket, which
         // ends without accepting it.
-        _looking = new(_ => Notice(isReadable: true, isWritable: false, hasEnded: false), null, s_look, s_look);
+        _looking = new Timer(_ => Look(), null, s_look, s_look);
     }
 
     /// <summary>True while a thread accepts a connection and passes it to the callback.</summary>
@@ -57,6 +60,14 @@ public sealed class LoopListener : LoopSource, IDisposable
             // The loop accepts only a few connections at a time. If there are more, the kernel reports the socket
             // again, maybe to a thread with less work.
         }
+    }
+
+    // The process that had the socket before stops accepting soon after this one has begun.
+    private void Look()
+    {
+        Notice(isReadable: true, isWritable: false, hasEnded: false);
+        if (Stopwatch.GetElapsedTime(_began) > s_handover)
+            _looking.Change(s_laterLook, s_laterLook);
     }
 
     private unsafe bool TryAccept()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux.Netlink;
 
@@ -10,31 +11,46 @@ namespace Orchestrator.Agent.Networking;
 internal static class Mending
 {
     // The kernel's events cover routing rules and tables. The regular mending finds all other damage.
-    private const int TicksForOneLook = 10, TicksForOneMending = 30;
+    private const int LooksForOneMending = 3;
 
-    private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(2);
+
+    // The agent's own changes cause many events, too.
+    private static readonly TimeSpan s_afterEvent = TimeSpan.FromMilliseconds(200);
 
     /// <returns>A task that runs until it is cancelled.</returns>
     public static async Task RunAsync(DataPlane dataPlane, ILogger logger, CancellationToken cancellationToken)
     {
         using var removals = new RemovalWatch();
-        for (var tick = 0L; ; tick++)
+        for (var looks = 1L; ; looks++)
         {
-            try
+            await TryAsync(dataPlane.Publisher.LookAtProgramsAsync, logger, cancellationToken);
+            var waiting = Stopwatch.StartNew();
+            while (s_look - waiting.Elapsed is { Ticks: > 0 } left
+                && await removals.WaitForEventAsync(left, cancellationToken))
             {
-                if (removals.HasSeenRemoval() || tick % TicksForOneMending == TicksForOneMending - 1)
-                    await dataPlane.MendAsync(cancellationToken);
-                if (tick % TicksForOneLook == 0)
-                    await dataPlane.Publisher.LookAtProgramsAsync(cancellationToken);
+                if (removals.HasSeenRemoval())
+                    await TryAsync(dataPlane.MendAsync, logger, cancellationToken);
+                await Task.Delay(s_afterEvent, cancellationToken);
             }
+            if (looks % LooksForOneMending == 0)
+                await TryAsync(dataPlane.MendAsync, logger, cancellationToken);
+        }
+    }
+
+    private static async Task TryAsync(
+        Func<CancellationToken, Task> step, ILogger logger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await step(cancellationToken);
+        }
 #pragma warning disable CA1031 // Log any failure, because the next round may succeed.
-            catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
-            {
-                logger.LogError(e,
-                    "it could not be checked whether the networks and published ports of this node still work");
-            }
-            await Task.Delay(s_tick, cancellationToken);
+        {
+            logger.LogError(e,
+                "it could not be checked whether the networks and published ports of this node still work");
         }
     }
 }

@@ -47,6 +47,8 @@ public sealed class Departures(TimeProvider time)
     /// </summary>
     public IReadOnlyList<string> Unconfirmed { get; private set; } = [];
 
+    public bool IsEmpty => _leaving.Count == 0;
+
     /// <summary>Allows replicas to stop if no node sends them requests any more.</summary>
     /// <param name="state">The newest state.</param>
     /// <param name="confirmed">Returns the newest revision whose endpoints a node has applied, or 0 if the node has no

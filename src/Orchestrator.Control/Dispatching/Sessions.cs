@@ -25,6 +25,7 @@ internal sealed class Sessions(
     private readonly Dictionary<string, AgentSession> _sessions = [];
     private readonly AgentMessages _messages = new(store, proposals, clock, heartbeats, uses, logger);
     private volatile TaskCompletionSource _confirmed = NewSignal();
+    private TaskCompletionSource? _departed;
     private ClusterView _view = ClusterView.Of(store.State, null, departures);
 
     public int Count
@@ -181,6 +182,7 @@ internal sealed class Sessions(
     {
         while (true)
         {
+            await WaitForDepartures().WaitAsync(cancellation);
             await Task.WhenAny(_confirmed.Task, Task.Delay(s_releasePeriod, cancellation));
             _confirmed = NewSignal();
             Release();
@@ -198,6 +200,12 @@ internal sealed class Sessions(
     private ulong ConfirmedBy(string nodeId) => _sessions.GetValueOrDefault(nodeId)?.ConfirmedRevision ?? 0;
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Task WaitForDepartures()
+    {
+        lock (_lock)
+            return departures.IsEmpty ? (_departed = NewSignal()).Task : Task.CompletedTask;
+    }
 
     private void Release()
     {
@@ -223,6 +231,8 @@ internal sealed class Sessions(
     private void SendView(ClusterState state)
     {
         _view = ClusterView.Of(state, _view, departures);
+        if (!departures.IsEmpty)
+            _departed?.TrySetResult();
         foreach (var session in _sessions.Values)
             session.Show(_view);
     }

@@ -33,9 +33,12 @@ internal sealed class Upkeep(ServerDirectory directory, ServerSettings settings,
     // soon contain the new list, because this server reads the others' addresses from it when it starts.
     private async Task WaitAsync(Cluster? known, CancellationToken cancellation)
     {
-        for (var waited = TimeSpan.Zero; waited < s_look; waited += s_glance)
+        for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < s_look;)
         {
             await Task.Delay(s_glance, time, cancellation);
+            var state = store.State;
+            if (ReferenceEquals(state.Cluster, known))
+                await store.WaitForChangeAsync(state.Revision, s_look / 2, cancellation);
             if (!ReferenceEquals(store.State.Cluster, known))
                 return;
         }

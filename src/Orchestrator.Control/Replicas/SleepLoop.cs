@@ -19,7 +19,7 @@ internal sealed class SleepLoop(ReplicatedStore store, LeaderProposals proposals
             var news = sessions.Sleep.Listen();
             var state = store.State;
             if (!state.Services.Values.Any(service => service.Sleep is not null))
-                await Task.WhenAny(news, Task.Delay(s_period, time, cancellation));
+                await WaitForSleepersAsync(state.Revision, news, cancellation);
             else if (Decide(state) is not { Count: > 0 } operations)
                 await WaitAsync(state.Revision, news, cancellation);
             else if ((await proposals.ProposeAsync(operations, cancellation)).Refusal is not null)
@@ -30,6 +30,13 @@ internal sealed class SleepLoop(ReplicatedStore store, LeaderProposals proposals
 
     private IReadOnlyList<Operation> Decide(ClusterState state) =>
         new SleepPlan(state, sessions.ReadSleepFacts(), time.GetUtcNow().ToUnixTimeMilliseconds()).Next();
+
+    // The period keeps a busy cluster from searching all services after each change.
+    private async Task WaitForSleepersAsync(ulong revision, Task news, CancellationToken cancellation)
+    {
+        await Task.WhenAny(news, Task.Delay(s_period, time, cancellation));
+        await store.WaitForRevisionAfterAsync(revision, cancellation);
+    }
 
     private async Task WaitAsync(ulong revision, Task news, CancellationToken cancellation)
     {

@@ -42,8 +42,10 @@ internal sealed class KeyUpkeep(HeldKey held, Identity identity, ReplicatedStore
                     "this server cannot get the key for secrets and configs yet; trying again: {Reason}", e.Message);
                 await Task.Delay(s_pauseAfterFailure, cancellation);
             }
-            await WaitAsync(state.Revision, cancellation);
-            await Task.Delay(s_debounce, cancellation);
+            // Also without a change, another server may now answer, or a user may have typed the unlock key.
+            await store.WaitForChangeAsync(state.Revision, s_longestWait, cancellation);
+            if (store.State.Revision != state.Revision)
+                await Task.Delay(s_debounce, cancellation);
         }
     }
 
@@ -121,20 +123,5 @@ internal sealed class KeyUpkeep(HeldKey held, Identity identity, ReplicatedStore
         using var servers = new ServerChannel([.. cluster.Servers.Select(s => s.ApiAddress)], identity) { Patience = s_attempt };
         var report = new ReportLockedRequest { Locked = isLocked };
         await new Model.Membership.MembershipClient(servers).ReportLockedAsync(report, deadline: DateTime.UtcNow + s_attempt, cancellationToken: cancellation);
-    }
-
-    private async Task WaitAsync(ulong revision, CancellationToken cancellation)
-    {
-        using var wake = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        wake.CancelAfter(s_longestWait);
-        try
-        {
-            await store.WaitForRevisionAfterAsync(revision, wake.Token);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            // Look for the data key again, although the state has not changed. Another server may now answer, or a user
-            // may have typed the unlock key.
-        }
     }
 }

@@ -126,6 +126,10 @@ public sealed partial class ReplicatedStore : IAsyncDisposable
     public Task<ClusterState> WaitForRevisionAfterAsync(ulong revision, CancellationToken cancellation) =>
         _feed.WaitForRevisionAfterAsync(revision, cancellation);
 
+    /// <summary>Waits until the state may be newer than <paramref name="revision"/>, or the time is over.</summary>
+    public Task WaitForChangeAsync(ulong revision, TimeSpan longest, CancellationToken cancellation) =>
+        _feed.WaitForChangeAsync(revision, longest, cancellation);
+
     /// <summary>
     /// Returns all changes after <paramref name="fromRevision"/> in order, and waits for further ones. It works on
     /// every server.

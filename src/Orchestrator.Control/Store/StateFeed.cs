@@ -80,6 +80,14 @@ internal sealed class StateFeed(int capacity, int operationsMax = 20_000)
         }
     }
 
+    public async Task WaitForChangeAsync(ulong revision, TimeSpan longest, CancellationToken cancellation)
+    {
+        var changed = Changed;
+        if (_state.Revision <= revision)
+            await changed.WaitAsync(longest, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellation.ThrowIfCancellationRequested();
+    }
+
     public async IAsyncEnumerable<StateChange> WatchAsync(ulong fromRevision, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var next = Start(fromRevision);

@@ -14,6 +14,7 @@ internal sealed class StandbyLoop(
 {
     // Services stand still during a handover, and each of its steps waits for the next round.
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200), s_hurried = s_pause / 10;
+    private static readonly TimeSpan s_withoutStandbys = TimeSpan.FromSeconds(1);
 
     // Each change of the offset sends new orders to all nodes.
     private const long ClockToleranceMs = 100;
@@ -39,6 +40,8 @@ internal sealed class StandbyLoop(
             var applied = await Task.WhenAll(operations.Select(operation => ProposeAsync(operation, cancellation)));
             var isUrgent = applied.Contains(true) || groups.Any(group => group.Held == StandbyGroup.HandingOver);
             await Task.Delay(isUrgent ? s_hurried : s_pause, time, cancellation);
+            if (groups.Count == 0)
+                await store.WaitForChangeAsync(state.Revision, s_withoutStandbys, cancellation);
         }
     }
 

@@ -19,6 +19,17 @@ public sealed unsafe class RemovalWatch : IDisposable
     /// <summary>Returns whether something was removed since the last call. It does not wait.</summary>
     public bool HasSeenRemoval() => Drain(_routing, RuleRemoved) | Drain(_netfilter, TableRemoved);
 
+    /// <summary>Waits for any event of the kernel, which need not be a removal.</summary>
+    /// <returns>False if the time is over.</returns>
+    public Task<bool> WaitForEventAsync(TimeSpan longest, CancellationToken cancellation)
+    {
+        (int, PollEvents)[] both =
+            [(_routing.Number(), PollEvents.Readable), (_netfilter.Number(), PollEvents.Readable)];
+        return Task.Factory.StartNew(
+            () => FileDescriptors.Poll(both, (int)longest.TotalMilliseconds) > 0, cancellation,
+            TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(cancellation);
+    }
+
     public void Dispose()
     {
         _routing.Dispose();
