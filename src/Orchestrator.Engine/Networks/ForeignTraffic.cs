@@ -31,6 +31,9 @@ internal sealed class ForeignTraffic(string runDirectory)
         }
     }
 
+    public static string ReadSettings(bool hasIpv6) =>
+        string.Concat(s_families.Take(hasIpv6 ? 2 : 1).Select(family => Sysctl.Read(family.Setting)));
+
     /// <summary>Removes the rules. Forwarding is turned off again, unless another program needs it by now.</summary>
     public void Remove(Nftables nftables, RouteSocket route)
     {

@@ -14,9 +14,10 @@ public sealed class NodeNetworks : IDisposable
     private readonly string _netnsDirectory;
     private volatile NetworkRecords _records;
 
-    // Only the thread that makes the kernel calls uses these two fields, so they need no lock.
+    // Only the thread that makes the kernel calls uses these fields, so they need no lock.
     private RouteSocket? _route;
     private int? _mtu;
+    private FirewallMark? _checked;
 
     /// <param name="options">The directories to use.</param>
     /// <param name="host">The thread that makes all kernel calls, in the machine's network namespace. Tests use another
@@ -206,14 +207,25 @@ public sealed class NodeNetworks : IDisposable
 
     private bool Ensure(RouteSocket route, NetworkPlan plan)
     {
+        // The mark is read first, so that a change during this check leads to another one.
+        var mark = FirewallMark.Read(plan);
+        if (mark == _checked)
+            _mtu = new OverlayDevices(route).Ensure(plan);
+        else
+            EnsureDevicesAndFirewall(route, plan);
+        _checked = mark;
+        Interfaces(route).RemoveOthers(_records.Containers);
+        Interfaces(route).EnsureRoutes(_records.Containers);
+        return true;
+    }
+
+    private void EnsureDevicesAndFirewall(RouteSocket route, NetworkPlan plan)
+    {
         using var nftables = new Nftables();
         Foreign.Ensure(nftables, plan.Networks.Any(n => n.Ipv6 is not null));
         _mtu = new OverlayDevices(route).Ensure(plan);
         ForwardingRules.Ensure(nftables, plan);
         DockerFirewall.Ensure(nftables, plan.Networks.Any(n => n.Ipv6 is not null));
-        Interfaces(route).RemoveOthers(_records.Containers);
-        Interfaces(route).EnsureRoutes(_records.Containers);
-        return true;
     }
 
     private Task<bool> IsRunningAsync(string containerId, ContainerRecord record, CancellationToken cancellationToken) =>

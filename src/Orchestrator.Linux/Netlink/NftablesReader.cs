@@ -9,7 +9,16 @@ public sealed class NftablesReader(NetlinkSocket socket, NftablesFamily family)
     private const ushort Subsystem = 10 << 8, GetTable = 1, GetRule = 7, GetElement = 13, GetObject = 19;
     private const ushort Table = 1, Name = 2, TableHandle = 4, ObjectType = 3, ObjectData = 4, CounterPackets = 2;
     private const ushort Elements = 3, ElementKey = 1, ElementExpiration = 5, DataValue = 1;
+    private const ushort GetGeneration = 16, GenerationId = 1;
     private const uint Counter = 1;
+
+    /// <summary>Returns a number that changes with each transaction, whichever family it concerns.</summary>
+    public uint ReadGeneration()
+    {
+        var request = Message(GetGeneration, NetlinkFlags.None);
+        var answer = socket.Get(request, "read the generation of nftables", payload => payload, Errno.ENOENT)!;
+        return BinaryPrimitives.ReadUInt32BigEndian(Find(answer, GenerationId));
+    }
 
     /// <summary>Returns the handle of each table by its name. A table that is made anew gets another handle.</summary>
     public Dictionary<string, ulong> ListTables() => Dump(Message(GetTable), "list tables").ToDictionary(

@@ -45,10 +45,33 @@ public sealed class SurroundingsTests
         using var watch = worker.Ask(_ => new RemovalWatch());
         await worker.Networks.MendAsync(TestContext.Current.CancellationToken);
         Assert.False(watch.HasSeenRemoval());
+        Assert.False(await watch.WaitForEventAsync(TimeSpan.Zero, TestContext.Current.CancellationToken));
+        var waiting = watch.WaitForEventAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
         worker.Run("sh", "-ec", removal);
 
+        Assert.True(await waiting);
         Assert.True(watch.HasSeenRemoval());
+    }
+
+    [Theory]
+    [InlineData("nft flush ruleset", "nft list ruleset | grep -q from_4097")]
+    [InlineData("nft 'add table ip filter; add chain ip filter DOCKER-USER'", "nft list table ip filter | grep -q orc")]
+    [InlineData("echo 0 >/proc/sys/net/ipv4/ip_forward", "[ $(nft list tables ip | wc -l) = 2 ]")]
+    public async Task A_firewall_that_was_found_in_order_is_checked_again_after_a_change(string change, string check)
+    {
+        Lab.RequireRoot();
+        await using var lab = new Lab();
+        var worker = lab.AddHost(1);
+        worker.Run("sh", "-ec", "echo 1 >/proc/sys/net/ipv4/ip_forward");
+        await worker.EnsureAsync(new NetworkPlan(16, worker.Address, [s_web], []));
+        await worker.Networks.MendAsync(TestContext.Current.CancellationToken);
+        worker.Run("sh", "-ec", change);
+        Assert.NotEqual(0, Shell.Try(worker.NetnsPath, "sh", "-ec", check).Code);
+
+        await worker.Networks.MendAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(0, Shell.Try(worker.NetnsPath, "sh", "-ec", check).Code);
     }
 
     [Fact]
