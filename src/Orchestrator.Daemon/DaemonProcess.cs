@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Orchestrator.Engine;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Daemon;
 
@@ -16,6 +17,7 @@ internal static class DaemonProcess
     public static async Task<int> RunAsync(LogLevel level, Func<ILoggerFactory, CancellationToken, Task> run, Func<Exception, bool> isRefusal)
     {
         using var loggers = Loggers(level);
+        using var memory = IdleMemory.Watch();
         using var stop = new CancellationTokenSource();
         void Stop(PosixSignalContext context)
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Control.Web;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Web;
 using Orchestrator.Web.HttpApi;
@@ -26,6 +27,7 @@ internal static class WebCommand
 
     private static async Task<int> RunAsync(CancellationToken stop)
     {
+        using var memory = IdleMemory.Watch();
         var input = Console.OpenStandardInput();
         var serving = WebFront.RunAsync(WebSettings.Parser.ParseDelimitedFrom(input), Console.WriteLine, stop);
         await Task.WhenAny(serving, Task.Factory.StartNew(input.ReadByte, TaskCreationOptions.LongRunning));
