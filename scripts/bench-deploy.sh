@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ "$(id -u)" -eq 0 ] || { echo "bench-deploy: root is needed" >&2; exit 1; }
-scripts/publish.sh
+[ -n "${ORC_BIN:-}" ] || scripts/publish.sh
 scripts/images.sh busybox
 
 rounds=${ROUNDS:-3}
@@ -105,7 +105,7 @@ client=(nsenter "--net=/run/netns/$(cat "$dir/prefix")-client" --)
 swarm_times=() orc_times=()
 for round in $(seq 40); do
   swarm_times+=("$(list_time "${client[@]}" docker -H "unix://$dir/swarm1/docker.sock" ps)")
-  orc_times+=("$(list_time "${client[@]}" out/bin/orc --context "$dir/admin.json" ps)")
+  orc_times+=("$(list_time "${client[@]}" "${ORC_BIN:-out/bin}/orc" --context "$dir/admin.json" ps)")
 done
 theirs=$(median "${swarm_times[@]}") ours=$(median "${orc_times[@]}")
 echo "an empty list, median of $round: docker ps $theirs us; orc ps $ours us;" \

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Orchestrator.Transport;
@@ -8,6 +9,9 @@ namespace Orchestrator.Transport;
 /// </summary>
 public static class PeerVerification
 {
+    // Each call on a connection brings the same object, and a rotation makes a new object of the CAs.
+    private static readonly ConditionalWeakTable<X509Certificate2, TrustedAuthorities> s_signers = [];
+
     /// <summary>Returns the holder of a certificate, or null if it has expired or this CA did not sign it.</summary>
     public static CertificateSubject? Verify(X509Certificate2? peer, TrustedAuthorities authority) =>
         peer is not null && !HasRunOut(peer, DateTime.UtcNow) && IsSignedBy(authority, peer) ? CertificateSubject.Of(peer) : null;
@@ -53,12 +57,17 @@ public static class PeerVerification
     // the signing server's clock was ahead. Only servers have the CA's key, so the signature is proof enough.
     private static bool IsSignedBy(TrustedAuthorities authority, X509Certificate2 peer)
     {
+        if (s_signers.TryGetValue(peer, out var signer) && signer == authority)
+            return true;
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(authority.All.ToArray());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
-        return chain.Build(peer);
+        if (!chain.Build(peer))
+            return false;
+        s_signers.AddOrUpdate(peer, authority);
+        return true;
     }
 }

@@ -26,6 +26,8 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     private int _next;
     private GrpcChannel _channel;
     private string? _issuer;
+    private bool _mayConnectEarly;
+    private Task<Stream>? _early;
 
     public ServerChannel(IReadOnlyList<string> addresses, Credentials credentials) : this(addresses, new Identity(credentials))
     {
@@ -81,9 +83,14 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     /// </summary>
     public void MoveOn() => MoveOnFrom(Current);
 
+    /// <summary>Lets the first unary call begin its handshake while gRPC still prepares the call. In a new process,
+    /// both take much of the time of a short command.</summary>
+    public void ConnectEarly() => _mayConnectEarly = true;
+
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
+        BeginEarlyConnection();
         var call = new RetriedCall(this, UntypedMethods.Of(method), options, request);
         return new AsyncUnaryCall<TResponse>(
             CastAsync<TResponse>(call.RunAsync()), call.HeadersAsync(), () => call.Last!.GetStatus(), () =>
@@ -152,7 +159,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         MaxSendMessageSize = null,
         HttpHandler = new ProtocolHandler(new SocketsHttpHandler
         {
-            ConnectCallback = async (_, cancellation) => await ConnectAsync(cancellation),
+            ConnectCallback = async (_, cancellation) => await (TakeEarlyConnection() ?? ConnectAsync(cancellation)),
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
@@ -165,6 +172,22 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         }, _token),
     });
+
+    private void BeginEarlyConnection()
+    {
+        lock (_lock)
+            if (_mayConnectEarly)
+                _early ??= Task.Run(() => ConnectAsync(CancellationToken.None));
+    }
+
+    private Task<Stream>? TakeEarlyConnection()
+    {
+        lock (_lock)
+        {
+            _mayConnectEarly = false;
+            return Interlocked.Exchange(ref _early, null);
+        }
+    }
 
     private async Task<Stream> ConnectAsync(CancellationToken cancellation)
     {

@@ -63,8 +63,10 @@ internal static class ClusterConnection
         // The context in a server's data directory must also work after the machine has got another address.
         var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "server/settings.json"));
         var servers = isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers;
-        return WithSsh(credentials is null ? new ServerChannel(servers, trusted, token?.Text ?? context.Token)
+        var channel = WithSsh(credentials is null ? new ServerChannel(servers, trusted, token?.Text ?? context.Token)
             : new ServerChannel(servers, credentials));
+        channel.ConnectEarly();
+        return channel;
     }
 
     // An empty variable is an error, because a job with a missing secret must not go on with the rights of a context.

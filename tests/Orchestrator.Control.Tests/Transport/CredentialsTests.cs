@@ -28,6 +28,17 @@ public sealed class CredentialsTests
     }
 
     [Fact]
+    public void A_certificate_that_was_verified_is_refused_when_its_CA_is_no_longer_trusted()
+    {
+        var before = _authority.Issue(Role.Server, "s", DateTimeOffset.UtcNow);
+        var after = CertificateAuthority.Create("cluster1").Issue(Role.Server, "s", DateTimeOffset.UtcNow);
+
+        Assert.NotNull(before.Verify(before.Certificate));
+        Assert.Null(after.Verify(before.Certificate));
+        Assert.Null(after.Verify(before.Certificate));
+    }
+
+    [Fact]
     public void A_request_is_signed_for_who_the_signer_says_and_garbage_is_not()
     {
         var pending = new PendingCredentials();

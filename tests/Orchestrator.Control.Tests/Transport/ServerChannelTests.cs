@@ -64,6 +64,25 @@ public sealed class ServerChannelTests
         await serving;
     }
 
+    [Fact]
+    public async Task A_call_uses_its_early_connection_and_reports_its_failure()
+    {
+        var credentials = CertificateAuthority.Create("mine").Issue(Role.Admin, "a", DateTimeOffset.UtcNow);
+        var attempts = 0;
+        using var channel = new ServerChannel(["a:1"], credentials)
+        {
+            Patience = TimeSpan.Zero,
+            Detour = (_, _, _) => throw new IOException($"attempt {Interlocked.Increment(ref attempts)}"),
+        };
+        channel.ConnectEarly();
+        Task<Grpc.Core.RpcException> FailAsync() => Assert.ThrowsAsync<Grpc.Core.RpcException>(() =>
+            new Orchestrator.Model.Api.ApiClient(channel)
+                .ListReplicasAsync(new Orchestrator.Model.ListReplicasRequest()).ResponseAsync);
+
+        Assert.Contains("attempt 1", (await FailAsync()).Message, StringComparison.Ordinal);
+        Assert.Contains("attempt 2", (await FailAsync()).Message, StringComparison.Ordinal);
+    }
+
     private static async Task ShakeHandsAsync(TcpListener listener, Credentials credentials)
     {
         using var client = await listener.AcceptTcpClientAsync();
