@@ -20,7 +20,7 @@ internal sealed class ProgramNames(string processes = "/proc")
     {
         var names = inodes.Where(i => i != 0).Distinct().ToDictionary(i => i, i => _names.GetValueOrDefault(i));
         if (names.ContainsValue(null))
-            foreach (var process in Processes())
+            foreach (var process in Processes().TakeWhile(_ => names.ContainsValue(null)))
                 Look(process, names);
         _names = names.ToDictionary(n => n.Key, n => n.Value ?? "");
     }

@@ -15,13 +15,14 @@ internal sealed class PathGuardStep(RouteTable<HttpBackend> table, HttpRoute own
     public static readonly OwnAnswer Refusal = OwnAnswer.Because(400, "the path can be understood in several ways");
 
     private readonly HttpRoute[]? _rivals = own.Host[0] == '*' ? null : RivalsAt(table, own.Host, own);
+    private volatile HostRivals? _last;
 
     public override ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
     {
         var raw = Encoding.Latin1.GetString(request.RawPath);
         if (LoosePath.Read(raw) is not { } loose || !own.Covers(raw))
             return new(Refusal);
-        var rivals = _rivals ?? RivalsAt(table, request.Host.TrimEnd('.').ToString(), own);
+        var rivals = _rivals ?? RivalsAt(request.Host.TrimEnd('.'));
         foreach (var rival in rivals)
             if (LoosePath.MayBelongTo(loose, rival))
                 return new(Refusal);
@@ -40,6 +41,19 @@ internal sealed class PathGuardStep(RouteTable<HttpBackend> table, HttpRoute own
                 && LoosePath.MayBelongTo(own.Options.AddPrefix + rest, other));
     }
 
+    // Only one host is remembered, because clients can invent any number of hosts for a wildcard.
+    private HttpRoute[] RivalsAt(ReadOnlySpan<char> host)
+    {
+        if (_last is { } last && host.SequenceEqual(last.Host))
+            return last.Routes;
+        var name = host.ToString();
+        var routes = RivalsAt(table, name, own);
+        _last = new HostRivals(name, routes);
+        return routes;
+    }
+
     private static HttpRoute[] RivalsAt(RouteTable<HttpBackend> table, string host, HttpRoute own) =>
         [.. table.RoutesOf(host).TakeWhile(route => route != own).Where(route => route.IsProtected())];
+
+    private sealed record HostRivals(string Host, HttpRoute[] Routes);
 }

@@ -24,10 +24,10 @@ internal static class SubnetChoice
         var routes = draft.Nodes.SelectMany(n => n.Surroundings?.Routes ?? []).Distinct(StringComparer.Ordinal)
             .Select(SubnetPool.RouteOf).OfType<Subnet>().ToList();
         var free = SubnetPool.Subnets(draft.Cluster?.SubnetPool ?? "")
-            .Where(s => !taken.Exists(s.Overlaps) && !needed.Exists(s.Contains)).ToList();
+            .Where(s => !taken.Exists(s.Overlaps) && !needed.Exists(s.Contains));
         // A route such as 10.0.0.0/8 may cover the whole pool. The widest route is then the least likely to be in use.
         int Harm(Subnet subnet) => routes.Where(subnet.Overlaps).Select(r => r.PrefixLength).DefaultIfEmpty().Max();
-        return free.Count == 0 ? null : free.MinBy(Harm).ToString();
+        return free.Where(s => Harm(s) == 0).Concat(free.OrderBy(Harm)).Select(s => s.ToString()).FirstOrDefault();
     }
 
     private static IEnumerable<(string Address, string? Obstacle)> Needed(Draft draft)
