@@ -73,4 +73,10 @@ public enum MessageKind : byte
     /// The engine renews the lease of one container. Keepers before protocol version 4 do not know this message.
     /// </summary>
     RenewOne,
+
+    /// <summary>
+    /// The engine is about to freeze a container, and names the time at which the keeper thaws it. The time 0 takes
+    /// that back. Keepers before protocol version 5 do not know this message.
+    /// </summary>
+    ThawAt,
 }

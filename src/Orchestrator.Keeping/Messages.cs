@@ -27,6 +27,9 @@ public static class KeeperProtocol
     /// <summary>The first version that knows <see cref="IsolationMarks"/>.</summary>
     public const int IsolationVersion = 5;
 
+    /// <summary>The first version that knows <see cref="MessageKind.ThawAt"/>.</summary>
+    public const int ThawVersion = 5;
+
     /// <summary>The name of the keeper's Unix socket in the runtime's root directory.</summary>
     public const string SocketName = "keeper.sock";
 

@@ -11,7 +11,7 @@ public sealed class Container : IContainer
     private readonly string _recordPath;
     private volatile ContainerRecord _record;
     private volatile bool _isFrozen;
-    private int _freezes;
+    private int _briefFreezes, _freezes;
 
     internal Container(string directory, ContainerRecord record)
     {
@@ -91,6 +91,11 @@ public sealed class Container : IContainer
     /// <summary>The number of times that the container was frozen. If the number changes during a health check, its
     /// result must be ignored, because a frozen container cannot answer.</summary>
     public int Freezes => Volatile.Read(ref _freezes);
+
+    /// <summary>Also counts the freezes that are too brief to matter for health checks.</summary>
+    internal int AllFreezes => Freezes + Volatile.Read(ref _briefFreezes);
+
+    internal void CountBriefFreeze() => Interlocked.Increment(ref _briefFreezes);
 
     /// <summary>The path of the container's log.</summary>
     public string LogPath => Path.Combine(Directory, "log");

@@ -49,6 +49,8 @@ public sealed class ContainerEngine : IDisposable
 
     internal RuntimeCommand Runtime => _runtime;
 
+    internal KeeperClient Keeper => _keeper;
+
     internal int KeeperPid => _keeper.KeeperPid;
 
     public Container? Find(string id) => _containers.GetValueOrDefault(id);

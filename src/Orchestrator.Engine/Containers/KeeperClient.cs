@@ -220,6 +220,18 @@ internal sealed class KeeperClient(
         }
     }
 
+    /// <inheritdoc cref="MessageKind.ThawAt"/>
+    public void ThawAt(string id, long atMs)
+    {
+        lock (_sending)
+        {
+            var message = new MessageWriter(_sent, MessageKind.ThawAt);
+            message.Put(atMs);
+            message.Put(id);
+            Send(message.Message);
+        }
+    }
+
     private void SendRenewal()
     {
         if (_version < KeeperProtocol.LeaseVersion || _renewedFromMs == 0)

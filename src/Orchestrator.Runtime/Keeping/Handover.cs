@@ -98,6 +98,7 @@ internal sealed class Handover
             record.Put(handle is { IsClosed: false } ? KeepOpen(handle.Number()) : -1);
         record.Put(container.PendingOutput);
         record.Put(container.PendingErrors);
+        record.Put(container.ThawsAtMs);
         Write(record.Message);
     }
 
@@ -111,6 +112,7 @@ internal sealed class Handover
         keeper.Add(container);
         keeper.Hold(container, process, descriptors, adopted);
         container.Continue(record.Bytes(), record.Bytes());
+        container.ThawsAtMs = record.IsAtEnd ? 0 : record.LongNumber();
     }
 
     private void WriteConnection(KeeperConnection connection)

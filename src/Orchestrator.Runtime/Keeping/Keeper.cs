@@ -46,10 +46,11 @@ internal sealed class Keeper : IDisposable
     {
         _options = options;
         _launchers = new Launchers(this, options);
-        _ends = new ContainerEnds(options.Root, CgroupLayout.Read());
+        var layout = CgroupLayout.Read();
+        _ends = new ContainerEnds(options.Root, layout);
         _children = new EndedChildren(this);
         _progress = new LogProgress(this);
-        _leases = new Leases(this);
+        _leases = new Leases(this, layout);
         Loop.Watch(_leases, PollEvents.Readable);
         Loop.Watch(_children, PollEvents.Readable);
         Loop.Watch(_progress, PollEvents.Readable);
@@ -157,6 +158,12 @@ internal sealed class Keeper : IDisposable
     }
 
     public void Renew(long fromMs, string? id = null) => _leases.Renew(fromMs, id);
+
+    public void ThawAt(long atMs, string id)
+    {
+        Find(id)?.ThawsAtMs = atMs;
+        _leases.Check();
+    }
 
     public void HasStarted(KeptContainer container, LaunchAnswer answer, ReadOnlySpan<int> descriptors)
     {

@@ -209,6 +209,9 @@ internal sealed class KeeperConnection(Keeper keeper, SafeFileHandle socket) : E
             case MessageKind.RenewOne when IsControl:
                 keeper.Renew(message.LongNumber(), message.Text());
                 break;
+            case MessageKind.ThawAt when IsControl:
+                keeper.ThawAt(message.LongNumber(), message.Text());
+                break;
             case MessageKind.Resize when IsControl:
                 var size = Resize.Read(message);
                 keeper.Find(size.Id)?.Resize(size.Columns, size.Rows);

@@ -83,6 +83,9 @@ internal sealed class KeptContainer(Keeper keeper, StartRequest request)
     /// </summary>
     public bool HasLapsed { get; private set; }
 
+    /// <summary>The end of the pause for a copy, by the <see cref="BootClock"/>. It is 0 without one.</summary>
+    public long ThawsAtMs { get; set; }
+
     public ReadOnlySpan<byte> PendingOutput => _output is null ? [] : _output.Lines.Pending;
 
     public ReadOnlySpan<byte> PendingErrors => _errors is null ? [] : _errors.Lines.Pending;
