@@ -60,6 +60,7 @@ public static class ChangeApplication
                 ?? PreviewChanges.Check(draft, operation)
                 ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
                 ?? PreviewDataChanges.Follow(state, draft, operation)
+                ?? PreviewPorts.GiveWay(draft, operation)
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)
                 return refusal;
         foreach (var operation in change.Operations)

@@ -19,7 +19,9 @@ public static class FreePorts
         if (open.Count == 0)
             return [];
         var cluster = ClusterPorts.Of(state.Cluster);
-        var taken = state.Services.Values.Where(s => s.Stack != spec.Name).SelectMany(s => s.Spec.Ports)
+        var others = state.Services.Values.Where(s => s.Stack != spec.Name).ToLookup(s => s.GivesWayTo(spec.Name));
+        var ofPreviews = others[true].SelectMany(s => s.Spec.Ports).Select(p => (p.Published, p.Protocol)).ToHashSet();
+        var taken = others[false].SelectMany(s => s.Spec.Ports)
             .Concat(spec.Services.SelectMany(s => s.Ports).Where(p => p.PublishedLast == 0)).ToList();
         var before = state.Stacks.GetValueOrDefault(spec.Name)?.Spec;
         var sentences = new List<string>();
@@ -30,10 +32,11 @@ public static class FreePorts
             port.PublishedLast = 0;
             var kept = known.Where(k => (k.Target, k.Protocol) == (port.Target, port.Protocol)).Select(k => k.Published)
                 .Where(k => k >= first && k < first + count);
+            var range = Enumerable.Range(first, Math.Max(0, count));
+            var unused = range.Where(number => !ofPreviews.Contains((number, port.Protocol)));
             // If no port is free, the first one stays. The later check for conflicts then names the service that has
             // it.
-            port.Published = kept.Concat(Enumerable.Range(first, Math.Max(0, count)))
-                .Where(IsFree).DefaultIfEmpty(first).First();
+            port.Published = kept.Concat(unused).Concat(range).Where(IsFree).DefaultIfEmpty(first).First();
             taken.Add(port);
             sentences.Add(string.Create(
                 CultureInfo.InvariantCulture, $"service {service.Name}: port {port.Target} is published as {port.Published}"));

@@ -9,13 +9,17 @@ internal static class PublishedPorts
     public static Refusal? Conflict(Draft draft, string stack, ServiceSpec spec)
     {
         var own = ServiceIds.Of(stack, spec.Name);
-        foreach (var other in draft.Services.Where(s => s.Id != own && !s.Removing))
+        foreach (var other in draft.Services.Where(s => s.Id != own && !s.Removing && !s.GivesWayTo(stack)))
             foreach (var port in spec.Ports)
                 if (HeldBy(other).Any(p => Ports.Clash(port, p, sameService: false)))
                     return Refuse.Conflict($"service {spec.Name} of stack {stack}: port {Ports.Name(port)} is already published by "
                         + $"service {other.Name} of stack {other.Stack}; publish another port");
         return null;
     }
+
+    /// <summary>Returns whether the service gets other ports when this stack asks for its present ones.</summary>
+    public static bool GivesWayTo(this Service holder, string stack) =>
+        PreviewNames.IsPreview(holder.Stack) && !PreviewNames.IsPreview(stack);
 
     /// <summary>Refuses HTTP routes that conflict with routes or published ports of other services.</summary>
     public static Refusal? RouteConflict(IEnumerable<Service> services, string stack, ServiceSpec spec)
@@ -28,7 +32,7 @@ internal static class PublishedPorts
         return clash is null ? null : Refuse.Conflict($"service {spec.Name} of stack {stack}: {clash}");
     }
 
-    private static IEnumerable<PortSpec> HeldBy(Service service) => SpecsOf(service).SelectMany(s => s.Ports);
+    public static IEnumerable<PortSpec> HeldBy(Service service) => SpecsOf(service).SelectMany(s => s.Ports);
 
     private static IEnumerable<ServiceSpec> SpecsOf(Service service) => service.HasNoTraffic()
         && service.VersionWithTraffic() is { } old ? [service.Spec, old.Spec] : [service.Spec];

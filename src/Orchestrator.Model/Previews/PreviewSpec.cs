@@ -10,8 +10,6 @@ public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
 {
     internal const int Priority = -PlacementLimits.PriorityMax;
 
-    // Linux gives outgoing connections the ports below these.
-    private const int FirstPort = 61_000, LastPort = 64_999;
     private const int OomScore = 500, CpuShares = 256;
 
     /// <param name="sent">The spec of the parent's file, with the name of the preview's stack.</param>
@@ -91,7 +89,7 @@ public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
             return;
         }
         foreach (var port in published)
-            (port.Published, port.PublishedLast) = (FirstPort, LastPort);
+            (port.Published, port.PublishedLast) = (PreviewPorts.First, PreviewPorts.Last);
     }
 
     private static void GiveWay(ServiceSpec service)
