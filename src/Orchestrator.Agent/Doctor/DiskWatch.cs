@@ -4,6 +4,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Agent.Doctor;
@@ -25,6 +26,9 @@ internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, Repli
 
     /// <summary>All watched file systems, except the one with the agent's data directory.</summary>
     public IReadOnlyList<DiskFacts> Disks { get; private set; } = [];
+
+    /// <summary>True if a file system to which previews write has little room left.</summary>
+    public bool IsLow { get; private set; }
 
     /// <returns>A task that runs until it is cancelled.</returns>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -50,7 +54,9 @@ internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, Repli
         var uses = replicas.All.Where(r => r.Container?.State == ContainerState.Running)
             .SelectMany(r => r.Assignment.Spec.Container.Mounts.Where(m => !m.ReadOnly).Select(m => (r.Id, Place: PlaceOf(r.Assignment.Stack, m))))
             .Where(u => u.Place.Path.Length > 0).ToList();
-        var own = (await _look.AskAsync([dataDirectory])).GetValueOrDefault(dataDirectory);
+        var shared = await _look.AskAsync([dataDirectory, Path.Combine(dataDirectory, "volumes")]);
+        IsLow = shared.Values.Any(found => PreviewRoom.IsLow(found.Disk));
+        var own = shared.GetValueOrDefault(dataDirectory);
         var ofVolumes = await _look.VolumesAsync(dataDirectory);
         var answers = await _look.AskAsync([.. uses.Select(u => u.Place.Path).Distinct()]);
         var elsewhere = answers.Values.Where(a => a.Device != own?.Device && ofVolumes.All(v => v.Path != a.Disk.Path)).DistinctBy(a => a.Disk.Silent ? a.Disk.Path : $"{a.Device}");

@@ -132,6 +132,7 @@ internal sealed class SessionNode(
         Programs = dataPlane.Programs, Replicas = { disks.Replicas }, Paths = { Paths.Kinds },
         Volumes = { Data.Stored }, Replaced = { Data.Replaced }, FormerIds = { _formerIds ?? [] },
         Surroundings = Surroundings.Found, EgressRefusals = { dataPlane.Egress.Refusals.Report() },
+        DiskIsLow = disks.IsLow,
     };
 
     public void Apply(StandbyOrders orders) => Standby.Apply(orders);

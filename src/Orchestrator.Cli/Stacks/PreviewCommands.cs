@@ -42,6 +42,8 @@ internal static class PreviewCommands
                     preview.Awaited.Count == 0 ? preview.State
                         : $"{preview.State}, waits for {string.Join(", ", preview.Awaited)}",
                     Times.Of(preview.EndsMs), string.Join(' ', preview.Addresses));
+            session.Warn([.. previews.Where(preview => preview.StopReason.Length > 0)
+                .Select(preview => $"{preview.Stack} is stopped: {preview.StopReason}")]);
             return session.Show(() => JsonOutput.List(previews, JsonOutput.Of), () => table);
         });
     }

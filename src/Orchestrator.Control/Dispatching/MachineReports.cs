@@ -26,6 +26,9 @@ internal sealed class MachineReports
         string nodeId, MachineReport report, Func<string, bool> isThere, Predicate<string>? hasService = null) =>
         _byNode[nodeId] = Check(report, isThere, hasService ?? (_ => false));
 
+    public IEnumerable<string> NodesWithLowDisks() =>
+        _byNode.Where(report => report.Value.DiskIsLow).Select(report => report.Key);
+
     public Dictionary<string, EgressRefusals> SumEgressRefusals() =>
         EgressCheck.SumByService(_byNode.Values.SelectMany(report => report.EgressRefusals));
 
@@ -37,6 +40,7 @@ internal sealed class MachineReports
         Paths = { report.Paths.Where(p => p.Key.Length <= PathMost).Take(VolumesMost).ToDictionary() },
         Volumes = { report.Volumes.Take(VolumesMost).Where(HoldingsCheck.IsGood).DistinctBy(v => v.Name) },
         Replaced = { report.Replaced.Take(VolumesMost).Where(HoldingsCheck.IsGood) },
+        DiskIsLow = report.DiskIsLow,
         FormerIds = { Few(report.FormerIds) },
         Surroundings = report.Surroundings is not { } around ? null
             : new() { Hosts = { Few(around.Hosts) }, Routes = { Few(around.Routes) } },

@@ -60,7 +60,18 @@ internal static class PreviewMethods
                     [new Operation { ExpirePreview = new ExpirePreview { Stack = stack.Name } }], stop);
             if (work.Store.State.Stacks.Values.Any(stack => stack.PreviewData?.Volumes.Count > 0))
                 await DisplaceAsync(work, stop);
+            await StopOnLowDisksAsync(work, stop);
         }
+    }
+
+    private static async Task StopOnLowDisksAsync(LeaderWork work, CancellationToken stop)
+    {
+        foreach (var nodeId in work.Sessions.Machines.NodesWithLowDisks())
+            foreach (var change in PreviewRoom.FindStops(work.Store.State, nodeId))
+            {
+                work.Logger.LogWarning("preview {Stack} is stopped: {Reason}", change.Name, change.Reason);
+                await work.Proposals.ProposeAsync([new Operation { SwitchStack = change }], stop);
+            }
     }
 
     private static async Task DisplaceAsync(LeaderWork work, CancellationToken stop)

@@ -19,6 +19,7 @@ public static class PreviewStatuses
         Stack = stack.Name, Parent = stack.Preview.Parent, Name = stack.Preview.Name, State = StateOf(state, stack),
         CreatedMs = stack.CreatedMs, EndsMs = stack.Preview.EndsMs, Addresses = { PreviewAddresses.Of(stack.Spec) },
         HasData = stack.PreviewData?.Volumes.Count > 0, DataProblem = stack.PreviewData?.Problem ?? "",
+        StopReason = FindStopReason(state, stack) ?? "",
     };
 
     private static PreviewStatus Of(ClusterState state, EndedPreview ended)
@@ -42,7 +43,8 @@ public static class PreviewStatuses
         var replicas = services.SelectMany(service => state.ReplicasOf(service.Id).Slots.Values)
             .Select(slot => slot.Newest).OfType<Replica>().Where(r => r.Desired == DesiredState.DesiredRunning);
         var phase = stack.PreviewData?.Phase ?? PreviewDataPhase.Open;
-        if (services.TrueForAll(service => service.Stopped || HasLostPermit(state, stack, service)))
+        if (FindStopReason(state, stack) is not null
+            || services.TrueForAll(service => service.Stopped || HasLostPermit(state, stack, service)))
             return "stopped";
         if (phase == PreviewDataPhase.Failed || replicas.Any(IsFailing))
             return "failing";
@@ -52,6 +54,9 @@ public static class PreviewStatuses
             return "sleeping";
         return replicas.Any(replica => replica.IsLive() && !replica.IsServing()) ? "starting" : "running";
     }
+
+    private static string? FindStopReason(ClusterState state, Stack stack) => state.Services.Values
+        .FirstOrDefault(s => s.Stack == stack.Name && s is { Removing: false, StopReason.Length: > 0 })?.StopReason;
 
     private static bool HasLostPermit(ClusterState state, Stack stack, Service service) =>
         stack.PreviewData is not null && PreviewGates.FindWithdrawal(state.Accounts, stack, service.Spec) is not null;

@@ -48,7 +48,7 @@ internal static class ServiceChanges
     /// <summary>Changes the given copy. The time of the stop must not count for the deadlines of a rollout.</summary>
     public static void EndStop(Service service, long nowMs)
     {
-        service.Stopped = false;
+        (service.Stopped, service.StopReason) = (false, "");
         service.Rollout?.ResumedMs = nowMs;
     }
 

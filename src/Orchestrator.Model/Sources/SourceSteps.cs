@@ -46,7 +46,7 @@ public static class SourceSteps
     public static string? FindDelay(ClusterState state, string stack)
     {
         var services = state.Services.Values.Where(service => service.Stack == stack && !service.Removing).ToList();
-        if (services.Exists(service => service.Stopped))
+        if (services.Exists(service => service is { Stopped: true, StopReason: "" }))
             return $"the stack is stopped; `orc stack start {stack}` lets the run begin";
         return services.Find(UpdateRecords.IsUpdating) is not { Id: var id } ? null
             : $"an update of the image of {id} is under way; `orc rollout undo {id}` ends it";

@@ -16,7 +16,7 @@ internal static class StackStops
         var services = draft.Services.Where(service => service.Stack == change.Name && !service.Removing)
             .OrderBy(service => service.Id, StringComparer.Ordinal).ToList();
         if (change.Stopped)
-            return Stop(draft, services);
+            return Stop(draft, services, change.Reason);
         foreach (var next in services.Where(service => service.Stopped).Select(service => service.Clone()))
         {
             ServiceChanges.EndStop(next, draft.NowMs);
@@ -25,7 +25,7 @@ internal static class StackStops
         return null;
     }
 
-    private static Refusal? Stop(Draft draft, List<Service> services)
+    private static Refusal? Stop(Draft draft, List<Service> services, string reason)
     {
         if (services.Find(service => !service.Stopped && AwaitsDecision(service)) is { } mixed)
             return Refuse.Invalid(
@@ -33,9 +33,12 @@ internal static class StackStops
                 + $"`orc rollout abort {mixed.Id}`");
         foreach (var service in services.Where(service => !service.Stopped && !IsDone(draft, service, services)))
             if (service.Run is null)
-                draft.Put(new Service(service) { Stopped = true });
+                draft.Put(new Service(service) { Stopped = true, StopReason = reason });
             else
                 Runs.Stop(draft, service.Id);
+        // After the stop by a person, no commit may start a preview that the cluster had stopped before.
+        foreach (var service in services.Where(service => reason.Length == 0 && service.StopReason.Length > 0))
+            draft.Put(new Service(service) { StopReason = "" });
         return null;
     }
 

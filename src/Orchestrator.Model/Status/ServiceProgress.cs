@@ -39,6 +39,8 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         ServiceStatus status, IEnumerable<Service> stack, IEnumerable<Replica> replicas, WaitSoFar waiting)
     {
         var service = status.Service;
+        if (service.StopReason.Length > 0)
+            return new ServiceProgress(service.Name, 0, 0, Outcome.Failed, service.StopReason, null);
         if (service.Stopped)
             return new ServiceProgress(service.Name, 0, 0, Outcome.Up,
                 $"it stays stopped until `orc stack start {service.Stack}`", null);

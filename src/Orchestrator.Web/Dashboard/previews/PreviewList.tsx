@@ -43,9 +43,9 @@ function PreviewItem({ preview }: { preview: Preview }) {
           {describeData(preview)}
         </span>
       </small>
-      {preview.dataProblem && (
+      {(preview.stopReason || preview.dataProblem) && (
         <Notice tone="warn">
-          <Prose text={preview.dataProblem} />
+          <Prose text={preview.stopReason || preview.dataProblem} />
         </Notice>
       )}
     </li>

@@ -1,6 +1,9 @@
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Tests.Control.Dispatching;
 using Orchestrator.Tests.Control.Users;
+using Orchestrator.Tests.Model;
+using Orchestrator.Transport;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Previews;
@@ -125,6 +128,22 @@ public sealed class PreviewApplyTests
 
         await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, Wildcard, "x-orc-preview: {domain: a.test}"));
         Assert.Contains(Name, cluster.State.Stacks.Keys);
+    }
+
+    [Fact]
+    public async Task The_leader_stops_a_preview_whose_node_reports_a_low_disk()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        using var agent = await FakeAgent.RegisterAsync(cluster.Group.Channel(Role.Agent, "a"), "a", Specs.Node(4, 99));
+        await agent.UntilAsync(message => message.Registered is not null);
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop());
+        await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, "x-orc-sleep: false"));
+
+        await agent.ReportAsync(new MachineReport { DiskIsLow = true });
+
+        await Wait.UntilAsync(() => cluster.State.Services[$"{Name}/web"].Stopped);
+        Assert.False(cluster.State.Services["shop/web"].Stopped);
+        Assert.Contains("ran low", $"{await cluster.Owner.AskAsync("Api/ListPreviews")}", StringComparison.Ordinal);
     }
 
     private static ComposeProject Preview(TeamCluster cluster, string keys, string rest = "", string stack = Name) =>
