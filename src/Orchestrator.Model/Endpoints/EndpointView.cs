@@ -58,7 +58,8 @@ public static class EndpointView
     private static void AddSleep(ServiceEndpoint endpoint, Service service)
     {
         endpoint.Sleep = service.Spec.Sleep.WithDefaults();
-        endpoint.SleepState = new SleepState(service.Sleep) { SinceMs = 0 };
+        endpoint.Sleep.TimeoutMs += service.Sleep.StopMs;
+        endpoint.SleepState = new SleepState(service.Sleep) { SinceMs = 0, StopMs = 0 };
         endpoint.SleepHostname = service.Spec.Container.Hostname;
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Sleeping;
@@ -50,9 +51,7 @@ internal static class SleepChanges
 
     private static void Wake(Draft draft, Service service)
     {
-        var stack = draft.Services.Where(each => each.Stack == service.Stack && !each.Removing).ToList();
-        var needed = new ServiceNeeds(stack.Select(each => each.Spec)).Of(service.Name);
-        foreach (var each in stack.Where(each => needed.Contains(each.Name)))
+        foreach (var each in WithNeeds(draft, service))
             if (each.IsAsleep())
                 Enter(draft, each, SleepPhase.Waking);
             else if (each.Sleep?.Phase == SleepPhase.Drowsy
@@ -60,9 +59,36 @@ internal static class SleepChanges
                 Enter(draft, each, SleepPhase.Awake);
     }
 
+    private static List<Service> WithNeeds(Draft draft, Service service)
+    {
+        var stack = draft.Services.Where(each => each.Stack == service.Stack && !each.Removing).ToList();
+        var needed = new ServiceNeeds(stack.Select(each => each.Spec)).Of(service.Name);
+        return stack.FindAll(each => needed.Contains(each.Name));
+    }
+
+    // A request gets its limit when it arrives, so the limit of a sleeping service must cover each possible stop.
+    private static IEnumerable<ServiceSpec> FindStopping(Draft draft, Service service, SleepPhase phase) => phase switch
+    {
+        SleepPhase.Drowsy or SleepPhase.Asleep =>
+            WithNeeds(draft, service).Where(each => each.Sleep is not null).Select(each => each.Spec),
+        SleepPhase.Waking => WithNeeds(draft, service).SelectMany(each => draft.ReplicasOf(each.Id).All)
+            .Where(replica => replica.IsLive() && replica.Desired != DesiredState.DesiredRunning)
+            .Select(replica => replica.Spec),
+        _ => [],
+    };
+
+    // The hooks of pre_stop have a grace period of their own.
+    private static long StopMsOf(ServiceSpec spec) =>
+        spec.DrainMs + StableIdentity.GraceMs(spec) * (spec.Container.PreStop.Count > 0 ? 2 : 1);
+
     private static void Enter(Draft draft, Service service, SleepPhase phase)
     {
-        var sleep = new SleepState { Phase = phase, Revision = draft.Revision, SinceMs = draft.NowMs };
+        var sleep = new SleepState
+        {
+            Phase = phase, Revision = draft.Revision, SinceMs = draft.NowMs,
+            StopMs = Math.Min(
+                FindStopping(draft, service, phase).Select(StopMsOf).DefaultIfEmpty().Max(), SleepSpecs.TimeoutMsMax),
+        };
         draft.Put(new Service(service) { Sleep = sleep });
         // If the reconciler stopped the replicas, its change could arrive after the service has woken again.
         if (phase == SleepPhase.Asleep)

@@ -54,8 +54,8 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
         SleepPhase.Drowsy when IsConfirmed(service) => SleepPhase.Asleep,
         SleepPhase.Drowsy when HasLasted(service, DrowsyMs) => SleepPhase.Waking,
         SleepPhase.Waking or SleepPhase.Failed when Serving(service) > 0 => SleepPhase.Awake,
-        SleepPhase.Waking when HasLasted(service, service.Spec.Sleep.WaitMs()) || HasGivenUp(service) =>
-            SleepPhase.Failed,
+        SleepPhase.Waking when HasLasted(service, service.Spec.Sleep.WaitMs() + service.Sleep.StopMs)
+            || HasGivenUp(service) => SleepPhase.Failed,
         _ => null,
     };
 

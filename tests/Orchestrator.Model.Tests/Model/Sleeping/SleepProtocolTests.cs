@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Model.Volumes;
@@ -141,6 +142,40 @@ public sealed class SleepProtocolTests
 
         _story.AddNode("c");
         _story.Until("web", SleepPhase.Asleep);
+    }
+
+    [Theory, InlineData("db"), InlineData("web")]
+    public void The_stop_of_an_old_replica_does_not_use_up_the_timeout(string asked)
+    {
+        var db = Sleeper("db").Mount("data").With(spec => spec.Container.StopGracePeriodMs = 30_000);
+        var web = Needing(Sleeper("web"), "db");
+        db.Sleep.TimeoutMs = web.Sleep.TimeoutMs = 3000;
+        _story.Apply(db, web);
+        _story.Until("db", SleepPhase.Asleep);
+        var waitMs = EndpointView.Compute(_story.State, _story[asked])!.Sleep.TimeoutMs;
+        _story.Request(asked);
+        _story.Decide();
+
+        _story.Cluster.Sleep(32_000);
+        _story.Decide();
+
+        Assert.Equal((SleepPhase.Waking, 33_000), (_story.PhaseOf(asked), waitMs));
+        _story.Cluster.Sleep(1000);
+        _story.Decide();
+        Assert.Equal(SleepPhase.Failed, _story.PhaseOf(asked));
+    }
+
+    [Fact]
+    public void The_timeout_is_not_extended_after_all_replicas_have_ended()
+    {
+        _story.ApplyAndSleep(Sleeper("web").With(spec => spec.Sleep.TimeoutMs = 3000));
+        _story.Request("web");
+        _story.Decide();
+
+        _story.Cluster.Sleep(3000);
+        _story.Decide();
+
+        Assert.Equal(SleepPhase.Failed, _story.PhaseOf("web"));
     }
 
     [Fact]
