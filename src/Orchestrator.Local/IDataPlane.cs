@@ -29,6 +29,9 @@ internal interface IDataPlane
 
     Task PublishLocalAsync(Attachment attachment, LocalRecord container);
 
+    /// <summary>Gives a step of a build its name server, and enforces its egress list if it has one.</summary>
+    Task ServeStepAsync(Attachment attachment, IReadOnlyList<string>? egress);
+
     Task UnpublishLocalAsync(string id);
 
     Task DetachAsync(string id);

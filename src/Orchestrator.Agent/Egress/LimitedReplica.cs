@@ -19,10 +19,11 @@ internal sealed class LimitedReplica(Assignment replica, Attachment attachment)
     public IReadOnlyList<IReadOnlyList<EgressEntry>> Lists { get; } =
         [.. EgressLists.Of(replica.Spec).Select(EgressLists.Entries)];
 
-    public IEnumerable<string> NetworkIds => Attachment.Addresses.Keys;
+    /// <summary>The networks whose members it reaches. That of the machine has the build steps of all stacks.</summary>
+    public IEnumerable<string> NetworkIds => Attachment.Addresses.Keys.Where(id => id != MachineNetwork.Id);
 
     /// <summary>The machine's ends of its veth pairs.</summary>
-    public IEnumerable<string> Links => NetworkIds.Select(network => Addressing.Veth(Id, network));
+    public IEnumerable<string> Links => Attachment.Addresses.Keys.Select(network => Addressing.Veth(Id, network));
 
     public ResolvedAddresses Resolved { get; } = new ResolvedAddresses();
 

@@ -225,6 +225,15 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         return Publisher.PublishAsync(whole: false, [], [attachment.ContainerId]);
     }
 
+    public async Task ServeStepAsync(Attachment attachment, IReadOnlyList<string>? egress)
+    {
+        var spec = new ServiceSpec { DemandedEgress = egress is null ? null : new EgressList { Allowed = { egress } } };
+        var step = new Assignment { ReplicaId = attachment.ContainerId, ServiceId = "builds", Spec = spec };
+        await Egress.LimitAsync(step, attachment);
+        _dns.Serve(attachment, Egress.FindForwarder(attachment.ContainerId));
+        await _dns.UpdateAsync(new Dictionary<string, ServiceEndpoint?>());
+    }
+
     public async Task UnpublishLocalAsync(string id)
     {
         _containers.Remove(id);

@@ -32,7 +32,10 @@ internal sealed record BuildPlace(string? Node, string Progress)
             request.Wishes.Add(new BuildWish());
         var sites = await ChooseAsync(session, request, needsCluster: platforms.Count > 1, cancellation);
         var found = (sites with { IsPinned = Node is not null }).Find(platforms, warning => session.Warn([warning]));
-        var route = new BuildRoute(session, found, Progress, sites.IsMixed) { Demanded = sites.Cluster.Demanded };
+        var route = new BuildRoute(session, found, Progress, sites.IsMixed)
+        {
+            Demanded = sites.Cluster.Demanded, Egress = sites.Cluster.Egress,
+        };
         if (found.Count == 1)
             route.EnterFirst();
         return route;

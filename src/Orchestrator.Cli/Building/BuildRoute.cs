@@ -15,6 +15,9 @@ internal sealed class BuildRoute(Session session, IReadOnlyList<BuildSite> sites
     /// <summary>The servers do not see a build on this machine, so the client applies their demand.</summary>
     public Isolation Demanded { get; init; }
 
+    /// <inheritdoc cref="Demanded"/>
+    public EgressList? Egress { get; init; }
+
     /// <summary>Makes the session send its calls to the first machine.</summary>
     public void EnterFirst() => Enter(sites[0]);
 
@@ -26,7 +29,7 @@ internal sealed class BuildRoute(Session session, IReadOnlyList<BuildSite> sites
         {
             Enter(site);
             var options = request.Options.Clone();
-            options.Isolation = options.Isolation.AtLeast(Demanded);
+            (options.Isolation, options.Egress) = (options.Isolation.AtLeast(Demanded), Egress);
             options.Platforms.Clear();
             options.Platforms.Add(site.Platform.Length > 0 ? [site.Platform] : []);
             var built = await BuildOnAsync(site, request with { Options = options }, cancellation);

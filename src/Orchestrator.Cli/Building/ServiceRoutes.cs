@@ -38,7 +38,7 @@ internal sealed class ServiceRoutes(
         {
             return new BuildRoute(session, sites.Find(platforms, Warn), progress, sites.IsMixed)
             {
-                Demanded = sites.Cluster.Demanded,
+                Demanded = sites.Cluster.Demanded, Egress = sites.Cluster.Egress,
             };
         }
         catch (RefusedException refused)

@@ -30,12 +30,13 @@ internal sealed class BuildersEndpoint(NodeRelay relay, Leader leader)
         var state = await relay.ReadStateAsync(context.CancellationToken);
         var (reports, images) = (work.Sessions.Images.Nodes, request.Images.ToHashSet());
         var rights = Caller.Of(context).Rights;
-        var demanded = BuildDemands.Of(state, rights, request.Stack, images, ImageReference.Complete);
-        var level = request.Isolation.AtLeast(demanded);
+        var demands = BuildDemands.Of(state, rights, request.Stack, images, ImageReference.Complete);
+        var level = request.Isolation.AtLeast(demands.Isolation);
         var answer = new ChooseBuilderResponse
         {
-            Builders = { BuildPlatforms.ChooseBuilders(state, reports, images, level) }, Demanded = demanded,
-            Targets = { request.Wishes.Select(wish => BuildPlatforms.TargetsOf(state, wish, demanded)) },
+            Builders = { BuildPlatforms.ChooseBuilders(state, reports, images, level) },
+            Demanded = demands.Isolation, Egress = demands.Egress,
+            Targets = { request.Wishes.Select(wish => BuildPlatforms.TargetsOf(state, wish, demands.Isolation)) },
         };
         if (request.HasAgent)
             return answer;

@@ -37,12 +37,15 @@ internal sealed class RelayedBuilds(NodeRelay relay)
     {
         if (!Enum.IsDefined(options.Isolation))
             throw Refusals.Invalid($"isolation is {(int)options.Isolation}; it must be {IsolationLevels.Accepted}");
-        options.Isolation = options.Isolation.AtLeast(
-            BuildDemands.Of(state, caller.Rights, caller.Stack, options.Tags, ImageReference.Complete));
+        var demands = BuildDemands.Of(state, caller.Rights, caller.Stack, options.Tags, ImageReference.Complete);
+        (options.Isolation, options.Egress) = (options.Isolation.AtLeast(demands.Isolation), demands.Egress);
         if (options is { Isolation: not Isolation.None, Network: "host" })
             throw Refusals.Invalid($"the network host cannot be used with the isolation {options.Isolation.Word()}");
         if (BuildNodes.FindObstacle(node, options.Isolation) is { } obstacle)
             throw Refusals.Precondition(obstacle);
+        if (options.Egress is not null && !node.Description.LimitsEgress)
+            throw Refusals.Precondition(
+                $"the agent of node {node.Hostname} is too old for a build with an egress list; upgrade it");
     }
 
     // The node checks the steps, because they depend on arguments and on the triggers of base images.

@@ -48,6 +48,9 @@ public sealed record BuildRequest
     /// <summary>"none", "host" or the name of a network; empty: the default network.</summary>
     public string Network { get; init; } = "";
 
+    /// <summary>The only destinations that RUN steps may reach; null: all.</summary>
+    public IReadOnlyList<string>? Egress { get; init; }
+
     /// <summary>The level of all RUN steps.</summary>
     public IsolationLevel Isolation { get; init; }
 

@@ -14,9 +14,11 @@ internal static class RunKey
     {
         key.Add(step.Arguments).Add(step.Environment).Add(step.User).Add(step.WorkingDirectory);
         key.Add(step.Network.ToString()).Add(request.Network).Add(step.IsPrivileged ? 1 : 0);
-        // Equal steps of two builds run only once, and that run must have the level of both.
+        // Equal steps of two builds run only once, and that run must have the level and the list of both.
         if (request.Isolation != IsolationLevel.None)
             key.Add(request.Isolation.ToString());
+        if (request.Egress is { } egress)
+            key.Add("egress").Add(egress);
         foreach (var file in step.Files)
             key.Add(file.Name).Add(file.Content);
         foreach (var (mount, source) in step.Mounts.Zip(sources))

@@ -130,6 +130,7 @@ internal sealed class StepWork(BuildSession session, StageFiles files, bool uses
             Platform = Platform,
             Sources = sources,
             Network = session.Request.Network,
+            Egress = session.Request.Egress,
             Hosts = session.Request.Hosts,
             Isolation = session.Request.Isolation,
             Limits = session.Request.Limits,

@@ -15,8 +15,12 @@ internal sealed class BuildNetworks(IDataPlane dataPlane, UserNamespaces users)
     /// <exception cref="ContainerException">The network or an entry of <paramref name="hosts"/> cannot be
     /// used.</exception>
     public async Task<BuildNetwork> AttachAsync(
-        string container, string network, IReadOnlyList<string> hosts, CancellationToken cancellation)
+        string container, string network, IReadOnlyList<string> hosts, IReadOnlyList<string>? egress,
+        CancellationToken cancellation)
     {
+        if (network == "host" && egress is not null)
+            throw new ContainerException(
+                "the network host would bypass the egress list of the cluster's owner; use the default network");
         if (network is "host" or "none")
             return new BuildNetwork
             {
@@ -31,6 +35,8 @@ internal sealed class BuildNetworks(IDataPlane dataPlane, UserNamespaces users)
             cancellation);
         try
         {
+            if (egress is not null)
+                await dataPlane.ServeStepAsync(attachment, egress);
             // Only a chosen network has neighbours whose names a step may need.
             if (join.NetworkId != MachineNetwork.Id)
                 await dataPlane.PublishLocalAsync(attachment, RecordOf(container, network));

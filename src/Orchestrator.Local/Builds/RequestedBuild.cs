@@ -39,6 +39,7 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             Secrets = options.Secrets.ToDictionary(s => s.Key, s => s.Value.Memory),
             SshIds = options.SshIds,
             Network = options.Network,
+            Egress = options.Egress?.Allowed,
             Hosts = options.ExtraHosts,
             Isolation = options.Isolation.ForEngine(),
             Limits = Limits(),

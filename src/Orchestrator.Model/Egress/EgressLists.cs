@@ -12,6 +12,15 @@ public static class EgressLists
     public static IReadOnlyList<EgressList> Of(ServiceSpec spec) =>
         [.. new[] { spec.Egress, spec.DemandedEgress }.OfType<EgressList>()];
 
+    /// <summary>Returns the entries that all lists cover, or null if there is no list.</summary>
+    public static EgressList? Intersect(IReadOnlyList<EgressList> lists)
+    {
+        if (lists.Count <= 1)
+            return lists.SingleOrDefault();
+        var entries = lists.SelectMany(list => list.Allowed).Distinct();
+        return new EgressList { Allowed = { entries.Where(entry => lists.All(list => Covers(list, entry))) } };
+    }
+
     /// <summary>Leaves out invalid entries, so they allow nothing.</summary>
     public static IReadOnlyList<EgressEntry> Entries(EgressList list) =>
         [.. list.Allowed.Take(EntriesMost).Select(EgressEntry.Parse).OfType<EgressEntry>().Distinct()];

@@ -5,6 +5,8 @@ namespace Orchestrator.Engine.Building.Running;
 /// <param name="container">The id of the container.</param>
 /// <param name="network">"none", "host" or the name of a network; empty: the default one.</param>
 /// <param name="hosts">Further entries for /etc/hosts, as HOST=ADDRESS.</param>
+/// <param name="egress">The only destinations that the container may reach; null: all.</param>
 /// <param name="cancellation">Ends the waiting for an address.</param>
 public delegate Task<BuildNetwork> BuildNetworkSource(
-    string container, string network, IReadOnlyList<string> hosts, CancellationToken cancellation);
+    string container, string network, IReadOnlyList<string> hosts, IReadOnlyList<string>? egress,
+    CancellationToken cancellation);

@@ -91,8 +91,8 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
         request.Step.Network switch
         {
             RunNetwork.None => Task.FromResult(new BuildNetwork()),
-            RunNetwork.Host => options.Network(id, "host", request.Hosts, cancellation),
-            _ => options.Network(id, request.Network, request.Hosts, cancellation),
+            RunNetwork.Host => options.Network(id, "host", request.Hosts, request.Egress, cancellation),
+            _ => options.Network(id, request.Network, request.Hosts, request.Egress, cancellation),
         };
 
     private async Task<string> RunAsync(

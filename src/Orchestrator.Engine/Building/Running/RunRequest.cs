@@ -22,6 +22,9 @@ internal sealed record RunRequest
     /// <summary>The network of the build.</summary>
     public string Network { get; init; } = "";
 
+    /// <summary>The only destinations that RUN steps may reach; null: all.</summary>
+    public IReadOnlyList<string>? Egress { get; init; }
+
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     public IsolationLevel Isolation { get; init; }

@@ -93,6 +93,27 @@ public sealed class DemandCallTests
     }
 
     [Fact]
+    public async Task A_build_gets_the_lists_of_its_stacks_and_needs_an_agent_that_enforces_them()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var description = new NodeDescription(Specs.Node(4, 4096)) { RelaysCalls = true };
+        using var old = await FakeAgent.RegisterAsync(cluster.Group.Channel(Role.Agent, "n1"), "n1", description);
+        await old.UntilAsync(message => message.Registered is not null);
+        await cluster.Owner.AskAsync(Update, "'stack':'shop','demands':{'egress':{'allowed':['*.a.test','b.test']}}");
+        await cluster.Owner.AskAsync(Update, "'stack':'bank','demands':{'egress':{'allowed':['x.a.test:80']}}");
+
+        var chosen = await cluster.Owner.AskAsync("Builders/Choose", "'stack':'shop.pr-1','images':['bank-api']");
+        using var build = new LocalBuilds.LocalBuildsClient(cluster.Group.Channel(Role.Admin, "admin"))
+            .Build([new Metadata.Entry("x-orc-node", "n1")], cancellationToken: ServerGroup.Deadline);
+        await build.RequestStream.WriteAsync(
+            new BuildInput { Options = new BuildOptions { Tags = { "shop-api" } } }, ServerGroup.Deadline);
+
+        Assert.Equal(["x.a.test:80"], ChooseBuilderResponse.Parser.ParseJson($"{chosen}").Egress?.Allowed);
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => build.ResponseStream.MoveNext(ServerGroup.Deadline));
+        Assert.Contains("egress list", refusal.Status.Detail);
+    }
+
+    [Fact]
     public async Task Viewers_see_the_refusals_that_a_node_may_report()
     {
         await using var cluster = await TeamCluster.StartAsync();

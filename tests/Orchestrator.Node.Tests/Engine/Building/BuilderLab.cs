@@ -122,10 +122,14 @@ internal sealed class BuilderLab : IAsyncDisposable
         _store.Dispose();
     }
 
+    /// <summary>Without it, steps have no connections.</summary>
+    public BuildNetworkSource? Network { get; set; }
+
     public BuilderOptions Options => new()
     {
         SecretDirectory = SecretDirectory,
-        Network = (_, network, _, _) => Task.FromResult(new BuildNetwork { IsHost = network == "host" }),
+        Network = (id, network, hosts, egress, stop) => Network?.Invoke(id, network, hosts, egress, stop)
+            ?? Task.FromResult(new BuildNetwork { IsHost = network == "host" }),
     };
 
     public static IEnumerable<string> FilesOf(string layer) =>
