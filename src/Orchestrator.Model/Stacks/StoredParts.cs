@@ -105,7 +105,9 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
         if (!keepsAll)
             return;
         var offered = (offer?.Paths ?? []).SelectMany(path => path.Sources).ToHashSet(StringComparer.Ordinal);
-        var ofStack = Present.Services.SelectMany(service => service.Container.Mounts).ToLookup(DataPaths.Of);
+        // A new name is probably that of a service which the spec lacks. Others may have older files after a rollback.
+        var ofStack = Present.Services.OrderBy(known => spec.Services.Any(service => service.Name == known.Name))
+            .SelectMany(service => service.Container.Mounts).ToLookup(DataPaths.Of);
         foreach (var service in spec.Services)
             foreach (var mount in service.Container.Mounts)
                 if (DataPaths.Of(mount) is { } path && !offered.Contains(path) && ofStack.Contains(path))
