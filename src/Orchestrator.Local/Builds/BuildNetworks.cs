@@ -35,8 +35,7 @@ internal sealed class BuildNetworks(IDataPlane dataPlane, UserNamespaces users)
             cancellation);
         try
         {
-            if (egress is not null)
-                await dataPlane.ServeStepAsync(attachment, egress);
+            await dataPlane.ServeStepAsync(attachment, egress);
             // Only a chosen network has neighbours whose names a step may need.
             if (join.NetworkId != MachineNetwork.Id)
                 await dataPlane.PublishLocalAsync(attachment, RecordOf(container, network));

@@ -33,6 +33,16 @@ public sealed class BuildEgressTests
     }
 
     [Fact]
+    public async Task A_step_without_a_list_looks_up_any_name()
+    {
+        await using var lab = await MachineLab.OpenAsync(hasOutside: true);
+        await using var names = new OutsideNames(lab.Outside!) { Addresses = [lab.Outside!.Address] };
+        using var outside = new NamedServer(lab.Outside.NetnsPath, "far");
+
+        Assert.Equal("yes", await ReachAsync(lab, null, "b.test"));
+    }
+
+    [Fact]
     public async Task A_step_with_a_list_cannot_have_the_network_of_the_machine()
     {
         await using var lab = await MachineLab.OpenAsync(hasOutside: true);
