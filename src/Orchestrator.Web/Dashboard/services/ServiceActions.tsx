@@ -7,7 +7,7 @@ import { formatTime } from "../ui/format";
 import { Notice } from "../ui/Loaded";
 import { Diff } from "../ui/marks";
 import { linkTo } from "../ui/route";
-import type { Report } from "./rollouts";
+import { proposeVersion, type Report } from "./rollouts";
 
 const verbs = {
   Pause: ["ROLLOUT_PAUSE", "No further replica is replaced until you resume the rollout."],
@@ -112,13 +112,20 @@ function Steer({ id, label }: { id: string; label: keyof typeof verbs }) {
   );
 }
 
-function RollBack({ id, report: { earlier, specRevision } }: { id: string; report: Report }) {
-  const chosen = ({ version }: Values) => earlier.find((old) => (version ? `${old.version}` === version : old.usual));
+function RollBack({ id, report }: { id: string; report: Report }) {
+  const { earlier, specRevision } = report;
+  const chosen = ({ version }: Values) =>
+    version ? earlier.find((old) => `${old.version}` === version) : proposeVersion(report);
   return (
     <Action
       label="Roll back"
       title={`Roll back ${id}?`}
-      command={(values) => ["rollout", "undo", id, ...(chosen(values)?.usual ? [] : ["--to", `${values.version}`])]}
+      command={(values) => [
+        "rollout",
+        "undo",
+        id,
+        ...(chosen(values)?.usual ? [] : ["--to", `${chosen(values)?.version ?? "VERSION"}`]),
+      ]}
       run={(values) =>
         callApi("Api/SteerRollout", {
           service: id,
@@ -131,7 +138,8 @@ function RollBack({ id, report: { earlier, specRevision } }: { id: string; repor
       {(values) => (
         <>
           <Field label="Version">
-            <select name="version" value={`${chosen(values)?.version}`}>
+            <select name="version" value={`${chosen(values)?.version ?? ""}`} required>
+              {!chosen(values) && <option value="">Choose a version</option>}
               {earlier.map(({ version, image, replacedMs, good }) => (
                 <option key={version} value={version}>
                   {version}: {image.split("/").at(-1)}, {good ? "until" : "not completed, left"}{" "}
@@ -143,7 +151,11 @@ function RollBack({ id, report: { earlier, specRevision } }: { id: string; repor
           {chosen(values)?.changes.length ? (
             <Diff lines={chosen(values)?.changes ?? []} />
           ) : (
-            <p>This version has the same settings as the present one.</p>
+            <p>
+              {chosen(values)
+                ? "This version has the same settings as the present one."
+                : "The kept versions were aborted, undone or never completed."}
+            </p>
           )}
           <p>Volumes keep their present data.</p>
         </>

@@ -38,3 +38,9 @@ export function describeReplicas({ ready, serving }: Traffic): string {
 export function describeErrors({ errors, requests }: Traffic): string {
   return Number(requests) ? `${errors} (${formatPercent(Number(errors) / Number(requests))})` : "–";
 }
+
+/** A higher number than the present one belongs to a version that was aborted or undone, so it is never proposed. */
+export function proposeVersion({ earlier, present }: Report): Message<"EarlierVersion"> | undefined {
+  const older = earlier.filter(({ version }) => version < (present?.version ?? 0));
+  return older.find(({ good, usual }) => good || usual);
+}
