@@ -11,6 +11,7 @@ import { type Draft, draftChanges, readDraft, removeDraft, saveDraft } from "./d
 import { nameIn } from "./names";
 import { describeOrigin } from "./origins";
 import { QuickChange } from "./QuickChange";
+import { includeForm } from "./settings";
 import { usePlan } from "./usePlan";
 import { Workbench } from "./Workbench";
 
@@ -49,7 +50,11 @@ function Edit({ stack }: { stack: string }) {
   };
   const changeAndPlan = (compose: string) => {
     change({ compose, form: undefined });
-    return planning.makePlan({ ...draft, compose });
+    return planning.makePlan({ ...draft, compose, form: undefined });
+  };
+  const makePlan = async () => {
+    const compose = includeForm(draft.compose, draft.form);
+    await (compose === draft.compose ? planning.makePlan(draft) : changeAndPlan(compose));
   };
   const resolve = (compose: string) => {
     planning.dropPlan();
@@ -73,7 +78,7 @@ function Edit({ stack }: { stack: string }) {
           <a href={linkTo("apply")}>apply the file as a new stack</a>.
         </Notice>
       )}
-      <Workbench page={page} draft={draft} change={change} planning={planning} />
+      <Workbench page={page} draft={draft} change={change} planning={{ ...planning, makePlan }} />
     </>
   );
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { type Change, changeSettings, readSettings } from "./settings";
+import { type Change, changeSettings, includeForm, readSettings } from "./settings";
 
 const file = `# The shop
 services:
@@ -69,4 +69,11 @@ test("the placeholder of a hidden value, a bad tag and shared text are refused",
   const shared = "services:\n  a: &a {image: a, environment: {A: b}}\n  b: *a\n  c: {<<: *a}\n";
   for (const service of ["a", "b", "c"])
     assert.throws(() => changeSettings(shared, service, { variable: { name: "B", value: "c" } }), /shares its text/);
+});
+
+test("a plan includes the filled-in form, and its errors", () => {
+  assert.match(includeForm(file, { service: "web", change: { tag: "2" } }), /web:2 # pinned/);
+  assert.throws(() => includeForm(file, { service: "web", change: { tag: "a b" } }), /a tag has only/);
+  assert.equal(includeForm(file, { service: "gone", change: { tag: "2" } }), file);
+  assert.equal(includeForm(file), file);
 });

@@ -46,6 +46,11 @@ export function changeSettings(text: string, service: string, change: Change): s
   throw new Error("the form cannot keep the layout of this file; make the change in the editor");
 }
 
+/** Returns the text with all that is typed into the small form. The form shows nothing of a removed service. */
+export function includeForm(text: string, form?: { service: string; change: Change }): string {
+  return form && readSettings(text).has(form.service) ? changeSettings(text, form.service, form.change) : text;
+}
+
 function settingsOf(document: Document, service: string): Settings {
   const read = (path: Path) => textOf(document.getIn(path, true));
   const [, repository = "", tag = ""] =

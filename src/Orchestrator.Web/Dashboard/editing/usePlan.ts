@@ -41,7 +41,7 @@ export function usePlan(page: string, files?: Record<string, string>) {
     if (now && isSame(now, state.draft)) removeDraft(page);
     setState({ ...state, applied: revision });
   };
-  // A plan holds only for the text from which it was made. Its progress stays until the next edit.
+  // A plan holds only for the text and the form from which it was made. Its progress stays until the next edit.
   const planFor = (draft: Draft) => {
     const isAfterApply = state?.applied && !readDraft(page);
     return state && (isAfterApply || isSame(draft, state.draft)) ? state : undefined;
@@ -50,5 +50,5 @@ export function usePlan(page: string, files?: Record<string, string>) {
 }
 
 function isSame(a: Draft, b: Draft): boolean {
-  return JSON.stringify(projectOf(a)) === JSON.stringify(projectOf(b));
+  return JSON.stringify([projectOf(a), a.form]) === JSON.stringify([projectOf(b), b.form]);
 }
