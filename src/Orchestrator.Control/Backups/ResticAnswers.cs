@@ -1,0 +1,42 @@
+using System.Text.Json;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Reads the JSON that restic prints.</summary>
+internal static class ResticAnswers
+{
+    public const int IdLength = 64;
+
+    /// <summary>Returns the new snapshot and the size of its new data. restic 0.14 tells only the beginning of the id,
+    /// and the size before compression.</summary>
+    public static (string Id, long Bytes) OfBackup(string output) => Parse(output, summary =>
+    {
+        var added = summary.TryGetProperty("data_added_packed", out var size) ? size
+            : summary.GetProperty("data_added");
+        return (IdOf(summary.GetProperty("snapshot_id")), added.GetInt64());
+    });
+
+    /// <summary>Returns the ids of the snapshots by their only tag. Those with more tags are left out.</summary>
+    public static ILookup<string, string> OfSnapshots(string output) => Parse(output, all => all.EnumerateArray()
+        .Where(snapshot => snapshot.TryGetProperty("tags", out var tags) && tags.GetArrayLength() == 1)
+        .ToLookup(s => s.GetProperty("tags")[0].ToString(), s => IdOf(s.GetProperty("id")), StringComparer.Ordinal));
+
+    public static bool IsId(string text) => text.Length is >= 8 and <= IdLength && text.All(char.IsAsciiHexDigitLower);
+
+    private static string IdOf(JsonElement value) =>
+        value.ToString() is var id && IsId(id) ? id : throw new FormatException();
+
+    private static T Parse<T>(string output, Func<JsonElement, T> read)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(output.TrimEnd().Split('\n')[^1]);
+            return read(json.RootElement);
+        }
+        catch (Exception e)
+            when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            throw new InvalidDataException("the answer of restic cannot be read; install restic 0.14 or later", e);
+        }
+    }
+}

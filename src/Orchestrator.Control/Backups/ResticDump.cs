@@ -1,0 +1,55 @@
+using Orchestrator.Oci;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>The output of restic. If restic fails, reading throws, so nobody takes a part for the whole.</summary>
+internal sealed class ResticDump : ReadOnlyStream
+{
+    private ResticProcess? _restic;
+    private byte? _first;
+
+    private ResticDump(ResticProcess restic, byte first) => (_restic, _first) = (restic, first);
+
+    /// <summary>Waits for the first byte, so that a wrong password shows before replicas are stopped.</summary>
+    /// <exception cref="TimeoutException">No byte has come within <paramref name="patience"/>.</exception>
+    public static async Task<Stream> OpenAsync(
+        ResticSettings settings, string[] arguments, TimeSpan patience, CancellationToken cancellation)
+    {
+        var (restic, first) = (new ResticProcess(settings, arguments, cancellation), new byte[1]);
+        try
+        {
+            if (await restic.Output.ReadAsync(first, cancellation).AsTask().WaitAsync(patience, cancellation) > 0)
+                return new ResticDump(restic, first[0]);
+            await restic.AwaitSuccessAsync();
+            throw new InvalidDataException("the backup is empty");
+        }
+        catch
+        {
+            restic.Dispose();
+            throw;
+        }
+    }
+
+    public override int Read(Span<byte> buffer)
+    {
+        var restic = _restic ?? throw new ObjectDisposedException(nameof(ResticDump));
+        if (buffer.IsEmpty)
+            return 0;
+        if (_first is { } first)
+        {
+            (buffer[0], _first) = (first, null);
+            return 1;
+        }
+        var read = restic.Output.Read(buffer);
+        if (read == 0)
+            restic.AwaitSuccessAsync().GetAwaiter().GetResult();
+        return read;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _restic?.Dispose();
+        _restic = null;
+        base.Dispose(disposing);
+    }
+}

@@ -1,0 +1,147 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>A running restic. It is killed when it is disposed or cancelled.</summary>
+internal sealed class ResticProcess : IDisposable
+{
+    private const int OutputMost = 16 << 20, ErrorsMost = 64 << 10, ShownMost = 500, PieceLength = 4096;
+
+    private static readonly TimeSpan s_killPatience = TimeSpan.FromSeconds(5);
+
+    private readonly Process _process;
+    private readonly ResticSettings _settings;
+    private readonly string _command;
+    private readonly Task<string> _errors;
+    private readonly CancellationToken _cancellation;
+    private readonly CancellationTokenRegistration _killing;
+    private readonly Stream _input;
+
+    /// <exception cref="IOException">restic is not installed.</exception>
+    public ResticProcess(ResticSettings settings, string[] arguments, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        (_settings, _command, _cancellation) = (settings, arguments[0], cancellation);
+        _process = Start(settings.StartOf(arguments));
+        (_input, Output) = (_process.StandardInput.BaseStream, _process.StandardOutput.BaseStream);
+        _errors = ReadErrorsAsync(_process.StandardError);
+        _killing = cancellation.Register(_process.Kill);
+        OfferToOutOfMemoryKiller();
+    }
+
+    public Stream Output { get; }
+
+    /// <summary>Gives restic its input, and returns its output.</summary>
+    /// <exception cref="IOException">restic has failed.</exception>
+    public async Task<string> FinishAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> input)
+    {
+        var output = ReadOutputAsync();
+        await foreach (var piece in input.WithCancellation(_cancellation))
+            await WriteAsync(piece);
+        await _input.DisposeAsync();
+        var text = await output;
+        await AwaitSuccessAsync();
+        return text;
+    }
+
+    /// <exception cref="IOException">The exit code is not 0. This includes 3, for a partial snapshot.</exception>
+    public async Task AwaitSuccessAsync()
+    {
+        await _process.WaitForExitAsync(_cancellation);
+        _cancellation.ThrowIfCancellationRequested();
+        if (_process.ExitCode != 0)
+            throw new IOException(Explain(await _errors.WaitAsync(_cancellation)));
+    }
+
+    // The kill comes first, because restic would take the end of its input for the end of a complete tar.
+    public void Dispose()
+    {
+        _killing.Dispose();
+        _process.Kill();
+        _process.WaitForExit(s_killPatience);
+        _input.Dispose();
+        Output.Dispose();
+        _process.Dispose();
+    }
+
+    private static Process Start(ProcessStartInfo start)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception e)
+        {
+            throw new IOException(
+                $"restic does not start on server {Environment.MachineName} "
+                + $"({new Win32Exception(e.NativeErrorCode).Message}); install the package restic on each server", e);
+        }
+    }
+
+    // restic inherits the protection of the server, so the kernel would kill replicas in its place.
+    private void OfferToOutOfMemoryKiller()
+    {
+        try
+        {
+            File.WriteAllText($"/proc/{_process.Id}/oom_score_adj", "500");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // restic has ended already.
+        }
+    }
+
+    private async Task WriteAsync(ReadOnlyMemory<byte> piece)
+    {
+        try
+        {
+            await _input.WriteAsync(piece, _cancellation);
+        }
+        catch (IOException)
+        {
+            // restic's own message says more than the broken pipe.
+            await AwaitSuccessAsync();
+            throw;
+        }
+    }
+
+    private async Task<string> ReadOutputAsync()
+    {
+        var (text, piece) = (new StringBuilder(), new char[PieceLength]);
+        while (await _process.StandardOutput.ReadAsync(piece, _cancellation) is var read and > 0)
+            if (text.Append(piece, 0, read).Length > OutputMost)
+            {
+                _process.Kill();
+                throw new IOException($"restic {_command} has printed more than {OutputMost >> 20} MiB");
+            }
+        return text.ToString();
+    }
+
+    private static async Task<string> ReadErrorsAsync(StreamReader errors)
+    {
+        using var reader = errors;
+        var (text, piece) = ("", new char[PieceLength]);
+        while (await reader.ReadAsync(piece) is var read and > 0)
+        {
+            text += new string(piece, 0, read);
+            // Whole lines are dropped, because a part of a secret would not be recognized.
+            if (text.Length > ErrorsMost)
+                text = text[(text.IndexOf('\n', ErrorsMost / 2) is var end and >= 0 ? end : text.Length)..];
+        }
+        return text;
+    }
+
+    private string Explain(string errors)
+    {
+        if (errors.Contains("wrong password", StringComparison.Ordinal))
+            return $"the repository {_settings.Repository} has another password; give that one, add the new one with "
+                + "`restic key add`, or choose another place";
+        // The lines of a stack trace have no space.
+        var lines = _settings.Hide(errors).Split('\n').Where(line => line.Contains(' ', StringComparison.Ordinal));
+        var reason = ShortText.Line(string.Join(' ', lines), ShownMost);
+        return $"restic {_command} failed with exit code {_process.ExitCode}: {reason}".TrimEnd(':', ' ');
+    }
+}

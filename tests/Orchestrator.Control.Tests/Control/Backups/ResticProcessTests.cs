@@ -1,0 +1,71 @@
+using Orchestrator.Control.Backups;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Backups;
+
+/// <summary>Uses scripts for the failures that the real restic cannot be made to show.</summary>
+public sealed class ResticProcessTests : IDisposable
+{
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-restic-");
+
+    private ResticSettings Settings => new ResticSettings(
+        new BackupPlan { Place = "s3://backups", Endpoint = "http://127.0.0.1" },
+        new BackupSecrets("correct horse", "the-id", "the-key") { SessionToken = "the-token" }, "restic/data")
+    {
+        Program = Path.Combine(_directory.FullName, "restic"),
+    };
+
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    [Fact]
+    public async Task A_missing_restic_is_reported_with_its_package() =>
+        Assert.Contains("install the package restic", (await Assert.ThrowsAsync<IOException>(RunAsync)).Message);
+
+    [Theory]
+    [InlineData("echo a partial snapshot >&2; exit 3", "exit code 3: a partial snapshot")]
+    [InlineData("kill -9 $$", "exit code 137")]
+    [InlineData("exec yes", "more than 16 MiB")]
+    [InlineData("yes a warning | head -n 99999 >&2; echo the cause >&2; exit 1", "the cause")]
+    [InlineData("echo $RESTIC_PASSWORD $AWS_SECRET_ACCESS_KEY $AWS_SESSION_TOKEN >&2; exit 1", ": *** *** ***")]
+    [InlineData("echo $* $HOME >&2; exit 1", ": --no-cache --quiet backup")]
+    public async Task A_failure_has_a_short_reason_without_secrets(string script, string end)
+    {
+        await InstallAsync(script);
+        var reason = (await Assert.ThrowsAsync<IOException>(RunAsync)).Message;
+        Assert.EndsWith(end, reason);
+        Assert.InRange(reason.Length, 0, 600);
+    }
+
+    [Fact]
+    public async Task A_tar_has_no_end_if_restic_fails_within_it()
+    {
+        await InstallAsync("echo a part; exit 1");
+        await using var tar =
+            await ResticDump.OpenAsync(Settings, ["dump"], Timeout.InfiniteTimeSpan, ServerGroup.Deadline);
+        Assert.Throws<IOException>(() => tar.CopyTo(Stream.Null));
+    }
+
+    [Theory]
+    [InlineData("s3://backups/a/../b", "http://127.0.0.1", "correct horse")]
+    [InlineData("s3://backups", "http://127.0.0.1/s3", "correct horse")]
+    [InlineData("/mnt", "", "correct horse ")]
+    [InlineData("/mnt", "", "c\0rrect horse")]
+    public void Settings_that_restic_would_misread_are_refused(string place, string endpoint, string password)
+    {
+        var plan = new BackupPlan { Place = place, Endpoint = endpoint };
+        var settings = Settings with { Plan = plan, Secrets = Settings.Secrets with { Password = password } };
+        Assert.Throws<InvalidDataException>(() => settings.StartOf(["init"]));
+    }
+
+    // Another program writes the script, because a child of this process could inherit it while it is open.
+    private async Task InstallAsync(string script) =>
+        (await TestCommands.RunAsync("install", ["/dev/stdin", Settings.Program], input: $"#!/bin/sh\n{script}\n"))
+            .Succeeded();
+
+    private async Task RunAsync()
+    {
+        using var restic = new ResticProcess(Settings, ["backup"], ServerGroup.Deadline);
+        await restic.FinishAsync(AsyncEnumerable.Empty<ReadOnlyMemory<byte>>());
+    }
+}
