@@ -26,7 +26,7 @@ public static class FormatLevel
 
     /// <summary>
     /// The fourth level. It adds the identity of data, the announced stops of nodes, the host names of slots, and the
-    /// platforms of images.
+    /// platforms of images. Incremental backups need it.
     /// </summary>
     public const int Fourth = 4;
 

@@ -15,10 +15,16 @@ namespace Orchestrator.Control.Backups;
 /// <param name="Start">The text with which all names begin.</param>
 internal sealed record BackupNames(string Start)
 {
-    private const string End = ".backup", Time = "yyyyMMdd'T'HHmmss'Z'";
+    // Both ends have the same length.
+    private const string End = ".backup", IncrementalEnd = ".restic", Time = "yyyyMMdd'T'HHmmss'Z'";
     private const int IdCharacters = 8, TimeCharacters = 16, ShownMost = 5, PathCharacters = 100;
 
     public static BackupNames OfCluster { get; } = new("cluster-");
+
+    /// <summary>Decides about the end of new names. Backups of both kinds are listed and deleted.</summary>
+    public bool Incremental { get; init; }
+
+    public static bool IsIncremental(string name) => name.EndsWith(IncrementalEnd, StringComparison.Ordinal);
 
     /// <summary>
     /// Returns the names of a volume's backups. They also contain the first id of the cluster, so that a restored
@@ -28,7 +34,10 @@ internal sealed record BackupNames(string Start)
     {
         var name = VolumeSchedules.NameOf(schedule)
             .Select(c => char.IsAsciiLetterOrDigit(c) || "_.-@".Contains(c, StringComparison.Ordinal) ? c : '_');
-        return new($"volume-{Distinct(string.Concat(name), schedule)}-{Short(cluster.Id)}-");
+        return new BackupNames($"volume-{Distinct(string.Concat(name), schedule)}-{Short(cluster.Id)}-")
+        {
+            Incremental = schedule.Incremental,
+        };
     }
 
     // Different paths may give the same characters, and a long one would not fit into the name of a file.
@@ -51,7 +60,8 @@ internal sealed record BackupNames(string Start)
     public static string IdOf(Cluster cluster) => cluster.RestoreId.Length > 0 ? cluster.RestoreId : cluster.Id;
 
     public string Of(string id, DateTimeOffset at) =>
-        $"{PrefixOf(id)}{at.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{End}";
+        $"{PrefixOf(id)}{at.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}"
+        + (Incremental ? IncrementalEnd : End);
 
     /// <summary>
     /// Returns the backups to delete after a new one was made at <paramref name="madeAt"/>. The new backup is never
@@ -101,6 +111,7 @@ internal sealed record BackupNames(string Start)
     // names that people made.
     private bool IsBackup(string name) =>
         name.Length == Start.Length + IdCharacters + 1 + TimeCharacters + End.Length
-        && name.StartsWith(Start, StringComparison.Ordinal) && name.EndsWith(End, StringComparison.Ordinal)
+        && name.StartsWith(Start, StringComparison.Ordinal)
+        && (name.EndsWith(End, StringComparison.Ordinal) || IsIncremental(name))
         && DateTime.TryParseExact(TimeIn(name), Time, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 }

@@ -51,7 +51,8 @@ internal sealed class DirectoryPlace : IBackupPlace
     // may still be writing them.
     private void DeleteUnfinished(string start)
     {
-        foreach (var file in Directory.EnumerateFiles(_path, $"{start}-*Z.backup.part"))
+        foreach (var file in Directory.EnumerateFiles(_path, $"{start}-*Z.backup.part")
+            .Concat(Directory.EnumerateFiles(_path, $"{start}-*Z.restic.part")))
             if (File.GetLastWriteTimeUtc(file) < DateTime.UtcNow.AddDays(-1))
                 File.Delete(file);
     }

@@ -31,6 +31,7 @@ public static class VolumeSchedules
     public static string? Error(VolumeSchedule schedule, Cluster cluster) => BackupTimes.Error(schedule.Record.Plan)
         ?? (schedule.TimeoutMs is < ShortestMs or > LongestMs
             ? $"--timeout is {schedule.TimeoutMs} ms; it must be 1 second to 7 days"
+        : schedule.Incremental && FormatLevel.Of(cluster) < FormatLevel.Fourth ? LevelErrors.TooEarly("--incremental")
         : schedule.Stop && schedule.After.Count > 0
             ? "--after cannot be used with --stop, because no replica runs at the end of the copy"
         : schedule.Record.Plan.CalculateSize() + schedule.Before.Concat(schedule.After).Sum(w => w.Length + 1)

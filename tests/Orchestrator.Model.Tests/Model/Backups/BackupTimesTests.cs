@@ -92,6 +92,14 @@ public sealed class BackupTimesTests
         Assert.Contains("the CA has changed", Assert.Single(Problems(StartMs + HourMs)));
     }
 
+    [Fact]
+    public void Incremental_backups_need_the_fourth_level()
+    {
+        var volume = new VolumeSchedule(Volume("data", StartMs)) { Incremental = true };
+        Assert.Contains("--incremental", VolumeSchedules.Error(volume, new Cluster { FormatLevel = 3 }));
+        Assert.Null(VolumeSchedules.Error(volume, new Cluster { FormatLevel = 4 }));
+    }
+
     private VolumeSchedule Volume(string name, long doneMs) =>
         new()
         {

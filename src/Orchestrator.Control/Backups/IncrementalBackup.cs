@@ -1,0 +1,134 @@
+using System.Text;
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>A backup whose tar is in a repository of restic. The file with the name of the backup has only the id of
+/// the snapshot. It is written last, so an incomplete snapshot is never listed or restored.</summary>
+internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, BackupSecrets secrets, string name)
+{
+    private const string TarName = "volume.tar";
+
+    // Both together are shorter than the limit of a restore, so no restic opens a tar that nobody reads.
+    private static readonly TimeSpan s_lockPatience = TimeSpan.FromSeconds(30), s_patience = TimeSpan.FromSeconds(80);
+
+    private readonly ResticSettings _settings = new ResticSettings(plan, secrets, RepositoryOf(name));
+
+    /// <summary>Returns a problem if the place lacks the repository, or null.</summary>
+    public async Task<string?> MissingAsync(CancellationToken cancellation) =>
+        (await ListAsync("config", cancellation)).Contains("config") ? null
+            : $"the repository {_settings.Repository} has vanished";
+
+    /// <summary>Creates the repository, or checks that it can take a backup.</summary>
+    /// <param name="stored">The names of the backups in the place.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    public async Task PrepareAsync(IEnumerable<string> stored, CancellationToken cancellation)
+    {
+        if (await MissingAsync(cancellation) is { } missing)
+        {
+            if (stored.Any(IsInRepository))
+                throw new IOException($"{missing}; put it back, or delete its files *.restic to begin anew");
+            await RunAsync(["init", "--repository-version", "2"], cancellation);
+            return;
+        }
+        await RemoveStaleLocksAsync(cancellation);
+        // This takes the same lock as a backup, and so fails in a place that is locked or cannot be written.
+        await RunAsync(["cat", "config"], cancellation);
+        // A backup trusts the index, so it would succeed although the data that it reuses has been deleted.
+        await RunAsync(["check", "--no-lock"], cancellation);
+    }
+
+    /// <returns>The size of the new data.</returns>
+    public async Task<long> PutAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> tar, CancellationToken cancellation)
+    {
+        string[] backup = ["backup", "--json", "--stdin", "--stdin-filename", TarName, "--tag", name];
+        using var restic = new ResticProcess(_settings, backup, cancellation);
+        var (start, bytes) = ResticAnswers.OfBackup(await restic.FinishAsync(tar));
+        if (await ListAsync($"snapshots/{start}", cancellation) is not [var id])
+            throw new IOException($"the new snapshot {start} is not in {_settings.Repository}");
+        ReadOnlyMemory<byte>[] content = [Encoding.ASCII.GetBytes($"{id}\n")];
+        return bytes + await place.PutAsync(name, content.ToAsyncEnumerable(), () => 0, cancellation);
+    }
+
+    /// <summary>Opens the tar.</summary>
+    public async Task<Stream> ReadAsync(CancellationToken cancellation)
+    {
+        string[] dump = ["dump", await ReadIdAsync(cancellation), $"/{TarName}"];
+        try
+        {
+            return await ResticDump.OpenAsync(_settings, dump, s_lockPatience, cancellation);
+        }
+        catch (Exception e) when (e is IOException or TimeoutException)
+        {
+            // A full place or the lock of a dead server must not prevent a restore. Without a lock, a deletion at the
+            // same time can make the restore fail, but cannot change its data.
+            return await ResticDump.OpenAsync(_settings, [.. dump, "--no-lock"], s_patience, cancellation);
+        }
+    }
+
+    /// <summary>Deletes snapshots that are not newer than this backup, and frees their room.</summary>
+    /// <param name="choose">Gets the names of the snapshots, and returns those that may go.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    public async Task ForgetAsync(
+        Func<IEnumerable<string>, IEnumerable<string>> choose, CancellationToken cancellation)
+    {
+        var snapshots = ResticAnswers.OfSnapshots(await RunAsync(["snapshots", "--json", "--no-lock"], cancellation));
+        // A newer snapshot may come from the next leader, which is about to write its file.
+        var ids = choose(snapshots.Select(named => named.Key))
+            .Where(old => IsInRepository(old) && string.CompareOrdinal(old, name) <= 0)
+            .SelectMany(old => snapshots[old]).ToList();
+        if (ids.Count == 0)
+            return;
+        await RemoveStaleLocksAsync(cancellation);
+        // The limit lets the deletion end in its time. The next ones continue the work.
+        await RunAsync(["forget", "--prune", "--max-unused", "10%", "--max-repack-size", "1G", .. ids], cancellation);
+    }
+
+    /// <summary>Frees the room that a failed backup has taken. It deletes no snapshot, and copies no data.</summary>
+    public async Task DeleteUnusedAsync(CancellationToken cancellation)
+    {
+        await RemoveStaleLocksAsync(cancellation);
+        await RunAsync(["prune", "--max-unused", "unlimited", "--max-repack-size", "0"], cancellation);
+    }
+
+    // The name without its time is that of one schedule in one cluster, so a repository has only one writer.
+    private static string RepositoryOf(string backup) => $"restic/{backup[..Math.Max(0, backup.LastIndexOf('-'))]}";
+
+    private bool IsInRepository(string backup) =>
+        BackupNames.IsIncremental(backup) && RepositoryOf(backup) == _settings.Repository;
+
+    // Locks that may have a living owner stay, because a backup beside a deletion could lose data.
+    private async Task RemoveStaleLocksAsync(CancellationToken cancellation)
+    {
+        if ((await ListAsync("locks/", cancellation)).Count > 0)
+            await RunAsync(["unlock"], cancellation);
+    }
+
+    private async Task<string> ReadIdAsync(CancellationToken cancellation)
+    {
+        await using var file = await place.ReadAsync(name, cancellation);
+        var bytes = new byte[ResticAnswers.IdLength];
+        await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation);
+        return Encoding.ASCII.GetString(bytes) is var id && ResticAnswers.IsId(id) ? id
+            : throw new InvalidDataException("the backup is damaged: its file has no id of a snapshot");
+    }
+
+    private async Task<List<string>> ListAsync(string start, CancellationToken cancellation)
+    {
+        try
+        {
+            var files = await place.ListAsync($"{_settings.Repository}/{start}", cancellation);
+            return [.. files.Select(file => Path.GetFileName(file))];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private async Task<string> RunAsync(string[] arguments, CancellationToken cancellation)
+    {
+        using var restic = new ResticProcess(_settings, arguments, cancellation);
+        return await restic.FinishAsync(AsyncEnumerable.Empty<ReadOnlyMemory<byte>>());
+    }
+}

@@ -1,0 +1,37 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Deletes backups of a volume after a new one was stored. Whole and incremental ones count alike.</summary>
+internal sealed class VolumeRetention(
+    Cluster cluster, VolumeSchedule schedule, BackupSecrets secrets, DateTimeOffset madeAt)
+{
+    private readonly BackupNames _names = BackupNames.OfVolume(schedule, cluster);
+    private readonly BackupPlan _plan = schedule.Record.Plan;
+    private readonly string _id = BackupNames.IdOf(cluster);
+
+    /// <param name="attempt">The name of a stored backup that has failed, or empty.</param>
+    /// <param name="isGood">False if the new backup must not displace an old one.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    public async Task PruneAsync(string attempt, bool isGood, CancellationToken cancellation)
+    {
+        using var place = BackupPlaces.Open(_plan, secrets);
+        var before = await place.ListAsync(_names.Start, cancellation);
+        // Two backups within a second have the same name.
+        if (attempt.Length > 0 && attempt != schedule.Record.Done?.Name
+            && (attempt != _names.Of(_id, madeAt) || schedule.Record.Done is null))
+            await place.DeleteAsync(attempt, cancellation);
+        if (isGood)
+            await place.PruneAsync(_names, _id, _plan.Keep, madeAt, cancellation);
+        if (!before.Any(BackupNames.IsIncremental))
+            return;
+        var kept = await place.ListAsync(_names.Start, cancellation);
+        if (!schedule.Incremental && !before.Except(kept).Any(BackupNames.IsIncremental))
+            return;
+        // A snapshot without a file stays as long as a backup would, because its file may have been lost by mistake.
+        IEnumerable<string> Outdated(IEnumerable<string> snapshots) =>
+            isGood ? _names.Outdated(kept.Union(snapshots), _id, _plan.Keep, madeAt) : [];
+        await new IncrementalBackup(place, _plan, secrets, (_names with { Incremental = true }).Of(_id, madeAt))
+            .ForgetAsync(snapshots => Outdated(snapshots).Append(attempt).Except(kept), cancellation);
+    }
+}

@@ -1,0 +1,168 @@
+using Orchestrator.Control.Backups;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Backups;
+
+/// <summary>Uses the real restic. Each call of it takes half a second, so most cases are not in the gate.</summary>
+public sealed class IncrementalBackupTests : IDisposable
+{
+    private static readonly byte[] s_small = VolumeBackupFileTests.Noise(100_000);
+
+    private readonly DirectoryInfo _directory;
+    private readonly Cluster _cluster = new Cluster { Id = "1a2b3c4d" };
+    private readonly VolumeSchedule _schedule = new VolumeSchedule { Volume = "data", Node = "w1", Incremental = true };
+    private BackupSecrets _secrets = new BackupSecrets("correct horse", S3TestServer.AccessKey, S3TestServer.SecretKey);
+
+    public IncrementalBackupTests()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/restic"), "needs restic");
+        _directory = Directory.CreateTempSubdirectory("orc-restic-");
+        _schedule.Record = new BackupRecord { Plan = new BackupPlan { Place = _directory.FullName, Keep = 1 } };
+    }
+
+    private static CancellationToken Deadline => ServerGroup.Deadline;
+
+    private BackupPlan Plan => _schedule.Record.Plan;
+
+    private string Repository => Directory.GetDirectories(Path.Combine(Plan.Place, "restic")).Single();
+
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    [Fact]
+    public Task A_second_backup_stores_only_the_change_and_outlives_the_first() => CheckSecondBackupAsync();
+
+    [Fact, Slow(Part.Peers)]
+    public async Task A_bucket_takes_incremental_backups()
+    {
+        await using var s3 = await S3TestServer.StartAsync();
+        (Plan.Place, Plan.Endpoint) = ("s3://backups/a b/", s3.Url);
+        await CheckSecondBackupAsync();
+    }
+
+    [Fact, Slow(Part.Peers)]
+    public async Task A_broken_tar_leaves_no_snapshot_and_its_lock_blocks_nothing()
+    {
+        await StoreAsync(1, s_small);
+        var broken = VolumeBackupFileTests.FailAfter(VolumeBackupFileTests.Noise(40 << 20));
+        await Assert.ThrowsAsync<TimeoutException>(() => StoreAsync(2, broken));
+        Assert.Equal([NameOf(1)], await ListAsync());
+        Assert.Equal((1, 1), (Files("snapshots").Length, Files("locks").Length));
+
+        await StoreAsync(3, s_small);
+        await PruneAsync(3);
+        Assert.Equal((1, 0), (Files("snapshots").Length, Files("locks").Length));
+        Assert.Equal(s_small, await ReadAsync(3));
+    }
+
+    [Fact, Slow(Part.Peers)]
+    public async Task A_full_place_gets_its_room_back_and_can_be_read()
+    {
+        using var disk = SmallDisk.Mount();
+        Plan.Place = disk.Path;
+        await StoreAsync(1, s_small);
+        var full = await Assert.ThrowsAsync<IOException>(() => StoreAsync(2, VolumeBackupFileTests.Noise(90 << 20)));
+        Assert.Contains("no space left", full.Message);
+        using var place = BackupPlaces.Open(Plan, _secrets);
+        await new IncrementalBackup(place, Plan, _secrets, NameOf(2)).DeleteUnusedAsync(Deadline);
+        Assert.InRange(Files("data").Sum(file => file.Length), 0, 1 << 20);
+
+        disk.Fill("other");
+        Assert.Equal([NameOf(1)], await ListAsync());
+        Assert.Equal(s_small, await ReadAsync(1));
+    }
+
+    [Fact, Slow(Part.Peers)]
+    public async Task Another_password_is_refused_but_each_node_has_its_own()
+    {
+        await StoreAsync(1, s_small);
+        _secrets = _secrets with { Password = "another horse" };
+        Assert.Contains("another password", await FailureAsync(StoreAsync(2, s_small)));
+        Assert.Contains("another password", await FailureAsync(ReadAsync(1)));
+
+        _schedule.Node = "w2";
+        await StoreAsync(2, s_small);
+        await PruneAsync(2);
+        (_schedule.Node, _secrets) = ("w1", _secrets with { Password = "correct horse" });
+        Assert.Equal(s_small, await ReadAsync(1));
+    }
+
+    [Fact, Slow(Part.Peers)]
+    public async Task No_backup_builds_on_data_that_has_vanished()
+    {
+        await StoreAsync(1, s_small);
+        Files("data").MaxBy(file => file.Length)!.Delete();
+        Assert.Contains("restic check failed", await FailureAsync(StoreAsync(2, s_small)));
+        Directory.Delete(Repository, recursive: true);
+        Assert.Contains("has vanished", await FailureAsync(StoreAsync(2, s_small)));
+    }
+
+    [Fact, Slow(Part.Peers)]
+    public async Task A_snapshot_without_its_file_displaces_nothing_and_goes_when_it_is_old()
+    {
+        Plan.Keep = 2;
+        foreach (var day in new[] { 1, 2, 3 })
+            await StoreAsync(day, s_small);
+        File.Delete(Path.Combine(Plan.Place, NameOf(2)));
+        await PruneAsync(3);
+        Assert.Equal(3, Files("snapshots").Length);
+
+        _schedule.Incremental = false;
+        await File.WriteAllTextAsync(Path.Combine(Plan.Place, NameOf(4)), "a whole backup", Deadline);
+        await PruneAsync(4);
+        Assert.Single(Files("snapshots"));
+        _schedule.Incremental = true;
+        Assert.Equal(s_small, await ReadAsync(3));
+    }
+
+    private async Task CheckSecondBackupAsync()
+    {
+        var tar = VolumeBackupFileTests.Noise(24 << 20);
+        Assert.InRange(await StoreAsync(1, tar), tar.Length, 2L * tar.Length);
+        tar[^1]++;
+        // A chunk of restic has at most 8 MiB.
+        Assert.InRange(await StoreAsync(2, tar), 1, 9 << 20);
+        await PruneAsync(2);
+        Assert.Equal([NameOf(2)], await ListAsync());
+        Assert.True((await ReadAsync(2)).AsSpan().SequenceEqual(tar));
+    }
+
+    private static async Task<string> FailureAsync(Task work) =>
+        (await Assert.ThrowsAsync<IOException>(() => work)).Message;
+
+    private static DateTimeOffset TimeOf(int day) => DateTimeOffset.UnixEpoch.AddDays(day);
+
+    private string NameOf(int day) => BackupNames.OfVolume(_schedule, _cluster).Of(_cluster.Id, TimeOf(day));
+
+    private FileInfo[] Files(string folder) =>
+        new DirectoryInfo(Path.Combine(Repository, folder)).GetFiles("*", SearchOption.AllDirectories);
+
+    private Task PruneAsync(int day) =>
+        new VolumeRetention(_cluster, _schedule, _secrets, TimeOf(day)).PruneAsync("", isGood: true, Deadline);
+
+    private Task<long> StoreAsync(int day, ReadOnlyMemory<byte> tar) =>
+        StoreAsync(day, new[] { tar }.ToAsyncEnumerable());
+
+    private async Task<long> StoreAsync(int day, IAsyncEnumerable<ReadOnlyMemory<byte>> tar)
+    {
+        using var place = BackupPlaces.Open(Plan, _secrets);
+        var backup = new IncrementalBackup(place, Plan, _secrets, NameOf(day));
+        await backup.PrepareAsync(await ListAsync(), Deadline);
+        return await backup.PutAsync(tar, Deadline);
+    }
+
+    private async Task<IReadOnlyList<string>> ListAsync()
+    {
+        using var place = BackupPlaces.Open(Plan, _secrets);
+        return await place.ListAsync("volume-", Deadline);
+    }
+
+    private async Task<byte[]> ReadAsync(int day)
+    {
+        using var place = BackupPlaces.Open(Plan, _secrets);
+        await using var tar = await new IncrementalBackup(place, Plan, _secrets, NameOf(day)).ReadAsync(Deadline);
+        using var read = new MemoryStream();
+        await tar.CopyToAsync(read, Deadline);
+        return read.ToArray();
+    }
+}
