@@ -4,6 +4,7 @@
 #   --client          checks only what orc needs
 #   --allow-image     this may be a chroot or an image: without a running systemd, an old kernel is only a warning
 # The packages and orc embed this script, so it needs no other file, reads no input, and works without root.
+# Incremental backups also need restic 0.14 or later on the servers. They are optional, so it is not checked here.
 set -u
 PATH=$PATH:/usr/sbin:/sbin
 LC_ALL=C

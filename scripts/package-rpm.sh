@@ -51,7 +51,7 @@ make_rpms() {
   {
     spec orchestrator "Requires: orchestrator-cli = ${version//-/\~}-1, libnftables.so.1()(64bit)" \
       "Requires(pre): coreutils, grep, sed, /usr/bin/getconf" \
-      "Recommends: btrfs-progs, git-core, openssh-clients, systemd"
+      "Recommends: btrfs-progs, git-core, openssh-clients, systemd" "Suggests: restic >= 0.14"
     scriptlets
   } >"$work/orchestrator.spec"
   make_rpm orchestrator

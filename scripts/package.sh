@@ -119,7 +119,7 @@ make_debs() {
   done
   make_deb orchestrator "orchestrator-cli (= $version), $libraries, libnftables1 (>= 0.9.8)" \
     "Recommends: btrfs-progs, ca-certificates, git, openssh-client, systemd" \
-    "Suggests: libmsquic, nftables, wireguard-go"
+    "Suggests: libmsquic, nftables, restic (>= 0.14), wireguard-go"
 }
 
 make_archive() {

@@ -28,6 +28,14 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         await RunStepsAsync().WaitAsync(TestContext.Current.CancellationToken);
     }
 
+    [Fact]
+    public async Task Incremental_backups_restore_the_same_files_and_survive_killed_programs()
+    {
+        Lab.NeedsRoot();
+        var script = Path.Combine(SourceTree.Root, "integration/incremental-backups.sh");
+        (await TestCommands.RunAsync(script, [_lab.Directory])).Succeeded();
+    }
+
     private async Task RunStepsAsync()
     {
         await StartDatabaseAsync();

@@ -30,13 +30,16 @@ internal sealed class VolumeScheduleCommand
 
     private readonly Option<bool> _stop = Flag.Switch("--stop", "stop the replicas during the copy");
 
+    private readonly Option<bool> _incremental =
+        Flag.Switch("--incremental", "store only what has changed; each server needs restic");
+
     private readonly Option<long?> _timeout = Flag.Milliseconds("--timeout", "time limit of a backup; default: 6h");
 
     public Command Create(Shell shell)
     {
         var command = new Command("schedule", "Let the cluster back a volume up regularly")
         {
-            _volume, _before, _after, _service, _stop, _timeout,
+            _volume, _before, _after, _service, _stop, _timeout, _incremental,
         };
         _plan.AddTo(command, _place);
         return shell.On(command, RunAsync);
@@ -46,6 +49,8 @@ internal sealed class VolumeScheduleCommand
         session.Show(() => JsonOutput.Of(schedule), () =>
         {
             var table = BackupScheduleCommand.Describe(schedule.Record);
+            if (schedule.Incremental)
+                table.Add("kind", "incremental");
             foreach (var (name, words) in new[] { ("before", schedule.Before), ("after", schedule.After) })
                 if (words.Count > 0)
                     table.Add(name, string.Join(' ', words));
@@ -67,6 +72,9 @@ internal sealed class VolumeScheduleCommand
             SessionToken = asked.SessionToken,
         };
         var answer = await session.Api.ScheduleVolumeBackupsAsync(request, cancellationToken: cancellation);
+        if (!asked.Off && schedule.Incremental && !answer.Incremental)
+            throw new RefusedException(
+                "the cluster runs an earlier release, so it has scheduled whole backups; upgrade it, and try again");
         if (!asked.Off || session.Json)
             return Show(session, answer);
         session.Out.WriteLine($"{VolumeSchedules.NameOf(answer)} gets no more backups; those that exist stay");
@@ -84,6 +92,7 @@ internal sealed class VolumeScheduleCommand
             After = { Words(parse, _after) },
             Service = parse.GetValue(_service) ?? "",
             Stop = parse.GetValue(_stop),
+            Incremental = parse.GetValue(_incremental),
             TimeoutMs = parse.GetValue(_timeout) ?? TimeoutUsuallyMs,
         };
     }

@@ -91,6 +91,10 @@ internal static class VolumeTransferCommands
     private static async Task<int> RestoreAsync(
         Session session, SnapshotVolumeRequest start, string path, string? password, CancellationToken cancellation)
     {
+        if (path.EndsWith("Z.restic", StringComparison.Ordinal))
+            throw new RefusedException(
+                $"{path} has only the id of a snapshot; get its files with `restic dump ID volume.tar >volume.tar`, "
+                + "and restore that archive", ExitCode.Usage);
         await using var tar = path == "-" ? null : File.OpenRead(path);
         var input = tar ?? session.Streams.In;
         using var backup = password is not null || (tar is { CanSeek: true } && VolumeBackupFile.IsOne(tar))

@@ -39,7 +39,7 @@ internal sealed class StoredVolumeBackups(
     // The file is opened before replicas are stopped, so that a wrong password stops nothing.
     public Task RestoreAsync(
         RestoreVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
-        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (schedule, name, file) =>
+        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (schedule, name, tar) =>
     {
         await responses.WriteAsync(new() { Step = $"gets the files of {name}" }, cancellation);
         var target = new SnapshotVolumeRequest
@@ -48,16 +48,16 @@ internal sealed class StoredVolumeBackups(
             Node = request.Node.Length > 0 || request.To.Length > 0 ? request.Node : schedule.Node,
             Stop = request.Stop,
         };
-        await transfers.RestoreAsync(target, ReadAsync(name, file, cancellation), responses, caller, cancellation);
+        await transfers.RestoreAsync(target, ReadAsync(name, tar, cancellation), responses, caller, cancellation);
     }, cancellation);
 
     /// <summary>Reads a backup to its end, so that damage and a wrong password show before a restore needs
     /// it.</summary>
     public Task VerifyAsync(
         VerifyVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses,
-        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (_, name, file) =>
+        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (_, name, tar) =>
     {
-        var check = new TarCheck(file.Tar);
+        var check = new TarCheck(tar);
         while (await WithinAsync(name, _ => Task.FromResult(check.ReadOn()), cancellation))
             await responses.WriteAsync(new() { Step = $"reads {name}", Bytes = check.Sum.Bytes }, cancellation);
         await responses.WriteAsync(new() { Step = $"can be restored from {name}", Sum = check.Sum }, cancellation);
@@ -65,17 +65,31 @@ internal sealed class StoredVolumeBackups(
 
     /// <summary>Opens the wanted or the newest backup of a volume while <paramref name="use"/> runs.</summary>
     private async Task UseAsync(
-        VolumeScheduleName? volume, string wanted, Func<VolumeSchedule, string, VolumeBackupFile, Task> use,
+        VolumeScheduleName? volume, string wanted, Func<VolumeSchedule, string, Stream, Task> use,
         CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
         var schedule = VolumeScheduling.Find(store.State, volume?.Volume ?? "", volume?.Node ?? "");
         using var place = await OpenAsync(schedule, cancellation);
         var name = Choose(await NamesAsync(schedule, place, cancellation), wanted, schedule);
+        if (BackupNames.IsIncremental(name))
+        {
+            await using var tar = await DumpAsync(schedule, place, name, cancellation);
+            await use(schedule, name, tar);
+            return;
+        }
         await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
         using var file = await DecryptAsync(schedule, name, input, cancellation);
-        await use(schedule, name, file);
+        await use(schedule, name, file.Tar);
     }
+
+    private Task<Stream> DumpAsync(
+        VolumeSchedule schedule, IBackupPlace place, string name, CancellationToken cancellation) =>
+        WithinAsync(name, stop =>
+        {
+            var secrets = BackupSecrets.Of(schedule, key());
+            return new IncrementalBackup(place, schedule.Record.Plan, secrets, name).ReadAsync(stop);
+        }, cancellation);
 
     private Task<VolumeBackupFile> DecryptAsync(
         VolumeSchedule schedule, string name, Stream input, CancellationToken cancellation) => WithinAsync(
@@ -111,11 +125,11 @@ internal sealed class StoredVolumeBackups(
     }
 
     private static async IAsyncEnumerable<VolumeData> ReadAsync(
-        string name, VolumeBackupFile file, [EnumeratorCancellation] CancellationToken cancellation)
+        string name, Stream tar, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var buffer = new byte[PieceBytes];
         Task<int> Read(CancellationToken _) =>
-            Task.FromResult(file.Tar.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
+            Task.FromResult(tar.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
         while (await WithinAsync(name, Read, cancellation) is var read and > 0)
             yield return new() { Tar = ByteString.CopyFrom(buffer, 0, read) };
         yield return new() { End = true };

@@ -13,6 +13,7 @@ internal sealed class VolumeBackup(
     BackupCommands? commands, DateTimeOffset now)
 {
     private static readonly TimeSpan s_afterPatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_cleanPatience = TimeSpan.FromMinutes(2);
 
     private readonly BackupNames _names = BackupNames.OfVolume(schedule, cluster);
     private readonly BackupPlan _plan = schedule.Record.Plan;
@@ -40,12 +41,29 @@ internal sealed class VolumeBackup(
         // The second command also runs after a failure, because it may have to release a lock of the first one.
         var after = WithinAsync(s_afterPatience, "the command of --after", AfterAsync, lost);
         await ((Task)after).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (schedule.Incremental)
+            await CleanAfterFailureAsync(storing, cancellation);
         report.Bytes = await storing;
         report.Name = Name;
         var attempt = isFirst && !after.IsCompletedSuccessfully ? Name : schedule.Record.Failed?.Name ?? "";
         var problem = await TryPruneAsync(attempt, after.IsCompletedSuccessfully, cancellation);
         await after;
         return problem ?? _missing;
+    }
+
+    // The data of failed attempts would fill the place. If it stays now, it goes with the next old backup.
+    private async Task CleanAfterFailureAsync(Task storing, CancellationToken cancellation)
+    {
+        await storing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (storing.IsCompletedSuccessfully || !_hasBegun)
+            return;
+        Task cleaning = WithinAsync(s_cleanPatience, "the deletion", async stop =>
+        {
+            using var place = BackupPlaces.Open(_plan, secrets);
+            await new IncrementalBackup(place, _plan, secrets, Name).DeleteUnusedAsync(stop);
+            return 0;
+        }, cancellation);
+        await cleaning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<string?> TryPruneAsync(string attempt, bool isGood, CancellationToken cancellation)
@@ -87,11 +105,17 @@ internal sealed class VolumeBackup(
     {
         using var place = BackupPlaces.Open(_plan, secrets);
         // The place is tried first, so that a failed one does not cause a dump or a stop at each new attempt.
-        _missing = PlaceCheck.BeforeBackup(schedule.Record, await place.ListAsync(_names.Start, cancellation));
+        var stored = await place.ListAsync(_names.Start, cancellation);
+        _missing = PlaceCheck.BeforeBackup(schedule.Record, stored);
+        var incremental = schedule.Incremental ? new IncrementalBackup(place, _plan, secrets, Name) : null;
+        if (incremental is not null)
+            await incremental.PrepareAsync(stored, cancellation);
         cancellation.ThrowIfCancellationRequested();
         _hasBegun = true;
         if (commands is not null)
             await commands.RunAsync("--before", schedule.Before, cancellation);
+        if (incremental is not null)
+            return await incremental.PutAsync(TarAsync(cancellation), cancellation);
         var head = new BackupHead
         {
             ClusterId = cluster.Id, CreatedMs = now.ToUnixTimeMilliseconds(), Volume = schedule.Volume,
@@ -127,13 +151,7 @@ internal sealed class VolumeBackup(
 
     private async Task<long> PruneAsync(string attempt, bool isGood, CancellationToken cancellation)
     {
-        using var place = BackupPlaces.Open(_plan, secrets);
-        // Two backups within a second have the same name.
-        if (attempt.Length > 0 && attempt != schedule.Record.Done?.Name
-            && (attempt != Name || schedule.Record.Done is null))
-            await place.DeleteAsync(attempt, cancellation);
-        if (isGood)
-            await place.PruneAsync(_names, BackupNames.IdOf(cluster), _plan.Keep, now, cancellation);
+        await new VolumeRetention(cluster, schedule, secrets, now).PruneAsync(attempt, isGood, cancellation);
         return 0;
     }
 }

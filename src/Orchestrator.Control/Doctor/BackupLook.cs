@@ -36,7 +36,10 @@ internal static class BackupLook
             return await Task.Run(async () =>
             {
                 using var place = BackupPlaces.Open(record.Plan, schedule.Secrets());
-                return PlaceCheck.Missing(record, await place.ListAsync(schedule.Names.Start, cancellation));
+                var missing = PlaceCheck.Missing(record, await place.ListAsync(schedule.Names.Start, cancellation));
+                return missing is not null || !BackupNames.IsIncremental(record.Done.Name) ? missing
+                    : await new IncrementalBackup(place, record.Plan, schedule.Secrets(), record.Done.Name)
+                        .MissingAsync(cancellation);
             }).WaitAsync(cancellation);
         }
         catch (OperationCanceledException)

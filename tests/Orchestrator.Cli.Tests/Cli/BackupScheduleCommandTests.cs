@@ -26,6 +26,23 @@ public sealed class BackupScheduleCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_server_that_ignores_the_wish_for_incremental_backups_is_reported()
+    {
+        string[] command = ["volume", "backup", "schedule", "shop_data", "/mnt/backups", "--incremental"];
+        var (exitCode, _, error) = await _cluster.OrcAsync(command, "correct horse\n"u8.ToArray());
+        Assert.True(Assert.Single(_cluster.Requests.OfType<ScheduleVolumeRequest>()).Schedule.Incremental);
+        Assert.Equal(1, exitCode);
+        Assert.Contains("has scheduled whole backups", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_file_of_an_incremental_backup_is_not_taken_for_an_archive()
+    {
+        var (_, _, error) = await _cluster.OrcAsync(["volume", "restore", "data", "volume-20261224T020000Z.restic"]);
+        Assert.Contains("restic dump", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_a_place_nothing_is_changed_and_no_password_is_read()
     {
         Assert.Equal(0, (await _cluster.OrcAsync(["cluster", "backup", "schedule"])).ExitCode);

@@ -111,6 +111,10 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
         return Task.FromResult(Backups);
     }
 
+    public override Task<VolumeSchedule> ScheduleVolumeBackups(
+        ScheduleVolumeRequest request, ServerCallContext context) =>
+        Answer(request, new VolumeSchedule { Record = Backups });
+
     public PolicyStatus Policy { get; } = new PolicyStatus { Policy = new StackPolicy { Stack = "shop" } };
 
     public override Task<PolicyStatus> UpdatePolicy(UpdatePolicyRequest request, ServerCallContext context) =>

@@ -69,6 +69,11 @@ function SetSchedule({ subject, known }: { subject: Subject; known?: Schedule })
       {(values) => (
         <>
           <PlanFields plan={known?.record?.plan} values={values} />
+          <CheckField
+            label="Store only changes, with restic on the servers"
+            name="incremental"
+            isSet={known?.incremental}
+          />
           <MoreFields>
             <TextField label="Command before the copy, without a shell" name="before" value={line(known?.before)} />
             <TextField label="Command after the copy" name="after" value={line(known?.after)} />

@@ -25,3 +25,10 @@ test("a volume's schedule has its commands as words, and a time limit", () => {
   const { schedule } = readSchedule("shop_data", "", { ...showPlan(), before: "sh -c 'dump >x'" });
   assert.deepEqual([schedule?.before, schedule?.after, schedule?.timeoutMs], [["sh", "-c", "dump >x"], [], "21600000"]);
 });
+
+test("backups are incremental only on request", () => {
+  const values = { ...showPlan(), incremental: "on" };
+  assert.equal(readSchedule("shop_data", "", showPlan()).schedule?.incremental, false);
+  assert.equal(readSchedule("shop_data", "", values).schedule?.incremental, true);
+  assert.ok(toPlanWords(values).includes("--incremental"));
+});

@@ -28,9 +28,10 @@ export function readSchedule(volume: string, node: string, values: Values): Requ
   const [before, after] = [splitCommand(values.before ?? ""), splitCommand(values.after ?? "")];
   const timeoutMs = `${Math.round((Number(values.hours) || usualHours) * 3_600_000)}`;
   const { service, stop } = values;
+  const incremental = !!values.incremental;
   return {
     ...credentials,
-    schedule: { volume, node, record: { plan }, before, after, service, stop: !!stop, timeoutMs },
+    schedule: { volume, node, record: { plan }, before, after, service, stop: !!stop, timeoutMs, incremental },
   };
 }
 
@@ -61,6 +62,7 @@ export function toPlanWords(values: Values): string[] {
       after: values.after && "COMMAND",
       service,
       stop: !!stop,
+      incremental: !!values.incremental,
       timeout: Number(hours) && Number(hours) !== usualHours ? `${Math.round(Number(hours) * 60)}m` : "",
     }),
   ];

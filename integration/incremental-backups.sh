@@ -1,0 +1,97 @@
+#!/usr/bin/env bash
+# Tests incremental backups in a running lab with one server and two workers, whose machines share no files.
+set -euo pipefail
+dir=${1:?usage: incremental-backups.sh DIR}
+. "$(dirname "$0")/standby/common.sh"
+place=$dir/backups
+export RESTIC_PASSWORD_FILE=$dir/laptop/password
+
+backup() { orc volume backup "$1" db_data "${@:2}"; }
+schedule() { backup schedule /mnt/backups --at yearly --keep 2 --password-file "$RESTIC_PASSWORD_FILE" "$@"; }
+names() { backup ls -o json | jq -r '.backups[].name'; }
+kinds() { names | cut -d. -f2 | xargs; }
+path_of() { find "$dir/$2/data" -path "*/$1/_data" -print -quit | grep .; } # VOLUME HOST
+has_copied() { [ "$(find "$dir/agent1/data" -name table | wc -l)" -gt 1 ]; }
+await_replica() { await "running replica" orc exec db/db.1 true; }
+sum_of() { # VOLUME HOST
+  tar -C "$(path_of "$@")" -c --sort=name --xattrs --pax-option=delete=atime,delete=ctime . | cksum
+}
+
+make_files() (
+  cd "$(path_of db_data agent1)"
+  head -c 20M /dev/urandom >table
+  chown 70:71 table
+  chmod 4750 table
+  python3 -c 'import os; os.setxattr("table", "user.note", b"kept")'
+  ln table hard
+  ln -s /nowhere soft
+  truncate -s 300M sparse
+)
+
+check_restores() {
+  backup verify
+  backup restore --to other --node agent2
+  expect "the files on another node" "$sum" "$(sum_of other agent2)"
+  [ "$(stat -c %b "$(path_of other agent2)/sparse")" -lt 1000 ] || fail "the hole was filled"
+  backup restore "$(names | tail -n 1)" --to whole --node agent2
+  expect "the files of the whole backup" "$sum" "$(sum_of whole agent2)"
+  restic --no-cache -r "$place"/restic/* dump "$(cat "$place"/*.restic)" volume.tar >"$dir/laptop/volume.tar"
+  orc volume restore plain volume.tar --node agent2
+  expect "the files from plain restic" "$sum" "$(sum_of plain agent2)"
+}
+
+# restic is stopped while the victim dies, so that the tar is never complete.
+check_kill() { # restic|HOST
+  local before pid job deadline=$((SECONDS + 60))
+  step "$1 is killed"
+  before=$(names)
+  backup now &
+  job=$!
+  until pid=$(pgrep -P "$server" -f -- --stdin); do [ $SECONDS -lt $deadline ] || fail "restic does not run"; done
+  kill -STOP "$pid"
+  await "copy on the node" has_copied
+  if [ "$1" = restic ]; then kill -9 "$pid"; else lab kill "$1"; fi
+  kill -CONT "$pid" 2>/dev/null || true
+  ! wait $job || fail "the backup has succeeded"
+  [ "$1" = restic ] || lab restart "$1"
+  await_replica
+  expect "the backups" "$before" "$(names)"
+}
+
+check_damage() {
+  local pack
+  pack=$(ls -S "$place"/restic/*/data/*/* | sed -n 1p)
+  dd if=/dev/zero of="$pack" bs=1M seek=1 count=7 conv=notrunc status=none
+  refused "restic dump failed" backup restore --stop
+  refused "restic dump failed" backup verify
+  await_replica
+  expect "the files after a failed restore" "$sum" "$(sum_of db_data agent1)"
+  mv "$place/restic" "$place/moved"
+  mentions "has vanished" orc doctor || fail "the doctor misses no repository"
+}
+
+apply <<END
+name: db
+services:
+  db:
+    image: $registry/busybox:1
+    command: sleep 100000
+    stop_signal: SIGKILL
+    volumes: ["data:/data"]
+    deploy: {placement: {constraints: [node.hostname == agent1]}}
+volumes: {data: }
+END
+make_files
+sum=$(sum_of db_data agent1) server=$(lab pid server1)
+echo "correct horse" >"$RESTIC_PASSWORD_FILE"
+schedule
+schedule --incremental --stop
+expect "the kinds" "restic backup" "$(kinds)"
+check_restores
+for victim in restic agent1 server1; do check_kill $victim; done
+backup now
+backup now
+expect "the kinds" "restic restic" "$(kinds)"
+expect "the snapshots" "$(sort "$place"/*.restic)" "$(ls "$place"/restic/*/snapshots)"
+check_damage
+! grep horse "$dir"/*/log || fail "a log has the password"
