@@ -121,6 +121,11 @@ bench: bench-preview
 bench-preview: ## Waking a service, the memory of 100 sleeping previews, and a preview of a database of 5 GB
 	@scripts/bench-preview.sh
 
+.PHONY: bench-backup
+bench: bench-backup
+bench-backup: ## Whole and incremental backups of a volume after a change of 1 %; SIZE_MB=5000
+	@scripts/bench-backup.sh
+
 .PHONY: bench-volume
 bench: bench-volume
 bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
