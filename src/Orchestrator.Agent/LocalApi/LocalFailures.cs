@@ -5,6 +5,7 @@ using Orchestrator.Engine;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Local;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.LocalApi;
 
@@ -15,20 +16,26 @@ internal sealed class LocalFailures(ILogger<LocalFailures> logger) : Interceptor
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
         RunAsync(context, () => continuation(request, context));
 
-    public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+    public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requests, ServerCallContext context,
-        ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        RunAsync(context, () => continuation(requests, context));
+        ClientStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        await using var reader = new CallReader<TRequest>(requests);
+        return await RunAsync(context, () => continuation(reader, context));
+    }
 
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request, IServerStreamWriter<TResponse> responses, ServerCallContext context,
         ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
         RunAsync(context, () => Answered(continuation(request, responses, context)));
 
-    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+    public override async Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requests, IServerStreamWriter<TResponse> responses, ServerCallContext context,
-        DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        RunAsync(context, () => Answered(continuation(requests, responses, context)));
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        await using var reader = new CallReader<TRequest>(requests);
+        await RunAsync(context, () => Answered(continuation(reader, responses, context)));
+    }
 
     private static StatusCode CodeOf(LocalRefusalKind kind) => kind switch
     {

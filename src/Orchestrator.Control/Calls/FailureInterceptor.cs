@@ -2,6 +2,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Calls;
 
@@ -12,19 +13,25 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> logger) : I
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
         RunAsync(context, () => continuation(request, context));
 
-    public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+    public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requests, ServerCallContext context,
-        ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        RunAsync(context, () => continuation(requests, context));
+        ClientStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        await using var reader = new CallReader<TRequest>(requests);
+        return await RunAsync(context, () => continuation(reader, context));
+    }
 
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request, IServerStreamWriter<TResponse> responses, ServerCallContext context, ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
         RunAsync(context, () => continuation(request, responses, context));
 
-    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+    public override async Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requests, IServerStreamWriter<TResponse> responses, ServerCallContext context,
-        DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        RunAsync(context, () => continuation(requests, responses, context));
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        await using var reader = new CallReader<TRequest>(requests);
+        await RunAsync(context, () => continuation(reader, responses, context));
+    }
 
     private Task<bool> RunAsync(ServerCallContext context, Func<Task> handler) => RunAsync(context, async () =>
     {
