@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
@@ -12,6 +13,9 @@ namespace Orchestrator.Control.Backups;
 internal sealed class BackupCommands(AgentStreams streams, Replica replica)
 {
     private const int ShownMost = 300;
+    private const string Lost = "the connection to its node was lost";
+
+    private static readonly TimeSpan s_restart = TimeSpan.FromSeconds(30), s_pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the id of a service that can sleep and must be awake for the commands, or null.</summary>
     public static string? FindSleeper(ClusterState state, VolumeSchedule schedule)
@@ -59,12 +63,32 @@ internal sealed class BackupCommands(AgentStreams streams, Replica replica)
         var request = new OpenStream { ReplicaId = replica.Id, Exec = new() { Command = { command } } };
         try
         {
-            using var stream = await streams.OpenAsync(replica.NodeId, request, cancellation);
+            using var stream = await OpenAsync(request, cancellation);
             return await FailureOfAsync(stream, cancellation);
         }
-        catch (Exception e) when (e is AgentUnreachableException or IOException or InvalidOperationException)
+        catch (AgentUnreachableException e)
         {
             return e.Message;
+        }
+        catch (Exception e) when (e is IOException or InvalidOperationException)
+        {
+            return Lost;
+        }
+    }
+
+    // The replica outlives a restart of its agent, and so does a lock that the second command must release.
+    private async Task<AgentStream> OpenAsync(OpenStream request, CancellationToken cancellation)
+    {
+        for (var waiting = Stopwatch.StartNew(); ;)
+        {
+            try
+            {
+                return await streams.OpenAsync(replica.NodeId, request, cancellation);
+            }
+            catch (AgentUnreachableException) when (waiting.Elapsed < s_restart)
+            {
+                await Task.Delay(s_pause, cancellation);
+            }
         }
     }
 
@@ -82,7 +106,7 @@ internal sealed class BackupCommands(AgentStreams streams, Replica replica)
             said += chunk.Output?.Stderr.ToStringUtf8();
             said = said[Math.Max(0, said.Length - ShownMost)..];
         }
-        return "the connection to its node was lost";
+        return Lost;
     }
 
     private static string NameOf(Replica replica) => $"{replica.Stack}/{replica.Service}";

@@ -43,12 +43,24 @@ internal sealed class VolumeBackup(
         await ((Task)after).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (schedule.Incremental)
             await CleanAfterFailureAsync(storing, cancellation);
-        report.Bytes = await storing;
+        report.Bytes = await WithBothFailuresAsync(storing, after);
         report.Name = Name;
         var attempt = isFirst && !after.IsCompletedSuccessfully ? Name : schedule.Record.Failed?.Name ?? "";
         var problem = await TryPruneAsync(attempt, after.IsCompletedSuccessfully, cancellation);
         await after;
         return problem ?? _missing;
+    }
+
+    private static async Task<long> WithBothFailuresAsync(Task<long> storing, Task after)
+    {
+        try
+        {
+            return await storing;
+        }
+        catch (RpcException first) when (after.Exception?.InnerException is RpcException second)
+        {
+            throw new RpcException(new Status(first.StatusCode, $"{first.Status.Detail}; {second.Status.Detail}"));
+        }
     }
 
     // The data of failed attempts would fill the place. If it stays now, it goes with the next old backup.
