@@ -66,8 +66,36 @@ check_damage() {
   refused "restic dump failed" backup verify
   await_replica
   expect "the files after a failed restore" "$sum" "$(sum_of db_data agent1)"
+  mentions "could not be read" orc doctor || fail "the doctor knows of no damage"
   mv "$place/restic" "$place/moved"
   mentions "has vanished" orc doctor || fail "the doctor misses no repository"
+  mv "$place/moved" "$place/restic"
+  refused "may be damaged" backup now
+}
+
+check_later_calls() {
+  dd if=/dev/zero of="$(ls "$place"/*.backup)" bs=1k seek=2500 count=1 conv=notrunc status=none
+  for _ in $(seq 8); do
+    refused damaged backup restore --to broken --node agent1
+    for _ in 1 2; do orc exec db/db.1 sleep 0.2 </dev/null || fail "a broken restore has spoilt a later call"; done
+  done
+  ! grep 'already in progress' "$dir/server1/log" || fail "a read has outlived its call"
+}
+
+check_after() {
+  local data job
+  data=$(path_of db_data agent1)
+  schedule --before "sh -c 'touch /data/lock; [ ! -e /data/slow ] || sleep 60'" --after "rm /data/lock"
+  touch "$data/slow"
+  backup now &
+  job=$!
+  await "lock" test -e "$data/lock"
+  lab kill agent1
+  # This is the length of the outage, which must exceed the patience of other calls.
+  sleep 5
+  lab restart agent1
+  ! wait $job || fail "the backup has succeeded"
+  [ ! -e "$data/lock" ] || fail "--after has not waited for the agent"
 }
 
 apply <<END
@@ -94,4 +122,7 @@ backup now
 expect "the kinds" "restic restic" "$(kinds)"
 expect "the snapshots" "$(sort "$place"/*.restic)" "$(ls "$place"/restic/*/snapshots)"
 check_damage
+rm -r "$place"/*
+check_after
+check_later_calls
 ! grep horse "$dir"/*/log || fail "a log has the password"

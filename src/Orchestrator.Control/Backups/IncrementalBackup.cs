@@ -14,10 +14,18 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
 
     private readonly ResticSettings _settings = new ResticSettings(plan, secrets, RepositoryOf(name));
 
+    // The mark is a file in the place, so that it reaches the next leader and a restored cluster.
+    private string DoubtMark => $"{Path.GetFileName(_settings.Repository)}.doubtful";
+
     /// <summary>Returns a problem if the place lacks the repository, or null.</summary>
     public async Task<string?> MissingAsync(CancellationToken cancellation) =>
         (await ListAsync("config", cancellation)).Contains("config") ? null
             : $"the repository {_settings.Repository} has vanished";
+
+    /// <summary>Returns a problem if a read has failed since the last complete check, or null.</summary>
+    public string? FindDoubt(IEnumerable<string> stored) => !stored.Contains(DoubtMark) ? null
+        : $"a backup in {_settings.Repository} could not be read, and others may share its data; "
+            + "`orc volume backup now` checks all of it";
 
     /// <summary>Creates the repository, or checks that it can take a backup.</summary>
     /// <param name="stored">The names of the backups in the place.</param>
@@ -29,13 +37,14 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
             if (stored.Any(IsInRepository))
                 throw new IOException($"{missing}; put it back, or delete its files *.restic to begin anew");
             await RunAsync(["init", "--repository-version", "2"], cancellation);
+            if (stored.Contains(DoubtMark))
+                await place.DeleteAsync(DoubtMark, cancellation);
             return;
         }
         await RemoveStaleLocksAsync(cancellation);
         // This takes the same lock as a backup, and so fails in a place that is locked or cannot be written.
         await RunAsync(["cat", "config"], cancellation);
-        // A backup trusts the index, so it would succeed although the data that it reuses has been deleted.
-        await RunAsync(["check", "--no-lock"], cancellation);
+        await CheckAsync(readsData: stored.Contains(DoubtMark), cancellation);
     }
 
     /// <returns>The size of the new data.</returns>
@@ -54,15 +63,25 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
     public async Task<Stream> ReadAsync(CancellationToken cancellation)
     {
         string[] dump = ["dump", await ReadIdAsync(cancellation), $"/{TarName}"];
+        Task Doubt() => MarkDoubtAsync(cancellation);
         try
         {
-            return await ResticDump.OpenAsync(_settings, dump, s_lockPatience, cancellation);
+            return await ResticDump.OpenAsync(_settings, dump, s_lockPatience, Doubt, cancellation);
         }
         catch (Exception e) when (e is IOException or TimeoutException)
         {
             // A full place or the lock of a dead server must not prevent a restore. Without a lock, a deletion at the
             // same time can make the restore fail, but cannot change its data.
-            return await ResticDump.OpenAsync(_settings, [.. dump, "--no-lock"], s_patience, cancellation);
+            dump = [.. dump, "--no-lock"];
+        }
+        try
+        {
+            return await ResticDump.OpenAsync(_settings, dump, s_patience, Doubt, cancellation);
+        }
+        catch (IOException)
+        {
+            await Doubt();
+            throw;
         }
     }
 
@@ -96,6 +115,30 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
 
     private bool IsInRepository(string backup) =>
         BackupNames.IsIncremental(backup) && RepositoryOf(backup) == _settings.Repository;
+
+    // A backup trusts the index, so it would succeed although the data that it reuses is deleted or damaged.
+    private async Task CheckAsync(bool readsData, CancellationToken cancellation)
+    {
+        try
+        {
+            await RunAsync(readsData ? ["check", "--no-lock", "--read-data"] : ["check", "--no-lock"], cancellation);
+        }
+        catch (IOException e)
+        {
+            throw new IOException(
+                "its backups of this volume may be damaged; if this repeats, schedule new ones in another place "
+                + $"({e.Message})", e);
+        }
+        if (readsData)
+            await place.DeleteAsync(DoubtMark, cancellation);
+    }
+
+    private async Task MarkDoubtAsync(CancellationToken cancellation)
+    {
+        // A full place may still take an empty file. If not, the failed read is the more important message.
+        Task marking = place.PutAsync(DoubtMark, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), () => 0, cancellation);
+        await marking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     // Locks that may have a living owner stay, because a backup beside a deletion could lose data.
     private async Task RemoveStaleLocksAsync(CancellationToken cancellation)

@@ -5,21 +5,24 @@ namespace Orchestrator.Control.Backups;
 /// <summary>The output of restic. If restic fails, reading throws, so nobody takes a part for the whole.</summary>
 internal sealed class ResticDump : ReadOnlyStream
 {
+    private readonly Func<Task> _brokeOff;
     private ResticProcess? _restic;
     private byte? _first;
 
-    private ResticDump(ResticProcess restic, byte first) => (_restic, _first) = (restic, first);
+    private ResticDump(ResticProcess restic, byte first, Func<Task> brokeOff) =>
+        (_restic, _first, _brokeOff) = (restic, first, brokeOff);
 
     /// <summary>Waits for the first byte, so that a wrong password shows before replicas are stopped.</summary>
     /// <exception cref="TimeoutException">No byte has come within <paramref name="patience"/>.</exception>
     public static async Task<Stream> OpenAsync(
-        ResticSettings settings, string[] arguments, TimeSpan patience, CancellationToken cancellation)
+        ResticSettings settings, string[] arguments, TimeSpan patience, Func<Task> brokeOff,
+        CancellationToken cancellation)
     {
         var (restic, first) = (new ResticProcess(settings, arguments, cancellation), new byte[1]);
         try
         {
             if (await restic.Output.ReadAsync(first, cancellation).AsTask().WaitAsync(patience, cancellation) > 0)
-                return new ResticDump(restic, first[0]);
+                return new ResticDump(restic, first[0], brokeOff);
             await restic.AwaitSuccessAsync();
             throw new InvalidDataException("the backup is empty");
         }
@@ -42,7 +45,7 @@ internal sealed class ResticDump : ReadOnlyStream
         }
         var read = restic.Output.Read(buffer);
         if (read == 0)
-            restic.AwaitSuccessAsync().GetAwaiter().GetResult();
+            AwaitSuccessAsync(restic).GetAwaiter().GetResult();
         return read;
     }
 
@@ -51,5 +54,18 @@ internal sealed class ResticDump : ReadOnlyStream
         _restic?.Dispose();
         _restic = null;
         base.Dispose(disposing);
+    }
+
+    private async Task AwaitSuccessAsync(ResticProcess restic)
+    {
+        try
+        {
+            await restic.AwaitSuccessAsync();
+        }
+        catch (IOException) when (_restic is not null)
+        {
+            await _brokeOff();
+            throw;
+        }
     }
 }

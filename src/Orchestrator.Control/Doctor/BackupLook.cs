@@ -36,10 +36,12 @@ internal static class BackupLook
             return await Task.Run(async () =>
             {
                 using var place = BackupPlaces.Open(record.Plan, schedule.Secrets());
-                var missing = PlaceCheck.Missing(record, await place.ListAsync(schedule.Names.Start, cancellation));
-                return missing is not null || !BackupNames.IsIncremental(record.Done.Name) ? missing
-                    : await new IncrementalBackup(place, record.Plan, schedule.Secrets(), record.Done.Name)
-                        .MissingAsync(cancellation);
+                var stored = await place.ListAsync(schedule.Names.Start, cancellation);
+                var missing = PlaceCheck.Missing(record, stored);
+                if (missing is not null || !BackupNames.IsIncremental(record.Done.Name))
+                    return missing;
+                var last = new IncrementalBackup(place, record.Plan, schedule.Secrets(), record.Done.Name);
+                return await last.MissingAsync(cancellation) ?? last.FindDoubt(stored);
             }).WaitAsync(cancellation);
         }
         catch (OperationCanceledException)

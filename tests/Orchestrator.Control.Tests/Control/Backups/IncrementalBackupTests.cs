@@ -38,6 +38,10 @@ public sealed class IncrementalBackupTests : IDisposable
         await using var s3 = await S3TestServer.StartAsync();
         (Plan.Place, Plan.Endpoint) = ("s3://backups/a b/", s3.Url);
         await CheckSecondBackupAsync();
+
+        _secrets = _secrets with { Password = "another horse" };
+        await FailureAsync(ReadAsync(2));
+        Assert.Single(await ListAsync(), name => name.EndsWith(".doubtful", StringComparison.Ordinal));
     }
 
     [Fact, Slow(Part.Peers)]
@@ -95,6 +99,23 @@ public sealed class IncrementalBackupTests : IDisposable
         Assert.Contains("restic check failed", await FailureAsync(StoreAsync(2, s_small)));
         Directory.Delete(Repository, recursive: true);
         Assert.Contains("has vanished", await FailureAsync(StoreAsync(2, s_small)));
+    }
+
+    [Fact, Slow(Part.Peers)]
+    public async Task After_a_failed_read_no_backup_is_made_until_all_data_is_good()
+    {
+        await StoreAsync(1, s_small);
+        var pack = Files("data").MaxBy(file => file.Length)!;
+        var good = await File.ReadAllBytesAsync(pack.FullName, Deadline);
+        pack.IsReadOnly = false;
+        await File.WriteAllBytesAsync(pack.FullName, [.. new byte[100], .. good.AsSpan(100)], Deadline);
+        await FailureAsync(ReadAsync(1));
+
+        Assert.Contains("may be damaged", await FailureAsync(StoreAsync(2, s_small)));
+
+        await File.WriteAllBytesAsync(pack.FullName, good, Deadline);
+        await StoreAsync(2, s_small);
+        Assert.Equal([NameOf(1), NameOf(2)], (await ListAsync()).Order());
     }
 
     [Fact, Slow(Part.Peers)]

@@ -41,9 +41,11 @@ public sealed class ResticProcessTests : IDisposable
     public async Task A_tar_has_no_end_if_restic_fails_within_it()
     {
         await InstallAsync("echo a part; exit 1");
-        await using var tar =
-            await ResticDump.OpenAsync(Settings, ["dump"], Timeout.InfiniteTimeSpan, ServerGroup.Deadline);
+        var reports = 0;
+        await using var tar = await ResticDump.OpenAsync(
+            Settings, ["dump"], Timeout.InfiniteTimeSpan, () => Task.FromResult(++reports), ServerGroup.Deadline);
         Assert.Throws<IOException>(() => tar.CopyTo(Stream.Null));
+        Assert.Equal(1, reports);
     }
 
     [Theory]
