@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests on emulated machines, which have cgroup version 2 alone and WireGuard. They run a Debian kernel in qemu, and
 # need no KVM.
-#   test-v2.sh [PART...]    without a name: all but trixie, which takes minutes and differs little from bookworm
+#   test-v2.sh [PART...]    without a name: all but small, and trixie, which differs little from bookworm
 #     bookworm, trixie      the Debian packages on Debian 12 and 13 with systemd (tests/cgroup-v2/systemd)
 #     runtime               the container runtime (tests/cgroup-v2/runtime)
 #     cluster               a cluster on three hosts (tests/cgroup-v2/cluster)
@@ -10,6 +10,7 @@
 #     standby               a standby and an owner of a volume that lose their power (tests/cgroup-v2/standby.sh)
 #     storage               NFS, SMB, AppArmor and the memory of all containers (tests/cgroup-v2/storage)
 #     isolation             tests of isolation and egress (tests/cgroup-v2/isolation); SANDBOX=1 adds gVisor
+#     small                 MINUTES=20 of deploys on a machine with 512 MB (tests/cgroup-v2/small)
 # KERNEL=PACKAGE chooses another kernel of Debian's; VERBOSE=1 shows the guest's console.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -154,30 +155,46 @@ make_release() { # FILE
   rm -r "$work/release"
 }
 
-# The Debian packages, on a machine that is restarted in between.
-packages() { # IMAGE
+# Prepares a guest in which systemd runs a file of tests/cgroup-v2. Its disk has the Debian packages.
+prepare_systemd() { # IMAGE CASES
   local units=$work/disk/etc/systemd/system unit
   scripts/images.sh busybox "$1"
   begin
   mkdir -p "$units"/{multi-user,network-online}.target.wants "$work/root/project"
   PROGRAMS=$bin QUICK=1 PACKAGES=$work/disk/packages/first scripts/package.sh >/dev/null
-  PROGRAMS=$bin QUICK=1 PACKAGES=$work/disk/packages/second VERSION=99 scripts/package.sh >/dev/null
-  make_release "$work/disk/packages/release.tar.gz"
   cp tests/cgroup-v2/{orc-cases,uplink}.service "$units/"
   # Nobody logs in, and each of these costs seconds.
   for unit in getty@tty1 serial-getty@ttyS0 systemd-logind e2scrub_reap; do ln -s /dev/null "$units/$unit.service"; done
   ln -s ../orc-cases.service "$units/multi-user.target.wants/"
   ln -s ../uplink.service "$units/network-online.target.wants/"
-  cp tests/cgroup-v2/systemd "$work/disk/cases"
+  cp "tests/cgroup-v2/$2" "$work/disk/cases"
   make_archive .cache/images/busybox.tar busybox:1 "$work/disk/busybox-image.tar"
   install -m 755 tests/cgroup-v2/init-disk "$work/root/init"
   modules virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk
+}
+
+# The Debian packages, on a machine that is restarted in between.
+packages() { # IMAGE
+  prepare_systemd "$1" systemd
+  PROGRAMS=$bin QUICK=1 PACKAGES=$work/disk/packages/second VERSION=99 scripts/package.sh >/dev/null
+  make_release "$work/disk/packages/release.tar.gz"
   make_disk ".cache/images/$1.tar"
   boot "$1" 400 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
   boot "$1 after its restart" 400 1500 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
 }
 bookworm() { packages guest; }
 trixie() { packages trixie; }
+
+small() {
+  local minutes=${MINUTES:-20}
+  scripts/setup.sh peers
+  scripts/images.sh postgres
+  prepare_systemd guest small
+  echo "$minutes" >"$work/disk/minutes"
+  make_archive .cache/images/postgres.tar postgres:1 "$work/disk/postgres-image.tar"
+  make_disk .cache/images/guest.tar 10G
+  boot small $((minutes * 60 + 900)) 512 -drive "file=$work/disk.img,if=virtio,format=raw,cache=unsafe"
+}
 
 power() {
   prepare_guest power
