@@ -103,6 +103,7 @@ bench-memory: ## The memory of the keeper and the daemons with 100 containers, b
 	@scripts/setup.sh bench
 	@scripts/bench-memory.sh
 	@scripts/bench-daemons.sh
+	@scripts/bench-small.sh
 
 .PHONY: bench-history
 bench: bench-history
@@ -130,6 +131,7 @@ bench-backup: ## Whole and incremental backups of a volume after a change of 1 %
 bench: bench-volume
 bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
 	@scripts/bench-volume.sh
+	@scripts/bench-pool.sh
 
 .PHONY: bench-docker
 bench: bench-docker
