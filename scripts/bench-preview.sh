@@ -71,7 +71,7 @@ measure_memory() {
 measure_copy() { # STACK STANDBY
   local began size port
   deploy_database "$1" "$2" 5432
-  client pgbench -iq -I dtGvp -s "${SCALE:-340}" 2>/dev/null
+  client pgbench -iq -s "${SCALE:-340}" 2>/dev/null
   sql checkpoint
   [ "$2" = false ] || patience=600 await_copy "$1_data"
   orc stack allow "$1" preview:data >/dev/null
@@ -83,7 +83,8 @@ measure_copy() { # STACK STANDBY
   orc stack rm --wait "$1" >/dev/null
 }
 
-measure_data() { measure_copy cloned true; measure_copy copied false; }
+# The snapshots of the loading would otherwise need several times the room of the database.
+measure_data() { measure_copy cloned "{keep: 1m}"; measure_copy copied false; }
 
 lab up 1 2
 lab push busybox:1 .cache/images/busybox.tar --cmd sh >/dev/null
