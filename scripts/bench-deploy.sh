@@ -102,11 +102,16 @@ echo "$replicas replicas on 3 nodes, median of $rounds: Docker Swarm $(docker -v
 
 # Without the lab's script, which takes as long as the commands.
 client=(nsenter "--net=/run/netns/$(cat "$dir/prefix")-client" --)
-swarm_times=() orc_times=()
-for round in $(seq 40); do
-  swarm_times+=("$(list_time "${client[@]}" docker -H "unix://$dir/swarm1/docker.sock" ps)")
-  orc_times+=("$(list_time "${client[@]}" "${ORC_BIN:-out/bin}/orc" --context "$dir/admin.json" ps)")
-done
-theirs=$(median "${swarm_times[@]}") ours=$(median "${orc_times[@]}")
-echo "an empty list, median of $round: docker ps $theirs us; orc ps $ours us;" \
-  "ratio $(awk "BEGIN { printf \"%.1f\", $theirs / $ours }")"
+compare_lists() { # TITLE
+  swarm_times=() orc_times=()
+  for round in $(seq 40); do
+    swarm_times+=("$(list_time "${client[@]}" docker -H "unix://$dir/swarm1/docker.sock" ps)")
+    orc_times+=("$(list_time "${client[@]}" "${ORC_BIN:-out/bin}/orc" --context "$dir/admin.json" ps)")
+  done
+  theirs=$(median "${swarm_times[@]}") ours=$(median "${orc_times[@]}")
+  echo "$1, median of $round: docker ps $theirs us; orc ps $ours us;" \
+    "$(awk "BEGIN { printf \"%.2f\", $ours / $theirs }") times its time"
+}
+compare_lists "an empty list"
+# The settings of a machine can choose a much slower key exchange.
+OPENSSL_CONF=/dev/null compare_lists "the same with the defaults of OpenSSL"

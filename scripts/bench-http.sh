@@ -231,7 +231,8 @@ for round in $(seq 0 "$rounds"); do
 done
 # Programs that choose another key exchange differ in new connections for that reason alone.
 key_exchange() { # PORT
-  OPENSSL_CONF=$dir/client.cnf openssl s_client -connect "127.0.0.1:$(tls_port "$1")" -servername tls.test </dev/null 2>/dev/null | sed -n 's/^Server Temp Key: //p'
+  OPENSSL_CONF=$dir/client.cnf openssl s_client -connect "127.0.0.1:$(tls_port "$1")" -servername tls.test \
+    </dev/null 2>/dev/null | sed -n 's/^Server Temp Key: //p'
 }
 for name in "${names[@]}"; do printf 'TLS key exchange of %s: %s\n' "$name" "$(key_exchange "${port[$name]}")"; done
 printf '%-30s' 'requests/s, CPU us for each'

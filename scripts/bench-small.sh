@@ -32,7 +32,7 @@ visit() {
 }
 
 processes() { local host; for host in server1 agent1; do ip netns pids "$(<"$dir/prefix")-$host"; done; }
-name_of() { tr '\0' '\n' <"/proc/$1/cmdline" | sed -n 2p; } # PID
+name_of() { tr '\0' '\n' <"/proc/$1/cmdline" | grep -m 1 -xE 'server|agent|web|http|keeper' || echo other; } # PID
 ticks_of() { awk '{ print $14 + $15 + $16 + $17 }' "/proc/$1/stat"; } # PID
 
 report() { # TITLE
