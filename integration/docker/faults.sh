@@ -29,6 +29,8 @@ python3 "$root/integration/docker/broken-attach.py" "$socket" 10000 runs waits m
 patience=60 await "release of descriptors" is_at_most fd $((descriptors + 10))
 patience=60 await "end of threads" is_at_most task $((threads + 5))
 echo "descriptors: $descriptors, then $(count_of fd); threads: $threads, then $(count_of task)"
+# These clients leave right before the start, so no regular look has noticed it.
+python3 "$root/integration/docker/broken-attach.py" "$socket" 1000 waits
 echo alive | prints alive docker start -ai waits
 
 docker run -d --name counts $image sh -c 'while :; do echo $((i += 1)); sleep 0.1; done'

@@ -100,11 +100,12 @@ internal sealed class LocalRunner : IDisposable
 
     /// <summary>Attaches to the present run, or else to the next one. No output is missed once the outer task has
     /// ended. The inner task gives null if no run begins.</summary>
-    public async Task<Task<AttachSession?>> AttachToRunAsync(bool withInput, CancellationToken cancellation)
+    public async Task<Task<AttachSession?>> AttachToRunAsync(
+        bool withInput, Func<bool> hasLeft, CancellationToken cancellation)
     {
         using var turn = await TakeTurnAsync(interruptsRestart: false);
         if (!IsRunning && !Removed.IsCompleted)
-            return _early.AwaitStartAsync(withInput, cancellation);
+            return _early.AwaitStartAsync(withInput, hasLeft, cancellation);
         return Task.FromResult(
             IsRunning ? await _around.Engine.AttachAsync(_run!.Container, withInput, cancellation) : null);
     }

@@ -23,7 +23,7 @@ internal sealed class AttachRoutes(MachineUseCases machine)
         var keys = container.Spec.Container.Tty ? DetachKeys.Parse(call.Query["detachKeys"]) : null;
         var withInput = call.Query.IsOn("stdin") && container.Spec.Container.StdinOpen;
         var attaching = call.Query.IsOn("stream")
-            ? await machine.Attachments.AttachToRunAsync(container.Id, withInput, call.Left)
+            ? await machine.Attachments.AttachToRunAsync(container.Id, withInput, call.Connection.HasLeft, call.Left)
             : Task.FromResult<AttachSession?>(null);
         // The session is awaited first, so that it is closed even if the client has left.
         var opening = OpenAsync(call, container);

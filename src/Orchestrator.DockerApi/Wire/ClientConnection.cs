@@ -99,6 +99,6 @@ internal sealed class ClientConnection : DefaultConnectionContext, IDuplexPipe
     }
 
     // A Unix socket reports a hang-up only when the client has closed both directions.
-    private bool HasLeft() => ConnectionClosed.IsCancellationRequested
+    public bool HasLeft() => ConnectionClosed.IsCancellationRequested
         || FileDescriptors.Poll((int)_stream.Socket.SafeHandle.DangerousGetHandle(), PollEvents.None, 0) != 0;
 }

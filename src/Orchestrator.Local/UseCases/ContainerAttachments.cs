@@ -9,11 +9,12 @@ internal sealed class ContainerAttachments(LocalTable table)
         $"orc: {gap.Missed} bytes were skipped, because the client was slow";
 
     /// <inheritdoc cref="LocalRunner.AttachToRunAsync"/>
-    public Task<Task<AttachSession?>> AttachToRunAsync(string name, bool withInput, CancellationToken cancellation)
+    public Task<Task<AttachSession?>> AttachToRunAsync(
+        string name, bool withInput, Func<bool> hasLeft, CancellationToken cancellation)
     {
         var runner = table.Find(name);
         runner.Tell("attach");
-        return runner.AttachToRunAsync(withInput, cancellation);
+        return runner.AttachToRunAsync(withInput, hasLeft, cancellation);
     }
 
     /// <summary>Attaches to a container that runs.</summary>
