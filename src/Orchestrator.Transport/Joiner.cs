@@ -20,6 +20,9 @@ public static class Joiner
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
+    // A call includes the connection, and on a slow machine also the loading of much code.
+    private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(15);
+
     /// <summary>
     /// Gets a certificate for this machine from the first server that answers. The caller must save the certificate. A
     /// node whose certificate has expired passes its old credentials as <paramref name="former"/>, and keeps its id.
@@ -40,7 +43,7 @@ public static class Joiner
             catch (RpcException e) when (e.StatusCode is not (StatusCode.Unauthenticated or StatusCode.InvalidArgument or StatusCode.FailedPrecondition))
             {
                 cancellation.ThrowIfCancellationRequested();
-                failures.Add($"{address}: {e.Status.DebugException?.InnerException?.Message ?? e.Status.Detail}");
+                failures.Add($"{address}: {ReasonOf(e.Status)}");
             }
             catch (RpcException e)
             {
@@ -56,7 +59,7 @@ public static class Joiner
     {
         using var channel = Open(address, _ => true);
         var answer = await new Joining.JoiningClient(channel).GetAuthorityAsync(
-            new(), deadline: DateTime.UtcNow + s_timeout, cancellationToken: cancellation);
+            new(), deadline: DateTime.UtcNow + s_callTimeout, cancellationToken: cancellation);
         return TryRead(answer.CaCertificatePem);
     }
 
@@ -84,10 +87,14 @@ public static class Joiner
             CertificateRequest = Google.Protobuf.ByteString.CopyFrom(pending.Request),
             Hostname = hostname,
         };
-        var answer = await new Joining.JoiningClient(channel).JoinAsync(request, deadline: DateTime.UtcNow + s_timeout, cancellationToken: cancellation);
+        var answer = await new Joining.JoiningClient(channel).JoinAsync(
+            request, deadline: DateTime.UtcNow + s_callTimeout, cancellationToken: cancellation);
         var credentials = pending.Complete(answer.CertificatePem, answer.CaCertificatePem);
         return new Joined(credentials, answer.ClusterId, [.. answer.ServerAddresses]);
     }
+
+    private static string ReasonOf(Status status) => status.StatusCode == StatusCode.DeadlineExceeded
+        ? "no answer in time" : status.DebugException?.InnerException?.Message ?? status.Detail;
 
     private static X509Certificate2? TryRead(string pem)
     {

@@ -1,7 +1,10 @@
+using System.Net;
+using System.Net.Sockets;
 using Grpc.Core;
 using Orchestrator.Control;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
+using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 using Xunit;
@@ -148,6 +151,19 @@ public sealed class JoinTests
 
         Assert.Equal(Role.Agent, joined.Credentials.Role);
         Assert.Equal([group.Servers[0].ApiAddress], joined.ServerAddresses);
+    }
+
+    [Fact]
+    public async Task A_join_at_a_silent_server_says_why_it_failed()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var token = JoinToken.Create(Role.Agent, CertificateAuthority.Create("mine").Certificate);
+
+        var failure = await Assert.ThrowsAsync<JoinException>(
+            () => Joiner.JoinAsync([$"{silent.LocalEndpoint}"], token, "worker", ServerGroup.Deadline));
+
+        Assert.Contains(": no answer ", failure.Message);
     }
 
     [Fact]
