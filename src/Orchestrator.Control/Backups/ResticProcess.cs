@@ -139,9 +139,14 @@ internal sealed class ResticProcess : IDisposable
         if (errors.Contains("wrong password", StringComparison.Ordinal))
             return $"the repository {_settings.Repository} has another password; give that one, add the new one with "
                 + "`restic key add`, or choose another place";
+        if (errors.Contains("invalid lock", StringComparison.Ordinal))
+            return $"a lock in {_settings.Repository}/locks is damaged; when no restic uses the repository, delete the "
+                + "files there";
         // The lines of a stack trace have no space.
         var lines = _settings.Hide(errors).Split('\n').Where(line => line.Contains(' ', StringComparison.Ordinal));
         var reason = ShortText.Line(string.Join(' ', lines), ShownMost);
+        if (errors.Contains("already locked", StringComparison.Ordinal))
+            reason += "; the lock of a restic that has ended goes by itself after 30 minutes";
         return $"restic {_command} failed with exit code {_process.ExitCode}: {reason}".TrimEnd(':', ' ');
     }
 }

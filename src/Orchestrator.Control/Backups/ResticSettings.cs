@@ -13,6 +13,9 @@ internal sealed record ResticSettings(BackupPlan Plan, BackupSecrets Secrets, st
     private static readonly string[] s_inherited =
         ["PATH", "TMPDIR", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_FILE", "SSL_CERT_DIR"];
 
+    public static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+        .Any(directory => File.Exists(Path.Combine(directory, "restic")));
+
     public string Program { get; init; } = "restic";
 
     private bool IsS3 => Plan.Place.StartsWith(S3Place.Scheme, StringComparison.Ordinal);

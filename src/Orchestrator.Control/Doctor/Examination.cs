@@ -65,6 +65,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             Findings =
             {
                 ClusterChecks.Of(nodes, await servers), FindKnown(state, work), await backups, FindMonitored(),
+                BackupChecks.OfServers(state.Cluster, await servers),
             },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };

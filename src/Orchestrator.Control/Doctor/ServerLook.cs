@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Control.Backups;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -26,6 +27,7 @@ internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Ide
             Tried = { tried },
             KnownLevel = knownLevel(),
             AuthorityStep = identity.Current.Trusted.Step,
+            LacksRestic = !ResticSettings.IsInstalled,
             TookMs = (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds,
         };
     }

@@ -38,6 +38,17 @@ public static class BackupChecks
         ];
     }
 
+    /// <summary>Names the servers that could neither make nor restore the scheduled backups as the leader.</summary>
+    public static IEnumerable<Finding> OfServers(Cluster cluster, IEnumerable<ExaminedServer> servers) =>
+        from server in servers
+        where server.Facts is { LacksRestic: true } && cluster.VolumeSchedules.Any(s => s.Incremental)
+        select new Finding
+        {
+            Machine = server.Member.Hostname, Subject = "backup", Part = "restic",
+            Problem = "restic is missing, so incremental backups and their restores fail while this server leads",
+            Remedy = "install the package restic on this server",
+        };
+
     // People who schedule the backups of the cluster may believe that these contain the volumes. Those who have
     // scheduled some volume know better, and may have left out the others on purpose.
     private static bool HasForgottenVolumes(ClusterState state, Cluster cluster, long nowMs) =>

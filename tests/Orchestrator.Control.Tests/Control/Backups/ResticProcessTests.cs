@@ -25,6 +25,8 @@ public sealed class ResticProcessTests : IDisposable
     [Theory]
     [InlineData("echo a partial snapshot >&2; exit 3", "exit code 3: a partial snapshot")]
     [InlineData("kill -9 $$", "exit code 137")]
+    [InlineData("echo Fatal: invalid lock file >&2; exit 1", "delete the files there")]
+    [InlineData("echo repository is already locked by PID 7 >&2; exit 1", "after 30 minutes")]
     [InlineData("exec yes", "more than 16 MiB")]
     [InlineData("yes a warning | head -n 99999 >&2; echo the cause >&2; exit 1", "the cause")]
     [InlineData("echo $RESTIC_PASSWORD $AWS_SECRET_ACCESS_KEY $AWS_SESSION_TOKEN >&2; exit 1", ": *** *** ***")]

@@ -100,6 +100,21 @@ public sealed class BackupTimesTests
         Assert.Null(VolumeSchedules.Error(volume, new Cluster { FormatLevel = 4 }));
     }
 
+    [Theory]
+    [InlineData(true, "bare")]
+    [InlineData(false, null)]
+    public void Doctor_names_a_server_without_restic_if_a_schedule_needs_it(bool isIncremental, string? named)
+    {
+        var cluster = new Cluster { VolumeSchedules = { new VolumeSchedule { Incremental = isIncremental } } };
+        ExaminedServer[] servers =
+        [
+            new ExaminedServer(new ServerMember { Hostname = "good" }, new ServerFacts(), null),
+            new ExaminedServer(new ServerMember { Hostname = "bare" }, new ServerFacts { LacksRestic = true }, null),
+            new ExaminedServer(new ServerMember { Hostname = "silent" }, null, null),
+        ];
+        Assert.Equal(named, BackupChecks.OfServers(cluster, servers).SingleOrDefault()?.Machine);
+    }
+
     private VolumeSchedule Volume(string name, long doneMs) =>
         new()
         {
