@@ -58,6 +58,27 @@ check_kill() { # restic|HOST
   expect "the backups" "$before" "$(names)"
 }
 
+remount_place() { nsenter -t "$(lab pid server1)" -m -r mount -o "remount,bind,$1" /mnt/backups; } # ro|rw
+
+check_damage_on_read_only_disk() {
+  local pack
+  pack=$(ls -S "$place"/restic/*/data/*/* | sed -n 1p)
+  cp "$pack" "$dir/pack"
+  dd if=/dev/zero of="$pack" bs=1M seek=1 count=7 conv=notrunc status=none
+  remount_place ro
+  refused "restic dump failed" backup verify
+  remount_place rw
+  lab kill server1
+  lab restart server1
+  await_replica
+  mentions "could not be read" orc doctor || fail "the restarted server knows of no damage"
+  refused "may be damaged" backup now
+  refused "may be damaged" schedule --incremental
+  cp "$dir/pack" "$pack"
+  backup now
+  ! mentions "could not be read" orc doctor || fail "the doubt has outlived a complete check"
+}
+
 check_damage() {
   local pack
   pack=$(ls -S "$place"/restic/*/data/*/* | sed -n 1p)
@@ -121,6 +142,7 @@ backup now
 backup now
 expect "the kinds" "restic restic" "$(kinds)"
 expect "the snapshots" "$(sort "$place"/*.restic)" "$(ls "$place"/restic/*/snapshots)"
+check_damage_on_read_only_disk
 check_damage
 rm -r "$place"/*
 check_after

@@ -12,7 +12,7 @@ internal static class BackupMethods
     {
         var transfers = new VolumeTransfers(parts.Store, parts.Proposals, parts.Leader);
         BindSchedules(api, parts);
-        BindStored(api, new StoredVolumeBackups(parts.Store, transfers, parts.Key, parts.Time));
+        BindStored(api, new StoredVolumeBackups(parts.Store, parts.Proposals, transfers, parts.Key, parts.Time));
     }
 
     public static void Lead(LeaderWork work)

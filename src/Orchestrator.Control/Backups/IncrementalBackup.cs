@@ -14,6 +14,12 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
 
     private readonly ResticSettings _settings = new ResticSettings(plan, secrets, RepositoryOf(name));
 
+    /// <summary>True if the cluster knows of a failed read that has left no mark in the place.</summary>
+    public bool IsDoubtful { private get; init; }
+
+    /// <summary>Records a failed read in the cluster. A failing disk is often read-only, and takes no mark.</summary>
+    public Func<Task> RecordDoubt { private get; init; } = () => Task.CompletedTask;
+
     // The mark is a file in the place, so that it reaches the next leader and a restored cluster.
     private string DoubtMark => $"{Path.GetFileName(_settings.Repository)}.doubtful";
 
@@ -23,7 +29,7 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
             : $"the repository {_settings.Repository} has vanished";
 
     /// <summary>Returns a problem if a read has failed since the last complete check, or null.</summary>
-    public string? FindDoubt(IEnumerable<string> stored) => !stored.Contains(DoubtMark) ? null
+    public string? FindDoubt(IEnumerable<string> stored) => !HasDoubt(stored) ? null
         : $"a backup in {_settings.Repository} could not be read, and others may share its data; "
             + "`orc volume backup now` checks all of it";
 
@@ -44,7 +50,9 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
         await RemoveStaleLocksAsync(cancellation);
         // This takes the same lock as a backup, and so fails in a place that is locked or cannot be written.
         await RunAsync(["cat", "config"], cancellation);
-        await CheckAsync(readsData: stored.Contains(DoubtMark), cancellation);
+        await CheckAsync(readsData: HasDoubt(stored), cancellation);
+        if (stored.Contains(DoubtMark))
+            await place.DeleteAsync(DoubtMark, cancellation);
     }
 
     /// <returns>The size of the new data.</returns>
@@ -113,6 +121,8 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
     // The name without its time is that of one schedule in one cluster, so a repository has only one writer.
     private static string RepositoryOf(string backup) => $"restic/{backup[..Math.Max(0, backup.LastIndexOf('-'))]}";
 
+    private bool HasDoubt(IEnumerable<string> stored) => IsDoubtful || stored.Contains(DoubtMark);
+
     private bool IsInRepository(string backup) =>
         BackupNames.IsIncremental(backup) && RepositoryOf(backup) == _settings.Repository;
 
@@ -129,15 +139,15 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
                 "its backups of this volume may be damaged; if this repeats, schedule new ones in another place "
                 + $"({e.Message})", e);
         }
-        if (readsData)
-            await place.DeleteAsync(DoubtMark, cancellation);
     }
 
     private async Task MarkDoubtAsync(CancellationToken cancellation)
     {
-        // A full place may still take an empty file. If not, the failed read is the more important message.
+        // A full place may still take an empty file. The failed read is more important than a failure here.
         Task marking = place.PutAsync(DoubtMark, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), () => 0, cancellation);
         await marking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!marking.IsCompletedSuccessfully)
+            await RecordDoubt().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // Locks that may have a living owner stay, because a backup beside a deletion could lose data.

@@ -5,13 +5,14 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 
 /// <summary>Lists the backups of a volume in the place of its schedule, and restores one of them.</summary>
 internal sealed class StoredVolumeBackups(
-    ReplicatedStore store, VolumeTransfers transfers, Func<DataKey> key, TimeProvider time)
+    ReplicatedStore store, Proposals proposals, VolumeTransfers transfers, Func<DataKey> key, TimeProvider time)
 {
     private const int PieceBytes = 256 << 10;
 
@@ -88,8 +89,19 @@ internal sealed class StoredVolumeBackups(
         WithinAsync(name, stop =>
         {
             var secrets = BackupSecrets.Of(schedule, key());
-            return new IncrementalBackup(place, schedule.Record.Plan, secrets, name).ReadAsync(stop);
+            return new IncrementalBackup(place, schedule.Record.Plan, secrets, name)
+            {
+                RecordDoubt = () => RecordDoubtAsync(schedule, stop),
+            }.ReadAsync(stop);
         }, cancellation);
+
+    private async Task RecordDoubtAsync(VolumeSchedule schedule, CancellationToken cancellation)
+    {
+        // A restored cluster can read backups before it has their level, and older servers do not know the field.
+        if (store.State.FormatLevel >= FormatLevel.Fourth)
+            await proposals.CommitAsync(
+                Actors.Leader, cancellation, VolumeSchedules.SetDoubt(schedule, isDoubtful: true));
+    }
 
     private Task<VolumeBackupFile> DecryptAsync(
         VolumeSchedule schedule, string name, Stream input, CancellationToken cancellation) => WithinAsync(

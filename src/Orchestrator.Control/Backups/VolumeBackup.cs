@@ -119,7 +119,8 @@ internal sealed class VolumeBackup(
         // The place is tried first, so that a failed one does not cause a dump or a stop at each new attempt.
         var stored = await place.ListAsync(_names.Start, cancellation);
         _missing = PlaceCheck.BeforeBackup(schedule.Record, stored);
-        var incremental = schedule.Incremental ? new IncrementalBackup(place, _plan, secrets, Name) : null;
+        var incremental = !schedule.Incremental ? null
+            : new IncrementalBackup(place, _plan, secrets, Name) { IsDoubtful = schedule.Doubtful };
         if (incremental is not null)
             await incremental.PrepareAsync(stored, cancellation);
         cancellation.ThrowIfCancellationRequested();

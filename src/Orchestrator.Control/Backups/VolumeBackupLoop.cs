@@ -50,6 +50,8 @@ internal sealed class VolumeBackupLoop(
         await proposals.ProposeAsync(
             [.. reports.Select(r => new Operation { ReportVolumeBackup = new() { Schedule = name, Backup = r } })],
                 lost);
+        if (schedule is { Doubtful: true, Incremental: true } && reports[0].Error.Length == 0)
+            await proposals.ProposeAsync([VolumeSchedules.SetDoubt(schedule, isDoubtful: false)], lost);
         return reports[^1];
     }
 

@@ -45,6 +45,7 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         using var reservation = work.Get<VolumeBackupLoop>().Reserve(schedule);
         var reports = await work.Get<VolumeBackupLoop>().MakeAsync(schedule, isFirst: true, cancellation);
         (schedule.Record.Done, schedule.Record.Failed) = (reports[0], reports.ElementAtOrDefault(1));
+        schedule.Doubtful &= !schedule.Incremental;
         return schedule.Record.Done.Error is { Length: > 0 } error
             ? throw Refusals.Precondition($"the backups were not scheduled, because the first one failed: {error}")
             : await PutAsync(schedule, caller, cancellation);
@@ -70,9 +71,11 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
             throw Refusals.Precondition(BackupTimes.LevelError);
         var schedule = new VolumeSchedule(request.Schedule) { Record = new() { Plan = request.Schedule.Record.Plan } };
         (schedule.Volume, schedule.Node) = NamesOf(state, schedule);
+        var old = VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node);
+        schedule.Doubtful = old?.Doubtful ?? false;
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
             .With(request.SessionToken, state)
-            .Or(BackupSecrets.Of(VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node), key()));
+            .Or(BackupSecrets.Of(old, key()));
         if ((VolumeSchedules.Error(schedule, state.Cluster!) ?? secrets.Error) is { } error)
             throw Refusals.Invalid(error);
         schedule.Secrets = secrets.Seal(key(), schedule.Volume);

@@ -14,7 +14,8 @@ internal static class BackupLook
     {
         var cluster = state.Cluster!;
         var schedules = cluster.VolumeSchedules
-            .Select(s => new Schedule(s.Record, BackupNames.OfVolume(s, cluster), () => BackupSecrets.Of(s, key)))
+            .Select(s => new Schedule(
+                s.Record, BackupNames.OfVolume(s, cluster), () => BackupSecrets.Of(s, key), s.Doubtful))
             .Append(new(cluster.Backups, BackupNames.OfCluster, () => BackupSecrets.Of(state, key)))
             .Where(s => s.Record is { Plan: not null, Done.Name.Length: > 0, Failed: null });
         var problems = new List<string?>();
@@ -40,7 +41,10 @@ internal static class BackupLook
                 var missing = PlaceCheck.Missing(record, stored);
                 if (missing is not null || !BackupNames.IsIncremental(record.Done.Name))
                     return missing;
-                var last = new IncrementalBackup(place, record.Plan, schedule.Secrets(), record.Done.Name);
+                var last = new IncrementalBackup(place, record.Plan, schedule.Secrets(), record.Done.Name)
+                {
+                    IsDoubtful = schedule.IsDoubtful,
+                };
                 return await last.MissingAsync(cancellation) ?? last.FindDoubt(stored);
             }).WaitAsync(cancellation);
         }
@@ -54,5 +58,6 @@ internal static class BackupLook
         }
     }
 
-    private sealed record Schedule(BackupRecord? Record, BackupNames Names, Func<BackupSecrets> Secrets);
+    private sealed record Schedule(
+        BackupRecord? Record, BackupNames Names, Func<BackupSecrets> Secrets, bool IsDoubtful = false);
 }

@@ -56,7 +56,13 @@ internal static class BackupChanges
     // A user may have ended the schedule while the backup ran. The report is then dropped.
     private static Refusal? ReportVolume(Cluster cluster, ReportVolumeBackup report)
     {
-        if (VolumeSchedules.Find(cluster, report.Schedule.Volume, report.Schedule.Node) is { } schedule)
+        if (report.HasDoubtful && FormatLevel.Of(cluster) < FormatLevel.Fourth)
+            return Refuse.Conflict(LevelErrors.TooEarly("--incremental"));
+        if (VolumeSchedules.Find(cluster, report.Schedule.Volume, report.Schedule.Node) is not { } schedule)
+            return null;
+        if (report.HasDoubtful)
+            schedule.Doubtful = report.Doubtful;
+        else
             Report(schedule.Record, report.Backup);
         return null;
     }

@@ -8,6 +8,15 @@ public static class VolumeSchedules
     private const int CharactersMost = 4096;
     private const long ShortestMs = 1000, LongestMs = 7 * 86_400_000L;
 
+    /// <summary>Returns the operation that says whether the next incremental backup must read all data.</summary>
+    public static Operation SetDoubt(VolumeSchedule schedule, bool isDoubtful) => new Operation
+    {
+        ReportVolumeBackup = new ReportVolumeBackup
+        {
+            Schedule = new VolumeScheduleName { Volume = schedule.Volume, Node = schedule.Node }, Doubtful = isDoubtful,
+        },
+    };
+
     public static VolumeSchedule? Find(Cluster cluster, string volume, string node) =>
         cluster.VolumeSchedules.FirstOrDefault(s => s.Volume == volume && s.Node == node);
 
