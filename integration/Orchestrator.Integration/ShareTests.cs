@@ -32,9 +32,9 @@ public sealed class ShareTests : IAsyncLifetime
 
         var requests = (await File.ReadAllLinesAsync(RegistryLog, Stop)).Skip(before)
             .Where(l => l.Contains("\"GET /v2/once/", StringComparison.Ordinal)).ToList();
-        // One node downloads the layer. It also reads the manifest and the config, as the server did before.
+        // One node downloads the layer. It reads the config again, but gets the manifest from the server.
         Assert.Equal([1, 2], Count(requests, "/blobs/").Order());
-        Assert.Equal([2], Count(requests, "/manifests/"));
+        Assert.Equal([1], Count(requests, "/manifests/"));
 
         await MakeOnAsync("agent2", "greeting:1");
         await DeployAsync("made", "greeting:1");

@@ -1,4 +1,3 @@
-aws() { echo token; }
 # A reader types the key that the last lock has shown.
 orc() {
   case "$*" in
@@ -12,7 +11,4 @@ before() {
     "orc secret create"*) echo secret >password.txt ;;
   esac
 }
-after() {
-  command orc secret rm smtp_password
-  command orc logout "$REGISTRY"
-}
+after() { command orc secret rm smtp_password; }
