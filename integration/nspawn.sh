@@ -64,6 +64,8 @@ boot() { # NUMBER
   ) </dev/null >>"$dir/$host/log" 2>&1 &
   disown
   await "ssh to machine $1" on "$1" 'systemctl is-active multi-user.target'
+  # udev gives the device this mode. The machine has no udev, and its own file copies the mode of this host's.
+  on "$1" '[ ! -e /dev/net/tun ] || mountpoint -q /dev/net/tun || chmod 666 /dev/net/tun' </dev/null
 }
 
 make_laptop() {

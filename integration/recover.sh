@@ -148,7 +148,8 @@ worker_leaves() {
 
 server_files_are_damaged() {
   on 2 "systemctl stop orcd-server; find $data/server/store -type f -size +0 -exec shred -n 1 -s 4096 {} +"
-  on 2 "timeout 90 systemctl start orcd-server; ls -d $data/server/store/diverged-*"
+  on 2 "timeout 90 systemctl start orcd-server"
+  await "damaged files aside" on 2 "ls -d $data/server/store/diverged-*"
   await "three servers" servers_are 3
 }
 

@@ -49,7 +49,8 @@ public sealed class ForeignClientTests
     [InlineData("nghttp -w 8 -W 10 $1/?size=300000 | wc -c", "300000")]
     [InlineData("nghttp --header-table-size=0 --continuation --padding=200 -m 3 $1/quick", "ababab")]
     [InlineData("nghttp -v -d upload --no-content-length $1", "seen-body: 20000000")]
-    [InlineData("nghttp -v -d upload --expect-continue $1", "seen-body: 20000000")]
+    // With --expect-continue, nghttp ends its own upload after a second, so curl asks for the status 100.
+    [InlineData("curl -ski -T upload -H Expect:100-continue --expect100-timeout 100 $1/", "seen-body: 20000000")]
     [InlineData("h2load -n 5000 -c 2 -m 128 $1/?size=40000", "5000 succeeded")]
     [InlineData("curl -sk -T upload -w '%{http_version} %{http_code},' $1/early?[1-3]", "2 401,2 401,2 401,")]
     [InlineData("curl -ski -T - $1/ </dev/null", "seen-body: 0")]
