@@ -8,7 +8,7 @@ internal sealed class PoolFile(string directory)
 {
     private const long Mebibyte = 1 << 20, LeastBytes = 256 * Mebibyte, SpareBytes = 512 * Mebibyte;
 
-    private const long ZfsMagic = 0x2FC12FC1;
+    private const long ZfsMagic = 0x2FC12FC1, FirstMetadataAt = 5 * Mebibyte;
 
     private readonly string _file = directory + ".img";
     private volatile bool _canReserve;
@@ -59,6 +59,11 @@ internal sealed class PoolFile(string directory)
             PoolTool.Run("losetup", "--detach", device);
         }
     }
+
+    /// <summary>Replaces the tiny block group that mkfs makes for metadata by one of the usual size. Data could
+    /// otherwise claim all others, and btrfs would then refuse new files for good.</summary>
+    public void WidenMetadata() =>
+        PoolTool.Run("btrfs", "balance", "start", $"-mvrange={FirstMetadataAt}..{FirstMetadataAt + 1}", directory);
 
     /// <summary>Grows as far as the disk can spare the room.</summary>
     public void Grow(long bytes)

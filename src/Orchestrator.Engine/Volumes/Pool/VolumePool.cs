@@ -9,7 +9,6 @@ namespace Orchestrator.Engine.Volumes.Pool;
 public sealed class VolumePool(string directory, long fixedBytes = 0)
 {
     private const long Gibibyte = 1 << 30;
-    private const int MetadataStepBytes = 64 << 20, Readings = 10, ReadingMs = 50;
     private const string ReadOnly = "the pool has turned read-only after a failed write";
 
     private readonly PoolFile _file = new(directory);
@@ -74,6 +73,8 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
             if (_file.Exists
                 && Mounts.Containing(FileSystem.RealPath(directory)).Path != FileSystem.RealPath(directory))
                 _file.Mount();
+            if (_file.Exists && !Directory.Exists(LiveDirectory))
+                _file.WidenMetadata();
             Directory.CreateDirectory(LiveDirectory);
             Directory.CreateDirectory(HistoryDirectory);
             Btrfs.NoteRestoredWrites(
@@ -140,22 +141,7 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
                 + neededBytes - FreeBytes;
             if (_file.Exists && (fixedBytes > 0 ? fixedBytes > TotalBytes : missing > 0))
                 _file.Grow(fixedBytes > 0 ? fixedBytes - _file.Bytes : missing + Gibibyte / 2);
-            else if (_file.Exists && TotalBytes < fixedBytes + fixedBytes / 8 && LacksRoomForMetadata())
-                _file.Grow(MetadataStepBytes);
         }
-    }
-
-    // Data can have claimed all block groups. btrfs then refuses new files and even a balance, however little data is
-    // left, until its device grows. It shows the same figures for a moment while it removes an empty block group.
-    private bool LacksRoomForMetadata()
-    {
-        for (var readings = 0; readings < Readings; readings++)
-        {
-            if (FreeBytes > 0 || UnusedBytes < 2 * ReserveBytes)
-                return false;
-            Thread.Sleep(ReadingMs);
-        }
-        return true;
     }
 
     /// <exception cref="PoolFullException">The data would take room that running services may need.</exception>

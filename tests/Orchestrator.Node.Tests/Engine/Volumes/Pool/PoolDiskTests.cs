@@ -75,7 +75,7 @@ public sealed class PoolDiskTests
         Assert.Contains("is read-only", room.FindObstacle());
     }
 
-    // The trim gives the reserved blocks back to the disk.
+    // The trim gives the reserved blocks back to the disk. It spares those for the next metadata, so that is moved.
     private static Task BreakAsync(PoolDisk disk, VolumeStore volumes)
     {
         volumes.Pool.Sync();
@@ -84,6 +84,7 @@ public sealed class PoolDiskTests
         return Wait.UntilAsync(() =>
         {
             Record.Exception(() => volumes.WriteRandom(Name, "large", 1));
+            Record.Exception(() => PoolTool.Run("btrfs", "balance", "start", "-m", volumes.Pool.LiveDirectory));
             Record.Exception(volumes.Pool.Sync);
             return volumes.Pool.IsReadOnly;
         });

@@ -27,6 +27,6 @@ public sealed class VolumePoolTests
 
         for (var number = 0; number < 50; number++)
             volumes.WriteRandom("data", $"empty{number}", 0);
-        Assert.InRange(pool.TotalBytes, PoolLab.PoolBytes, PoolLab.PoolBytes + 64 * PoolLab.Mebibyte);
+        Assert.InRange(pool.FreeBytes, PoolLab.PoolBytes / 3, PoolLab.PoolBytes);
     }
 }
