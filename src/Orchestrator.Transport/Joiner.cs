@@ -32,6 +32,7 @@ public static class Joiner
         IReadOnlyList<string> addresses, JoinToken token, string hostname, CancellationToken cancellation,
         Credentials? former = null)
     {
+        LoadSystemAuthorities();
         var failures = new List<string>();
         foreach (var address in addresses)
         {
@@ -91,6 +92,14 @@ public static class Joiner
             request, deadline: DateTime.UtcNow + s_callTimeout, cancellationToken: cancellation);
         var credentials = pending.Complete(answer.CertificatePem, answer.CaCertificatePem);
         return new Joined(credentials, answer.ClusterId, [.. answer.ServerAddresses]);
+    }
+
+    // .NET would load them within the first handshake, and a slow machine would use up its time limit with that.
+    private static void LoadSystemAuthorities()
+    {
+        using var store = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+        foreach (var authority in store.Certificates)
+            authority.Dispose();
     }
 
     private static string ReasonOf(Status status) => status.StatusCode == StatusCode.DeadlineExceeded
