@@ -18,9 +18,9 @@ boot() {
     -drive "file=$disk,if=virtio,format=raw,cache=unsafe" -drive "file=$dir/token,if=virtio,format=raw" \
     -netdev tap,id=net,ifname=guest,script=no,downscript=no -device virtio-net-pci,netdev=net,romfile= </dev/null &
   machine=$!
-  await "guest" says " guest +ready " orc node ls
+  await "guest" mentions " guest +ready " orc node ls
 }
-boot_again() { await "loss of the guest" says " guest +down " orc node ls && boot; }
+boot_again() { await "loss of the guest" mentions " guest +down " orc node ls && boot; }
 check_loss() {
   await_rows
   count_loss
@@ -64,7 +64,7 @@ ok "the database continues after a power cut of its owner ($lost_ms ms lost)"
 
 stop_writers
 boot_again
-await "unsent snapshot" says "-unsent +[0-9]+ [a-z]+ +guest" orc volume history bank_data
+await "unsent snapshot" mentions "-unsent +[0-9]+ [a-z]+ +guest" orc volume history bank_data
 orc volume restore bank_data --at "$(orc volume history bank_data | awk '/-unsent .*guest/ { print $1 }')" --stop
 await "database" sql 'select 1'
 expect "the last acknowledged row" 1 "$(sql "select count(*) from written where at = $last")"
