@@ -72,7 +72,7 @@ public sealed class DnsServerTests : IAsyncLifetime
     [Fact]
     public void A_firewall_of_the_machine_that_drops_what_comes_in_keeps_no_names_from_containers()
     {
-        const string firewall = "chain in { type filter hook input priority 0; policy drop; iifname lo accept; }";
+        const string firewall = "chain input { type filter hook input priority 0; policy drop; iifname lo accept; }";
         _a.Run("nft", $"add table ip ufw {{ {firewall}; }}");
         Assert.Throws<SocketException>(() => AskUdp("web", _one.Gateway));
         Assert.Equal("10.160.0.5", LastAddress(AskUdp("web")));
