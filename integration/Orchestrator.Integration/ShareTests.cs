@@ -32,7 +32,8 @@ public sealed class ShareTests : IAsyncLifetime
 
         var requests = (await File.ReadAllLinesAsync(RegistryLog, Stop)).Skip(before)
             .Where(l => l.Contains("\"GET /v2/once/", StringComparison.Ordinal)).ToList();
-        // One node downloads the layer. It reads the config again, but gets the manifest from the server.
+        // Only one node downloads the layer. That node and the server each download the config.
+        // Only the server downloads the manifest.
         Assert.Equal([1, 2], Count(requests, "/blobs/").Order());
         Assert.Equal([1], Count(requests, "/manifests/"));
 
