@@ -128,6 +128,8 @@ public sealed class SurvivingServerTests
         foreach (var joiner in options[1..])
             await group.AddAsync(
                 joiner with { Join = [first.ApiAddress], Token = first.Store.State.Cluster!.ServerToken });
+        // Two servers are a majority, so the third may have nothing but the snapshot with which it has joined.
+        await Wait.UntilAsync(() => group.Servers.All(server => server.Store.State.Cluster?.Servers.Count == 3));
         await Wait.UntilAsync(() => options.All(KnowsThree));
         return options;
     }

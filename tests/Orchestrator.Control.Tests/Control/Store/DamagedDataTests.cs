@@ -62,6 +62,28 @@ public sealed class DamagedDataTests
     }
 
     [Fact]
+    public async Task An_emptied_checkpoint_is_harmless_if_the_snapshot_has_every_entry()
+    {
+        await using var cluster = await StoreCluster.StartAsync(1, o => MembershipTests.With(o, snapshotEntries: 1));
+        var server = cluster.Servers[0];
+        await Wait.UntilAsync(async () =>
+        {
+            await WriteAsync(cluster, 1);
+            await server.StopAsync();
+            if (IsAllInSnapshot(server.Directory))
+                return true;
+            await server.StartAsync();
+            return false;
+        });
+        File.WriteAllBytes(Path.Combine(server.Directory, "wal", "checkpoint"), []);
+
+        await server.StartAsync();
+        await cluster.ProposeAsync(StoreCluster.PutStack("later"));
+
+        Assert.Equal(["later", "s0"], server.Store.State.Stacks.Keys);
+    }
+
+    [Fact]
     public async Task A_server_of_a_cluster_does_not_start_without_its_identity_or_its_store()
     {
         await using var group = new ServerGroup();
@@ -102,6 +124,12 @@ public sealed class DamagedDataTests
         var aside = Assert.Single(Directory.GetDirectories(follower.Directory, "diverged-*"));
         Assert.True(File.Exists(Path.Combine(aside, "wal", "checkpoint")));
         Assert.Contains(log.Lines, l => l.Contains("wal/checkpoint is damaged", StringComparison.Ordinal));
+    }
+
+    private static bool IsAllInSnapshot(string directory)
+    {
+        using var snapshots = new SnapshotDirectory(Path.Combine(directory, "snapshots"));
+        return snapshots.Newest?.Index == DataCheck.LastIndex(directory);
     }
 
     private static async Task<string> RefusalAsync(ServerGroup group, ServerOptions options) =>
