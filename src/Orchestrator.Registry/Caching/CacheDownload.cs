@@ -7,7 +7,7 @@ using Orchestrator.Registry.Storing;
 namespace Orchestrator.Registry.Caching;
 
 /// <summary>A blob that arrives from the other registry. Clients read it meanwhile.</summary>
-internal sealed class CacheDownload : IArrivingBlob
+internal sealed class CacheDownload(long size) : IArrivingBlob
 {
     private const int BufferSize = 1 << 17;
 
@@ -97,8 +97,11 @@ internal sealed class CacheDownload : IArrivingBlob
                 // If the download only starts over, the same content comes again. Wait until it reaches the position.
                 if (_failure is not null)
                     throw _failure;
-                if (_written > position || _state == ArrivalState.Complete)
+                if (_state == ArrivalState.Complete)
                     return _written;
+                // The last byte waits for the check of the digest, so that no client gets a whole corrupt blob.
+                if (Math.Min(_written, size - 1) is var available && available > position)
+                    return available;
                 change = _change.Task;
             }
             await change.WaitAsync(cancellation);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Oci.Sharing;
 
 namespace Orchestrator.Registry.Caching;
 
@@ -21,7 +22,7 @@ internal sealed class CacheDownloads(CacheContent content, RegistryClient upstre
                 return null;
             if (!_running.TryGetValue(blob.Digest, out download))
             {
-                var started = new CacheDownload();
+                var started = new CacheDownload(blob.Size);
                 download = _running[blob.Digest] = started;
                 _ = Task.Run(() => RunAsync(image, blob, started));
             }
@@ -42,21 +43,31 @@ internal sealed class CacheDownloads(CacheContent content, RegistryClient upstre
         // A clean-up must not remove the blob before a client has read it.
         using (content.Store.Hold([blob.Digest]))
         {
-            try
-            {
-                await content.AddAsync(
-                    blob, (_, file, _, c) => ReceiveAsync(image, blob, (FileStream)file, download, c), _stop.Token);
-            }
-            catch (Exception e) when (e is RegistryException or IOException or OperationCanceledException)
-            {
-                logger.LogWarning("{Blob} could not be cached: {Message}", blob.Digest, e.Message);
-                download.Fail(e);
-            }
+            var failure = await TryAddAsync(image, blob, download);
+            // A client that learns of the failure may ask again at once, and must not join this download then.
             lock (_running)
                 _running.Remove(blob.Digest);
+            if (failure is not null)
+                download.Fail(failure);
             download.Dispose();
         }
         content.Store.RemoveUnneeded();
+    }
+
+    /// <returns>The reason why the blob is not in the cache, or null if it is.</returns>
+    private async Task<Exception?> TryAddAsync(ImageReference image, Descriptor blob, CacheDownload download)
+    {
+        try
+        {
+            await content.AddAsync(
+                blob, (_, file, _, c) => ReceiveAsync(image, blob, (FileStream)file, download, c), _stop.Token);
+            return null;
+        }
+        catch (Exception e) when (e is RegistryException or IOException or OperationCanceledException)
+        {
+            logger.LogWarning("{Blob} could not be cached: {Message}", blob.Digest, e.Message);
+            return e;
+        }
     }
 
     private async Task ReceiveAsync(
@@ -65,9 +76,10 @@ internal sealed class CacheDownloads(CacheContent content, RegistryClient upstre
         download.Begin(file.Name);
         var arriving = new ArrivingBlobStream(file) { Changed = download.Report };
         await upstream.DownloadBlobAsync(image, blob, arriving, null, cancellation);
+        // A stream that has started over stays broken, so it would not report the end.
+        download.Report(blob.Size, ArrivalState.Complete);
         // The file gets the digest as its name next. Its content must be on the disk before, in case of a power
         // failure.
         file.Flush(flushToDisk: true);
-        arriving.Complete();
     }
 }
