@@ -62,7 +62,8 @@ fetch_for_parts() {
         scripts/images.sh dnf && scripts/conda.sh release &&
         scripts/images.sh nginx postgres tutorial && scripts/release.sh 90d4c25 >/dev/null &&
         scripts/release.sh cd175a1b --single-files >/dev/null &&
-        scripts/release.sh 80023c7f --single-files >/dev/null ;;
+        scripts/release.sh 80023c7f --single-files >/dev/null &&
+        scripts/release.sh 1ee0eba8 --single-files >/dev/null ;;
     esac || return
   done
 }

@@ -13,7 +13,7 @@ namespace Orchestrator.Integration;
 public sealed class UpgradeCommandTests : IAsyncLifetime
 {
     private const int Port = 8141;
-    private const string SecondRelease = "cd175a1b", LastRelease = "80023c7f";
+    private const string SecondRelease = "cd175a1b", ThirdRelease = "80023c7f", LastRelease = "1ee0eba8";
 
     // An upgrade must keep nodes up although their agents restart, which only the timers that ship can show.
     private readonly Lab _lab = new() { WorkerCount = 4, OwnPrograms = true, Timers = Lab.ShippedTimers };
@@ -79,10 +79,12 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
             (await _lab.OrcAsync("exec", "upgraded/db", "cat", "/data/table")).Output == "row\n");
     }
 
-    [Fact]
-    public async Task The_last_release_is_upgraded_without_a_restart_and_its_data_gets_an_identity()
+    [Theory]
+    [InlineData(ThirdRelease)]
+    [InlineData(LastRelease)]
+    public async Task A_release_is_upgraded_without_a_restart_and_its_data_has_an_identity(string release)
     {
-        await StartReleaseAsync(LastRelease);
+        await StartReleaseAsync(release);
         var config = Directory.CreateDirectory(Path.Combine(_lab.Laptop, "config")).FullName;
         File.WriteAllText(Path.Combine(config, "settings"), "sent\n");
         (await _lab.ApplyAsync(Data)).Succeeded();

@@ -30,8 +30,11 @@ public static class FormatLevel
     /// </summary>
     public const int Fourth = 4;
 
+    /// <summary>The fifth level. The operations and fields that release 0.5.0 adds need it.</summary>
+    public const int Fifth = 5;
+
     /// <summary>The highest level that this release knows.</summary>
-    public const int Newest = Fourth;
+    public const int Newest = Fifth;
 
     /// <summary>Returns the format level of a cluster. If the state has no record of the cluster, the first server is
     /// just founding it. Then it begins at the newest level of that server.</summary>
