@@ -17,13 +17,24 @@ case $version in
   *) workers=2 archive_root=$dir/disks ;;
 esac
 
+# The steps of a Git source run with the real clock, so from 0.4.0 on the days begin just before the recording.
+case $version in
+  0.[123].0) first_day=2025-05-30 ;;
+  0.4.0) first_day=2026-12-29 ;;
+esac
+day() { date -ud "$first_day + $1 days" +%F; } # NUMBER
+
 lab() { "$root/integration/lab.sh" "$1" "$dir" "${@:2}"; }
+gitea() { "$root/integration/gitea.sh" "$1" "$dir" "${@:2}"; }
+is_from() { [ "$(printf '%s\n' "$1" "$version" | sort -V | head -n 1)" = "$1" ]; } # VERSION
 fail() { echo "stored data: $*" >&2; exit 1; }
 
 # The programs run at a fixed date, because the recorded certificates would otherwise expire.
 set_date() { # DATE
+  local offset
+  printf -v offset %+d $(($(date -d "$1" +%s) - $(date +%s)))
   at_date=(env -C /srv FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0
-    "LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketimeMT.so.1)" "FAKETIME=$(($(date -d "$1" +%s) - $(date +%s)))")
+    "LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketimeMT.so.1)" "FAKETIME=$offset")
 }
 orc() { lab run server1 "${at_date[@]}" "$bin/orc" "$@" </dev/null; }
 start() { # HOST ARGS of orcd...
@@ -92,7 +103,7 @@ write_copied() { # TEXT
 
 # The first text is from an earlier day, so that its snapshot stays.
 record_standby() {
-  set_date 2025-05-30
+  set_date "$(day 0)"
   start_server
   expect leader cluster info
   join agent1
@@ -101,11 +112,79 @@ record_standby() {
   join agent2
   write_copied earlier
   lab blackout
-  set_date 2025-06-01
+  set_date "$(day 2)"
   start_server
   start_worker agent1
   start_worker agent2
   write_copied latest
+}
+
+# Pushes a stack to a new Gitea, which has a new host key and does not know the source yet. Prints the commit.
+push_site() { # EDITION
+  gitea up
+  gitea repo site
+  cat >"$dir/laptop/site/compose.yaml" <<END
+services:
+  web:
+    image: $registry/text:1
+    command: [/busybox, sleep, "100000"]
+    stop_signal: SIGKILL
+    environment: {EDITION: $1}
+    volumes: ["/bin/busybox:/busybox:ro"]
+END
+  gitea push site "Edition $1"
+}
+
+admit_source() { gitea deploy-key site "$(orc git show site -o json | jq -r .source.keys.deployKey)"; }
+expect_site() { expect '^recorded$' exec site/web.1 /busybox sh -c 'echo $EDITION'; }
+
+record_source() {
+  push_site recorded
+  orc stack allow site read-path:/bin/busybox
+  orc git add ssh://git@10.99.0.254:2222/ann/site.git --every 1h
+  admit_source
+  orc git sync site
+  expect_site
+}
+
+# A preview may not borrow a file of its machine, so its image has a program that only waits.
+record_preview() {
+  echo 'void _start(void) { for (;;) asm("syscall" : : "a"(34)); }' | gcc -xc -static -nostdlib -s -o "$dir/pause" -
+  tar -C "$dir" -cf "$dir/pause.tar" pause
+  lab push pause:1 "$dir/pause.tar"
+  cat >"$disk/srv/change.yaml" <<END
+name: shop
+services:
+  db: {image: "$registry/pause:1", command: [/pause], stop_signal: SIGKILL, volumes: ["data:/data"]}
+volumes: {data: }
+END
+  printf 'own volume' >"$disk/srv/own"
+  orc apply -f change.yaml --preview pr-1
+  orc cp own shop.pr-1/db.1:/data/file
+}
+
+record_sleep() {
+  cat >"$disk/srv/idle.yaml" <<END
+name: idle
+services:
+  web:
+    image: $registry/text:1
+    command: [/busybox, httpd, -f, -p, "80", -h, /]
+    stop_signal: SIGKILL
+    ports: ["8080:80"]
+    volumes: ["/bin/busybox:/busybox:ro"]
+    x-orc-sleep: 1s
+END
+  orc apply -f idle.yaml
+  expect sleeping ps idle
+}
+
+# The second backup needs data of the first one.
+record_incremental() {
+  mkdir "$disk/srv/backups"
+  orc volume backup schedule shop_data /srv/backups --incremental --at yearly --password-file password
+  orc exec shop/db.1 /busybox sh -c 'printf increment >/data/later'
+  orc volume backup now shop_data
 }
 
 record() {
@@ -114,11 +193,12 @@ record() {
   printf 'a test secret' >"$disk/srv/password"
   tar -C "$dir" -cf "$dir/text.tar" text
   lab push text:1 "$dir/text.tar"
-  if [ $workers -gt 0 ]; then record_standby; else set_date 2025-06-01; start_node server1 dev; fi
+  if [ $workers -gt 0 ]; then record_standby; else set_date "$(day 2)"; start_node server1 dev; fi
   expect NODE_READY node ls -o json
   apply first
   apply second
   orc exec shop/db.1 /busybox sh -c 'printf "volume " >/data/file'
+  if is_from 0.4.0; then record_source; record_preview; record_incremental; record_sleep; fi
   [ "$version" = 0.1.0 ] || orc cluster backup cluster.backup --password-file password
   # Free blocks of a pool would make the archive large.
   for host in $(seq -f 'agent%g' $workers); do lab run "$host" fstrim /var/lib/orchestrator/volumes/.pool; done
@@ -129,12 +209,13 @@ record() {
 
 check() {
   local show=(exec shop/db.1 /busybox sh -c 'echo $EDITION $(/busybox cat /text /data/file /motd /run/secrets/*)')
-  set_date 2025-06-02
+  set_date "$(day 3)"
   tar -C "$archive_root" --xattrs --xattrs-include='*' --numeric-owner -xzf "$archive"
   if [ $workers -gt 0 ]; then check_standby; else start_node server1 dev; fi
   expect '^second image volume config a test secret$' "${show[@]}"
   orc rollout undo shop/db --to 1
   expect '^first image volume config a test secret$' "${show[@]}"
+  if is_from 0.4.0; then check_sleep; check_preview; check_incremental; check_source; fi
   [ "$version" = 0.1.0 ] || check_backup
   echo "the data is whole"
 }
@@ -147,7 +228,7 @@ check_standby() {
   expect_snapshot agent2 0s latest
   start_worker agent1
   expect '^latest$' exec bank/db.1 /busybox cat /data/file
-  expect_snapshot agent1 2025-05-31T00:00:00Z earlier
+  expect_snapshot agent1 "$(day 1)T00:00:00Z" earlier
   write_copied continued
 }
 
@@ -156,6 +237,38 @@ expect_snapshot() { # HOST TIME TEXT
   expect "on $1 has the files" volume restore bank_data --at "$2" --to "$3" --node "$1"
   found=$(orc volume snapshot "$3" -o - | tar -xO --wildcards '*file')
   [ "$found" = "$3" ] || fail "the snapshot of $2 on $1: expected $3, found: $found"
+}
+
+check_sleep() {
+  local page
+  expect sleeping ps idle
+  page=$(lab run client curl -sS --max-time 60 http://10.99.0.11:8080/text)
+  [ "$page" = "image " ] || fail "the sleeping service: expected its image's text, found: $page"
+}
+
+check_preview() {
+  expect 'shop\.pr-1' preview ls
+  expect '^$' cp shop.pr-1/db.1:/data/file found
+  cmp "$disk/srv/own" "$disk/srv/found" || fail "the preview's volume has lost its file"
+}
+
+check_incremental() {
+  local found
+  orc volume backup restore shop_data --to restored --node agent1
+  found=$(orc volume snapshot restored -o - | tar -xO --wildcards '*file' '*later')
+  [[ $found = *volume* && $found = *increment* ]] || fail "the incremental backup: expected two files, found: $found"
+}
+
+# Only the stored private key lets the source read the new commit.
+check_source() {
+  local commit
+  expect succeeded git runs site
+  expect_site
+  [ -e "$root/.cache/gitea/bin/gitea" ] || return 0
+  commit=$(push_site continued)
+  admit_source
+  orc git set site --host-key "$(gitea host-key)"
+  expect "${commit:0:8}" git show site
 }
 
 check_backup() {

@@ -13,6 +13,7 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("0.1.0")]
     [InlineData("0.2.0")]
     [InlineData("0.3.0")]
+    [InlineData("0.4.0")]
     public async Task A_service_of_a_release_returns_with_its_image_volume_secret_and_history(string release)
     {
         Lab.NeedsRoot();
