@@ -16,7 +16,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     // is also cancelled by a timer, this long after its deadline.
     private static readonly TimeSpan s_afterDeadline = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(3), s_onlyServer = TimeSpan.FromSeconds(15), s_pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_headStart = TimeSpan.FromSeconds(2), s_pause = TimeSpan.FromMilliseconds(100);
 
     private readonly Identity? _identity;
     private readonly TrustedAuthorities? _trusted;
@@ -24,7 +24,8 @@ public sealed class ServerChannel : CallInvoker, IDisposable
     private readonly Lock _lock = new();
     private IReadOnlyList<string> _addresses;
     private int _next;
-    private GrpcChannel _channel;
+    private LaneChannels _channel;
+    private long _sessionReads;
     private string? _issuer;
     private bool _mayConnectEarly;
     private Task<Stream>? _early;
@@ -77,6 +78,9 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         }
     }
 
+    /// <summary>A number that rises whenever bytes arrive on the connection of an agent's session.</summary>
+    public long SessionReads => Volatile.Read(ref _sessionReads);
+
     /// <summary>
     /// Stops using the present server, so that the next call starts with the next address. Running streams are not
     /// affected.
@@ -105,15 +109,15 @@ public sealed class ServerChannel : CallInvoker, IDisposable
 
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Current.CreateCallInvoker().AsyncServerStreamingCall(method, host, options, request);
+        InvokerOf(Current, method, request).AsyncServerStreamingCall(method, host, options, request);
 
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        Current.CreateCallInvoker().AsyncClientStreamingCall(method, host, options);
+        InvokerOf(Current, method, null).AsyncClientStreamingCall(method, host, options);
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        Current.CreateCallInvoker().AsyncDuplexStreamingCall(method, host, options);
+        InvokerOf(Current, method, null).AsyncDuplexStreamingCall(method, host, options);
 
     public void Dispose() => Current.Dispose();
 
@@ -126,7 +130,10 @@ public sealed class ServerChannel : CallInvoker, IDisposable
 
     private static async Task<TResponse> CastAsync<TResponse>(Task<object> response) => (TResponse)await response;
 
-    private GrpcChannel Current
+    private CallInvoker InvokerOf(LaneChannels channels, IMethod method, object? request) =>
+        channels.For(Lanes.Of(method, request, hasOtherServer: _addresses.Count > 1)).CreateCallInvoker();
+
+    private LaneChannels Current
     {
         get
         {
@@ -139,7 +146,7 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         }
     }
 
-    private void MoveOnFrom(GrpcChannel from)
+    private void MoveOnFrom(LaneChannels from)
     {
         lock (_lock)
         {
@@ -150,25 +157,26 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         }
     }
 
+    private LaneChannels Open() => new(lane => Open(lane, lane == Lane.Quick ? Pings.Quick : Pings.Patient));
+
     // The URL has the scheme http and no real host. The connect callback chooses a server and does the TLS handshake
     // itself, so that it can skip servers that fail.
-    private GrpcChannel Open() => GrpcChannel.ForAddress("http://orchestrator", new GrpcChannelOptions
+    private GrpcChannel Open(Lane lane, Pings pings) => GrpcChannel.ForAddress("http://orchestrator", new()
     {
         DisposeHttpClient = true,
         MaxReceiveMessageSize = null,
         MaxSendMessageSize = null,
         HttpHandler = new ProtocolHandler(new SocketsHttpHandler
         {
-            ConnectCallback = async (_, cancellation) => await (TakeEarlyConnection() ?? ConnectAsync(cancellation)),
+            ConnectCallback = async (_, cancellation) => await ConnectAsync(lane, cancellation),
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             // A connection keeps the certificate of its TLS handshake, and servers refuse calls once that certificate
             // has expired. So connections are replaced regularly.
             PooledConnectionLifetime = CertificateLife.OfConnection,
-            // With these pings, a broken network is detected within two seconds.
-            KeepAlivePingDelay = TimeSpan.FromSeconds(1),
-            KeepAlivePingTimeout = TimeSpan.FromSeconds(1),
+            KeepAlivePingDelay = pings.After,
+            KeepAlivePingTimeout = pings.Limit,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         }, _token),
     });
@@ -189,27 +197,31 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         }
     }
 
+    private async Task<Stream> ConnectAsync(Lane lane, CancellationToken cancellation)
+    {
+        var stream = await (TakeEarlyConnection() ?? ConnectAsync(cancellation));
+        return lane == Lane.Session
+            ? new WatchedStream(stream, () => Interlocked.Increment(ref _sessionReads)) : stream;
+    }
+
     private async Task<Stream> ConnectAsync(CancellationToken cancellation)
     {
-        var (addresses, failures) = (Addresses, new List<string>());
-        // If there is only one server, it gets more time to answer, because no other one can be tried.
-        TimeSpan? busy = addresses.Count == 1 ? s_onlyServer : null;
-        foreach (var address in addresses)
+        var detoured = new HashSet<string>(StringComparer.Ordinal);
+        async Task<Stream> TryAsync(string address, CancellationToken over)
         {
-            try
-            {
-                var options = _identity is null ? Tls.ToServer(_trusted!) : Tls.ToServer(_identity.Current);
-                var stream = await (Detour?.Invoke(address, options, cancellation)
-                    ?? Tls.ConnectAsync(address, options, s_connectTimeout, cancellation, busy));
-                Prefer(address);
-                return stream;
-            }
-            catch (IOException e)
-            {
-                failures.Add(e.Message);
-            }
+            var options = _identity is null ? Tls.ToServer(_trusted!) : Tls.ToServer(_identity.Current);
+            if (Detour?.Invoke(address, options, over) is not { } detour)
+                return await Tls.ConnectAsync(address, options, over);
+            detoured.Add(address);
+            return await detour;
         }
-        throw new IOException($"no server answers ({string.Join("; ", failures)})");
+
+        // A detour through ssh may ask for a password, so no other attempt begins beside it.
+        var (used, stream) = await ServerRace.ConnectAsync(
+            Addresses, TryAsync, address => detoured.Contains(address) ? Timeout.InfiniteTimeSpan : s_headStart,
+            cancellation);
+        Prefer(used);
+        return stream;
     }
 
     private void Prefer(string address)
@@ -255,7 +267,8 @@ public sealed class ServerChannel : CallInvoker, IDisposable
                 while (true)
                 {
                     var used = channel.Current;
-                    Last = used.CreateCallInvoker().AsyncUnaryCall(method, null, options.WithCancellationToken(cancellation), request);
+                    Last = channel.InvokerOf(used, method, request)
+                        .AsyncUnaryCall(method, null, options.WithCancellationToken(cancellation), request);
                     try
                     {
                         return await Last.ResponseAsync;

@@ -11,6 +11,9 @@ namespace Orchestrator.Transport;
 /// </summary>
 public static class Tls
 {
+    // TCP repeats a lost SYN twice within the first limit. A new attempt is then quicker than its growing pauses.
+    private static readonly TimeSpan s_connecting = TimeSpan.FromSeconds(5), s_handshake = TimeSpan.FromSeconds(15);
+
     /// <summary>
     /// Options for a client. <paramref name="mine"/> is null for a machine that joins, because it has no certificate
     /// yet.
@@ -47,6 +50,12 @@ public static class Tls
     public static SslClientAuthenticationOptions ToServer(TrustedAuthorities trusted, Credentials? mine = null) =>
         ClientOptions(mine, peer => PeerVerification.Refusal(peer, trusted, Role.Server) is { } refusal
             ? throw new PeerRefusedException($"it shows {refusal}") : true);
+
+    /// <summary>Connects to a server within the usual limits.</summary>
+    /// <exception cref="IOException">No server answers, or its certificate is wrong.</exception>
+    public static Task<Stream> ConnectAsync(
+        string address, SslClientAuthenticationOptions options, CancellationToken cancellation) =>
+        ConnectAsync(address, options, s_connecting, cancellation, s_handshake);
 
     /// <summary>
     /// Connects to a server within <paramref name="timeout"/>, including the TLS handshake. A server that accepts the

@@ -70,6 +70,9 @@ internal sealed class EngineSocket : IAsyncDisposable
             kestrel.ListenUnixSocket(path, listen => listen.Protocols = HttpProtocols.Http2);
             kestrel.Limits.MinRequestBodyDataRate = null;
             kestrel.Limits.MinResponseDataRate = null;
+            // The calls of all remote users share a connection, and a stalled one must not use up its window.
+            var http2 = kestrel.Limits.Http2;
+            http2.InitialConnectionWindowSize = http2.MaxStreamsPerConnection * http2.InitialStreamWindowSize;
         });
         var app = builder.Build();
         app.MapGrpcService<ContainersEndpoint>();

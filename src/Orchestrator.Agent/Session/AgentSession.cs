@@ -14,11 +14,11 @@ internal sealed class AgentSession(
     Func<IReadOnlyList<FoundReplica>> replicas, ObservedReports reports,
     ChannelWriter<Assignments> assignments, NodeLease lease, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan s_registering = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_registering = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_batching = TimeSpan.FromMilliseconds(5);
 
-    // The agent ends the session if the server has not answered for this number of heartbeat periods. The leader treats
-    // a silent agent in the same way.
+    // The agent ends the session if no byte has come for this number of heartbeat periods. That harms no replica and no
+    // stream, and a new connection works sooner after a dropout than the old one.
     private const int SilentPeriodsMax = 3;
 
     private const int MeasuringMs = 10_000;
@@ -202,10 +202,15 @@ internal sealed class AgentSession(
 
     private async Task ListenAsync(TimeSpan period, CancellationToken cancellationToken)
     {
+        var readMs = time.NowMs();
         while (true)
         {
+            var (reads, beforeMs) = (node.SessionReads, time.NowMs());
             await Task.Delay(period, time, cancellationToken);
-            var silent = TimeSpan.FromMilliseconds(time.NowMs() - Volatile.Read(ref _heardMs));
+            // A long message on a slow link delays the answers to heartbeats, but its bytes show that the server lives.
+            if (node.SessionReads != reads)
+                readMs = beforeMs;
+            var silent = TimeSpan.FromMilliseconds(time.NowMs() - Math.Max(readMs, Volatile.Read(ref _heardMs)));
             if (silent > period * SilentPeriodsMax)
                 throw new IOException($"the server was silent for {silent.TotalSeconds:F1} s");
         }

@@ -15,6 +15,9 @@ internal interface ISessionNode
     /// <summary>The present results of the trials, or null if they never change.</summary>
     IReadOnlyList<IsolationTrial>? Isolations => null;
 
+    /// <summary>A number that rises whenever bytes of a session arrive, also before a message is complete.</summary>
+    long SessionReads => 0;
+
     /// <summary>Creates the first message of a session, without the replicas.</summary>
     Register Introduce();
 

@@ -45,6 +45,8 @@ internal sealed class SessionNode(
 
     public required SleepWatch Sleepers { get; init; }
 
+    public long SessionReads => servers.SessionReads;
+
     public string TunnelKey => dataPlane.Networks.TunnelKey ?? "";
 
     public IEnumerable<string> Troubles =>

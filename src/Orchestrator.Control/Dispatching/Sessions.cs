@@ -160,6 +160,18 @@ internal sealed class Sessions(
             session.Beat.Confirm(sentMs, store.State.Revision);
     }
 
+    /// <summary>Ends the session of a node that has fallen silent, because its reports are outdated. Its connection
+    /// may stay open for much longer.</summary>
+    public void End(string nodeId)
+    {
+        lock (_lock)
+            if (_sessions.Remove(nodeId, out var session))
+            {
+                session.Supersede();
+                Forget(nodeId);
+            }
+    }
+
     /// <summary>
     /// Sends each new state to the connected agents, and writes their reports to the replicated state.
     /// </summary>
@@ -277,7 +289,8 @@ internal sealed class Sessions(
         }
         catch (OperationCanceledException) when (session.Superseded.IsCancellationRequested)
         {
-            throw new RpcException(new Status(StatusCode.Aborted, $"a newer session of node {session.NodeId} took over"));
+            throw new RpcException(new Status(StatusCode.Aborted,
+                $"node {session.NodeId} was silent, or a newer session took over"));
         }
     }
 

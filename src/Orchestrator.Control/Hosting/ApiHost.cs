@@ -20,7 +20,7 @@ internal static class ApiHost
 
     public static WebApplication Build(
         IPEndPoint address, Identity identity, ReplicatedStore store, Authorization authorization, RefusalLog refusals,
-        ILoggerFactory loggers, ApiHandlers handlers, TimeSpan pingTimeout)
+        ILoggerFactory loggers, ApiHandlers handlers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
@@ -36,7 +36,7 @@ internal static class ApiHost
         builder.Services.AddSingleton(handlers.Methods).AddSingleton(handlers.Logins).AddSingleton(handlers.Guard);
         builder.Services.AddSingleton<IServiceMethodProvider<MethodBinder>>(handlers.Methods);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(
-            kestrel => new ApiListener(identity, refusals, pingTimeout).Configure(kestrel, address));
+            kestrel => new ApiListener(identity, refusals).Configure(kestrel, address));
         var app = builder.Build();
         Route(app, identity, store, authorization, loggers);
         return app;
@@ -47,11 +47,14 @@ internal static class ApiHost
         ILoggerFactory loggers)
     {
         var clients = new ServerClients(identity);
+        var calls = new ForwardedCalls(
+            () => LeaderForwarding.LeaderAddressOf(store), clients.Forget, TimeProvider.System);
         app.Lifetime.ApplicationStopped.Register(clients.Dispose);
+        app.Lifetime.ApplicationStopped.Register(calls.Dispose);
         var forwarder = app.Services.GetRequiredService<IHttpForwarder>();
         app.Use(ProtocolCheck.InvokeAsync);
         app.Use(authorization.InvokeAsync);
-        app.Use(new LeaderForwarding(store, clients, forwarder, loggers.CreateLogger("forwarding")).InvokeAsync);
+        app.Use(new LeaderForwarding(store, clients, calls, forwarder, loggers.CreateLogger("forwarding")).InvokeAsync);
         app.Use(app.Services.GetRequiredService<LoginCheck>().InvokeAsync);
         app.MapGrpcService<MethodBinder>();
     }

@@ -13,8 +13,10 @@ namespace Orchestrator.Control.Hosting;
 /// The API port, which uses HTTP/2 over mutual TLS. A client that fails the handshake is refused. Repeated failures are
 /// logged only once a minute.
 /// </summary>
-internal sealed class ApiListener(Identity identity, RefusalLog refusals, TimeSpan pingTimeout)
+internal sealed class ApiListener(Identity identity, RefusalLog refusals)
 {
+    private const int StreamsMost = 1000;
+
     private static readonly object s_handshaken = new(), s_reason = new();
     private (Credentials For, SslStreamCertificateContext Context)? _prepared;
 
@@ -27,9 +29,11 @@ internal sealed class ApiListener(Identity identity, RefusalLog refusals, TimeSp
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestBodySize = null;
-        kestrel.Limits.Http2.MaxStreamsPerConnection = 1000;
-        kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(2);
-        kestrel.Limits.Http2.KeepAlivePingTimeout = pingTimeout;
+        var http2 = kestrel.Limits.Http2;
+        http2.MaxStreamsPerConnection = StreamsMost;
+        // Streams that nobody reads must not use up the window of their connection, which the other streams need.
+        http2.InitialConnectionWindowSize = StreamsMost * http2.InitialStreamWindowSize;
+        (http2.KeepAlivePingDelay, http2.KeepAlivePingTimeout) = (Pings.Patient.After, Pings.Patient.Limit);
         kestrel.Listen(address, Configure);
     }
 

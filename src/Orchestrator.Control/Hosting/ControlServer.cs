@@ -136,8 +136,7 @@ public sealed class ControlServer : IAsyncDisposable
         }.Bind(api);
         _api = ApiHost.Build(
             new IPEndPoint(IPAddress.Parse(settings.Listen), settings.ApiPort), identity, store, authorization,
-            refusals, loggers, new ApiHandlers(api, loginCheck, new CallGuard(store, loginCheck, _audit)),
-            options.PingTimeout);
+            refusals, loggers, new ApiHandlers(api, loginCheck, new CallGuard(store, loginCheck, _audit)));
     }
 
     public string Id => _identity.Current.Id;

@@ -12,7 +12,8 @@ namespace Orchestrator.Control.Hosting;
 /// <summary>
 /// Forwards whole calls to the leader, including streams, so that clients and agents can use any server.
 /// </summary>
-internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clients, IHttpForwarder forwarder, ILogger logger)
+internal sealed class LeaderForwarding(
+    ReplicatedStore store, ServerClients clients, ForwardedCalls calls, IHttpForwarder forwarder, ILogger logger)
 {
     /// <summary>
     /// With the value "stale" in this header, a follower answers from its own state. So users can look at a cluster
@@ -20,8 +21,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
     /// </summary>
     public const string ConsistencyHeader = "x-orc-consistency";
 
-    // The election of a new leader takes a second or two, so calls wait a little longer for it.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3), s_pause = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(25);
     private static readonly ForwarderRequestConfig s_request = new()
     {
         Version = new Version(2, 0), VersionPolicy = HttpVersionPolicy.RequestVersionExact, ActivityTimeout = TimeSpan.FromDays(1),
@@ -35,7 +35,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
             await next(context);
             return;
         }
-        for (var waited = TimeSpan.Zero; waited < s_patience; waited += s_pause)
+        for (var waited = TimeSpan.Zero; waited < ForwardedCalls.Patience; waited += s_pause)
         {
             if (store.IsLeader)
             {
@@ -46,7 +46,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
             // to each other for ever.
             if (caller.IsForwarded)
                 break;
-            if (LeaderAddress() is { } address)
+            if (LeaderAddressOf(store) is { } address)
             {
                 await ForwardAsync(context, caller, address);
                 return;
@@ -60,7 +60,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
         MethodTable.Find(context.Request.Path.Value ?? "") is var row && row.IsForPeople && caller.Role is null
         || (row.AtLeader && !caller.AcceptsStale);
 
-    private string? LeaderAddress()
+    public static string? LeaderAddressOf(ReplicatedStore store)
     {
         var raftAddress = store.LeaderRaftAddress;
         return raftAddress is null ? null : store.State.Cluster?.Servers.FirstOrDefault(s => s.RaftAddress == raftAddress)?.ApiAddress;
@@ -73,7 +73,10 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
 
     private async Task ForwardAsync(HttpContext context, Caller caller, string address)
     {
-        var error = await forwarder.SendAsync(context, "http://orchestrator/", clients.For(address), s_request, new CallerTransformer(caller));
+        Task<ForwarderError> SendAsync(CancellationToken end) => forwarder.SendAsync(
+            context, "http://orchestrator/", clients.For(address, context.Request.Path.Value), s_request,
+            new CallerTransformer(caller), end).AsTask();
+        var error = await calls.RunAsync(address, () => context.Response.HasStarted, SendAsync);
         if (error == ForwarderError.None || context.RequestAborted.IsCancellationRequested)
             return;
         var reason = context.GetForwarderErrorFeature()?.Exception?.Message ?? error.ToString();
@@ -81,7 +84,7 @@ internal sealed class LeaderForwarding(ReplicatedStore store, ServerClients clie
         if (context.Response.HasStarted)
             return;
         context.Response.Clear();
-        await GrpcRefusal.WriteAsync(context.Response, StatusCode.Unavailable, $"no leader: {address} does not answer ({reason})");
+        await GrpcRefusal.WriteAsync(context.Response, StatusCode.Unavailable, $"no leader: {address} does not answer");
     }
 
     private sealed class CallerTransformer(Caller caller) : HttpTransformer

@@ -45,9 +45,6 @@ public sealed record ServerOptions
     public IReadOnlyList<string> InsecureRegistries { get; init; } = [];
     public IReadOnlyList<RegistryMirror> RegistryMirrors { get; init; } = [];
 
-    /// <summary>The time after which a connection is closed whose client has not answered a ping.</summary>
-    public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(2);
-
     /// <summary>The time for which a registry's answer is fresh, and for which a changed stack gets no update.
     /// </summary>
     public TimeSpan UpdatePause { get; init; } = TimeSpan.FromMinutes(1);

@@ -12,7 +12,8 @@ namespace Orchestrator.Control.Nodes;
 /// replaces them.
 /// </summary>
 internal sealed class LivenessLoop(
-    ReplicatedStore store, LeaderProposals proposals, Heartbeats heartbeats, Func<CancellationToken, Task> confirm, TimeProvider time, ILogger logger)
+    ReplicatedStore store, LeaderProposals proposals, Heartbeats heartbeats, Sessions sessions, TimeProvider time,
+    ILogger logger)
 {
     internal static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
 
@@ -50,6 +51,8 @@ internal sealed class LivenessLoop(
         foreach (var change in changes)
             logger.LogInformation("node {Hostname} ({NodeId}) is {Status}", state.Nodes[change.NodeId].Hostname,
                 change.NodeId, Describe(change));
+        foreach (var change in changes.Where(change => change.Status == NodeStatus.NodeDown))
+            sessions.End(change.NodeId);
         var givenUp = Returned.IsCompleted ? _givingUp.Next(state, heartbeats.SilenceOf) : [];
         IReadOnlyList<Operation> operations = [.. changes.Select(c => new Operation { SetNodeStatus = c }), .. givenUp];
         // If the disk is full, the change fails. The loop must continue, because agents must still learn that there is
@@ -62,7 +65,7 @@ internal sealed class LivenessLoop(
         if (_confirming.IsCompleted)
         {
             await _confirming;
-            _confirming = confirm(cancellation);
+            _confirming = sessions.ConfirmAsync(cancellation);
         }
     }
 

@@ -19,8 +19,7 @@ internal static class NodeMethods
     }
 
     public static void Lead(LeaderWork work) => work.AddLoop(
-        new LivenessLoop(
-            work.Store, work.Proposals, work.Heartbeats, work.Sessions.ConfirmAsync, work.Clock, work.Logger)
+        new LivenessLoop(work.Store, work.Proposals, work.Heartbeats, work.Sessions, work.Clock, work.Logger)
         {
             Returned = work.Returns.Over,
         }.RunAsync);

@@ -13,21 +13,15 @@ public sealed class AuthorityRotationTests
     [Fact]
     public async Task After_a_rotation_every_server_refuses_the_old_key_in_every_method_and_ends_its_streams()
     {
-        // Connections with the old key cannot be made again. So a stall of this process must not close them.
-        await using var group = new ServerGroup();
-        for (var i = 0; i < 3; i++)
-        {
-            var options = i == 0 ? group.Options() : group.JoinOptions();
-            await group.AddAsync(options with { PingTimeout = TimeSpan.FromMinutes(2) });
-        }
+        await using var group = await ServerGroup.StartAsync(3);
         var (old, admin) = (group.Authority, new Administrator(group));
         await admin.AdvanceAsync();
         Credentials Forged(Role role) => Trusting(admin.Identity, old.Issue(role, "thief", DateTimeOffset.UtcNow));
         Credentials[] forged = [Forged(Role.Admin), Forged(Role.Agent), Forged(Role.Server)];
-        using var lasting = new LastingChannels();
-        var channels = group.Servers.SelectMany(s => forged.Select(f => lasting.Open(s.ApiAddress, f))).ToList();
+        // Connections with the old key cannot be made again. A channel to a single server keeps its connections.
+        var channels = group.Servers.SelectMany(server => forged.Select(key => group.Channel(key, server))).ToList();
         foreach (var channel in channels)
-            await new Joining.JoiningClient(channel).GetAuthorityAsync(new(), cancellationToken: ServerGroup.Deadline);
+            await OpenConnectionsAsync(channel);
         using var watch = new Orchestrator.Model.Api.ApiClient(channels[0])
             .WatchStack(new() { Stack = "none" }, cancellationToken: ServerGroup.Deadline);
         Assert.True(await watch.ResponseStream.MoveNext(ServerGroup.Deadline));
@@ -133,6 +127,15 @@ public sealed class AuthorityRotationTests
 
     private static Google.Protobuf.Reflection.MethodDescriptor Method(string name) =>
         RawCalls.Methods.Single(m => m.Name == name);
+
+    // A session has a connection of its own. The server refuses one that ends without a message.
+    private static async Task OpenConnectionsAsync(ServerChannel channel)
+    {
+        await new Joining.JoiningClient(channel).GetAuthorityAsync(new(), cancellationToken: ServerGroup.Deadline);
+        using var session = new Dispatcher.DispatcherClient(channel).Session(cancellationToken: ServerGroup.Deadline);
+        await session.RequestStream.CompleteAsync();
+        await Record.ExceptionAsync(() => session.ResponseStream.MoveNext(ServerGroup.Deadline));
+    }
 
     private static Task<Joined> JoinAsync(ServerGroup group, JoinToken token) =>
         Joiner.JoinAsync([.. group.Servers.Select(s => s.ApiAddress)], token, "new", ServerGroup.Deadline);
