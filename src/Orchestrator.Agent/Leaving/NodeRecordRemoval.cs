@@ -38,7 +38,7 @@ internal sealed class NodeRecordRemoval(AgentOptions options, bool force, Action
         {
             _isSilent = ServerChannel.IsServersFault(e) || e.StatusCode == StatusCode.DeadlineExceeded;
             var reason = _isSilent
-                ? $"no server answers: {e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}"
+                ? $"no server answers: {CallFailures.Describe(e)}"
                 : e.Status.Detail;
             if (!force)
                 throw new LeaveException($"{reason}. Use --force to leave the cluster anyway");

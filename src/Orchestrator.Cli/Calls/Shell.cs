@@ -74,7 +74,7 @@ internal sealed class Shell(
         }
         catch (RpcException e) when (ServerChannel.IsServersFault(e))
         {
-            return Say($"no server could be reached: {e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}", ExitCode.Unreachable);
+            return Say($"no server could be reached: {CallFailures.Describe(e)}", ExitCode.Unreachable);
         }
         catch (RpcException e) when (Session.IsUnknownMethod(e))
         {

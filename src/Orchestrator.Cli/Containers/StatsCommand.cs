@@ -5,11 +5,14 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Containers;
 
 internal static class StatsCommand
 {
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
     public static Command Create(Shell shell, bool withReplicas)
     {
         var names = ContainerCommands.Names(ArgumentArity.ZeroOrMore);
@@ -26,16 +29,41 @@ internal static class StatsCommand
             request.Names.AddRange(parse.GetValue(names) ?? []);
             if (withReplicas)
                 await ChooseEngineAsync(session, parse.GetValue(cluster), request.Names.FirstOrDefault(), cancellation);
-            using var call = session.Containers.Stats(request, cancellationToken: cancellation);
-            await foreach (var picture in call.ResponseStream.ReadAllAsync(cancellation))
-            {
-                if (request.Stream && session.Streams.Terminal && !session.Json)
-                    session.Out.Write("\u001b[H\u001b[2J");
-                session.Warn(picture.Warnings);
-                session.Show(() => JsonOutput.Of(picture), () => Table(picture));
-            }
+            await FollowAsync(session, request, cancellation);
             return ExitCode.Done;
         });
+    }
+
+    private static async Task FollowAsync(Session session, StatsRequest request, CancellationToken cancellation)
+    {
+        var (hasBegun, isInterrupted) = (false, false);
+        while (true)
+            try
+            {
+                using var call = session.Containers.Stats(request, cancellationToken: cancellation);
+                await foreach (var picture in call.ResponseStream.ReadAllAsync(cancellation))
+                {
+                    Show(session, picture, clears: request.Stream);
+                    (hasBegun, isInterrupted) = (request.Stream, false);
+                }
+                return;
+            }
+            catch (RpcException e) when (hasBegun && session.IsRelayed && ServerChannel.IsServersFault(e))
+            {
+                if (!isInterrupted)
+                    session.Warn([$"{CallFailures.Describe(e)}; the statistics go on when a server answers"]);
+                isInterrupted = true;
+                session.MoveOn();
+                await Task.Delay(s_pause, cancellation);
+            }
+    }
+
+    private static void Show(Session session, StatsResponse picture, bool clears)
+    {
+        if (clears && session.Streams.Terminal && !session.Json)
+            session.Out.Write("\u001b[H\u001b[2J");
+        session.Warn(picture.Warnings);
+        session.Show(() => JsonOutput.Of(picture), () => Table(picture));
     }
 
     private static async Task ChooseEngineAsync(

@@ -47,7 +47,7 @@ internal static class DoctorCommand
             {
                 Subject = "servers", Problem =
                     "no leading server answers, so only this machine was examined: "
-                    + $"{e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}",
+                    + $"{CallFailures.Describe(e)}",
                 Remedy = "check whether the servers' machines are up, and read the log of orcd there. If a majority "
                     + "of the servers is lost for good, run `orcd continue-alone` on one that is left; see "
                     + "docs/operating/failures.md",

@@ -131,7 +131,7 @@ internal sealed class SetupCommands
         {
             throw new RefusedException(
                 "the cluster runs, but ssh does not lead to it: "
-                + $"{e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail}; set AllowTcpForwarding "
+                + $"{CallFailures.Describe(e)}; set AllowTcpForwarding "
                 + $"in its sshd, or open TCP port {PortOf(context.Servers[0])}, and run the command again",
                 ExitCode.Unreachable);
         }

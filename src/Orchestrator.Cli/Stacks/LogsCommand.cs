@@ -74,19 +74,31 @@ internal static class LogsCommand
     /// read the rest from another server.</summary>
     private static async Task<bool> ReadAsync(Session session, LogsRequest request, LogLines lines, CancellationToken cancellation)
     {
+        var beganMs = session.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        using var call = session.Api.Logs(request, cancellationToken: cancellation);
+        var headers = call.ResponseHeadersAsync;
         try
         {
-            using var call = session.Api.Logs(request, cancellationToken: cancellation);
             await foreach (var line in call.ResponseStream.ReadAllAsync(cancellation))
                 await lines.WriteAsync(line, cancellation);
             return false;
         }
-        catch (RpcException e) when (request.Follow && lines.LatestMs > 0 && ServerChannel.IsServersFault(e))
+        catch (RpcException e) when (request.Follow && ServerChannel.IsServersFault(e)
+            && (request.Resumes is not null || lines.LatestMs > 0 || CallFailures.HadBegun(headers)))
         {
             session.MoveOn();
-            lines.Reopen(e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail);
-            (request.SinceMs, request.Tail) = (lines.LatestMs, -1);
+            lines.Reopen(CallFailures.Describe(e));
+            Resume(request, lines, beganMs);
             return true;
         }
+    }
+
+    // Each replica goes on at its own last line, because the lines of some nodes may arrive later than others.
+    private static void Resume(LogsRequest request, LogLines lines, long beganMs)
+    {
+        var othersMs = request.Resumes?.OthersMs
+            ?? (request.Tail < 0 ? request.SinceMs : Math.Max(request.SinceMs, beganMs));
+        request.Resumes = new LogsResumption { Replicas = { lines.LastMsByReplica }, OthersMs = othersMs };
+        (request.SinceMs, request.Tail) = (lines.LatestMs > 0 ? lines.LatestMs : othersMs, -1);
     }
 }

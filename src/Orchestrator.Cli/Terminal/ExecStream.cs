@@ -15,7 +15,6 @@ namespace Orchestrator.Cli.Terminal;
 internal sealed class ExecStream(Session session, ExecStart start, Func<CancellationToken, AsyncDuplexStreamingCall<ExecInput, ExecOutput>> open)
 {
     private const int Interrupt = 2;
-    private const string Unfinished = "the connection to the container was lost, and the command may still run there";
 
     private static readonly TimeSpan s_lastWords = TimeSpan.FromSeconds(3);
 
@@ -34,6 +33,7 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
         using var resized = terminal is null ? null
             : RawTerminal.WatchSize(size => _input.Writer.TryWrite(new ExecInput { Resize = size }));
         using var interrupted = cancellation.Register(() => InterruptThenGiveUp(ended));
+        var headers = call.ResponseHeadersAsync;
         var sending = SendAsync(call.RequestStream, ended.Token);
         var reading = start.Interactive ? ReadInputAsync(ended.Token) : Task.CompletedTask;
         try
@@ -44,9 +44,10 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
         {
             return ExitCode.Interrupted;
         }
-        catch (RpcException e) when (_begun && ServerChannel.IsServersFault(e))
+        catch (RpcException e) when (
+            (_begun || CallFailures.HadBegun(headers)) && ServerChannel.IsServersFault(e))
         {
-            throw new RefusedException(Unfinished);
+            throw new RefusedException(LostExec.Message);
         }
         finally
         {
@@ -92,7 +93,7 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
                     throw new RefusedException(Text.OneLine(message.Error));
             }
         }
-        throw new RefusedException(Unfinished);
+        throw new RefusedException(LostExec.Message);
     }
 
     private async Task SendAsync(IClientStreamWriter<ExecInput> stream, CancellationToken ended)

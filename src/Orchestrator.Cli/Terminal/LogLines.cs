@@ -23,6 +23,9 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
     /// <summary>The time of the newest line. If the stream breaks, the log is read again from this time on.</summary>
     public long LatestMs => _written.Values.Select(w => w.LastNs).DefaultIfEmpty().Max() / NanosecondsOfMillisecond;
 
+    public Dictionary<string, long> LastMsByReplica =>
+        _written.ToDictionary(each => each.Key, each => each.Value.LastNs / NanosecondsOfMillisecond);
+
     /// <summary>Prepares for reading the log again after the connection to the server broke. Lines that were already
     /// shown are then not repeated. The first call also tells the user that the log is interrupted.</summary>
     public void Reopen(string reason)

@@ -30,7 +30,9 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
         try
         {
             var last = await WatchAsync(left.Token);
-            await Task.WhenAll(_logs.Values);
+            // The log of a lost replica would wait for its node.
+            var lost = last.Replicas.Where(r => r.State() == ReplicaState.Orphaned).Select(r => r.Id).ToHashSet();
+            await Task.WhenAll(_logs.Where(log => !lost.Contains(log.Key)).Select(log => log.Value));
             if (removes)
                 await RemoveAsync();
             return CodeOf(last.Run);
@@ -115,7 +117,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
             catch (RpcException e) when (ServerChannel.IsServersFault(e) && !left.IsCancellationRequested)
             {
                 session.MoveOn();
-                lines.Reopen(e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail);
+                lines.Reopen(CallFailures.Describe(e));
             }
             await Task.Delay(s_pause, left);
         }

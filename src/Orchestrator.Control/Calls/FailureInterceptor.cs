@@ -68,6 +68,10 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> logger) : I
         {
             throw new RpcException(new Status(StatusCode.Cancelled, "the caller disconnected"));
         }
+        catch (NodeLostException e)
+        {
+            throw Refusals.Precondition($"{e.Message}; run the command again");
+        }
         catch (OperationCanceledException)
         {
             throw new RpcException(new Status(StatusCode.Unavailable,

@@ -13,7 +13,8 @@ public sealed class AgentUnreachableException(string message) : Exception(messag
 /// </summary>
 internal sealed class AgentStreams(Sessions sessions)
 {
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5), s_restart = TimeSpan.FromSeconds(2), s_look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20), s_restart = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<string, Awaited> _awaited = new();
 
@@ -35,7 +36,7 @@ internal sealed class AgentStreams(Sessions sessions)
         var asked = request.Clone();
         asked.StreamId = Guid.NewGuid().ToString("N");
         var stream = new TaskCompletionSource<AgentStream>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _awaited[asked.StreamId] = new Awaited(session.NodeId, stream);
+        _awaited[asked.StreamId] = new Awaited(session, stream);
         try
         {
             await session.SendAsync(new ServerMessage { OpenStream = asked }, cancellation);
@@ -44,7 +45,7 @@ internal sealed class AgentStreams(Sessions sessions)
         }
         catch (TimeoutException)
         {
-            throw new AgentUnreachableException($"node {session.NodeId} does not answer");
+            throw new AgentUnreachableException($"node {sessions.HostnameOf(session.NodeId)} does not answer");
         }
         finally
         {
@@ -56,15 +57,20 @@ internal sealed class AgentStreams(Sessions sessions)
     /// Links the stream that an agent has opened with the caller that waits for it. The agent's call stays open as long
     /// as the stream is used.
     /// </summary>
+    /// <param name="accepted">Called when the stream is known to come from the agent that was asked.</param>
     public async Task AttachAsync(
-        string nodeId, IAsyncStreamReader<StreamChunk> reader, IServerStreamWriter<StreamChunk> writer, CancellationToken cancellation)
+        string nodeId, IAsyncStreamReader<StreamChunk> reader, IServerStreamWriter<StreamChunk> writer,
+        Action accepted, CancellationToken cancellation)
     {
         if (!await reader.MoveNext(cancellation) || reader.Current.KindCase != StreamChunk.KindOneofCase.Open)
             throw new RpcException(new Status(StatusCode.InvalidArgument,
                 "the first message on an attached stream must be open"));
-        using var stream = new AgentStream(reader, writer);
-        if (!_awaited.TryGetValue(reader.Current.Open, out var awaited) || awaited.NodeId != nodeId || !awaited.Stream.TrySetResult(stream))
-            throw new RpcException(new Status(StatusCode.NotFound, "no caller waits for this stream"));
+        if (!_awaited.TryGetValue(reader.Current.Open, out var awaited) || awaited.Session.NodeId != nodeId)
+            throw Unawaited();
+        using var stream = new AgentStream(sessions.HostnameOf(nodeId), reader, writer, awaited.Session.Over);
+        accepted();
+        if (!awaited.Stream.TrySetResult(stream))
+            throw Unawaited();
         await stream.Ended.WaitAsync(cancellation);
     }
 
@@ -77,10 +83,12 @@ internal sealed class AgentStreams(Sessions sessions)
             if (session is { IsRegistered: true })
                 return session;
             if (waited >= s_restart || (session is null && !sessions.Expects(nodeId)))
-                throw new AgentUnreachableException($"node {nodeId} is not connected");
+                throw new AgentUnreachableException($"node {sessions.HostnameOf(nodeId)} is not connected");
             await Task.Delay(s_look, cancellation);
         }
     }
 
-    private sealed record Awaited(string NodeId, TaskCompletionSource<AgentStream> Stream);
+    private static RpcException Unawaited() => new(new Status(StatusCode.NotFound, "no caller waits for this stream"));
+
+    private sealed record Awaited(AgentSession Session, TaskCompletionSource<AgentStream> Stream);
 }

@@ -15,7 +15,8 @@ internal sealed class Sessions(
     ReplicatedStore store, LeaderProposals proposals, LeaderClock clock, HeartbeatRule rule, Heartbeats heartbeats,
     Departures departures, ReplicaUses uses, ILogger logger)
 {
-    private static readonly TimeSpan s_registerTimeout = TimeSpan.FromSeconds(5), s_releasePeriod = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_registerTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_releasePeriod = TimeSpan.FromMilliseconds(200);
 
     // The shortest pause between two checks whether replicas may stop. With thousands of nodes, a check after each
     // confirmation of an agent would occupy the leader.
@@ -48,6 +49,8 @@ internal sealed class Sessions(
     /// restarting, so callers may wait for it.
     /// </summary>
     public bool Expects(string nodeId) => store.State.Nodes.GetValueOrDefault(nodeId) is { Status: NodeStatus.NodeReady };
+
+    public string HostnameOf(string nodeId) => store.State.Nodes.GetValueOrDefault(nodeId)?.Hostname ?? nodeId;
 
     /// <summary>
     /// Completes when agents may get their assignments. After a restore from a backup, they must wait until the nodes
@@ -103,8 +106,10 @@ internal sealed class Sessions(
     /// <summary>
     /// Serves an agent until its stream ends, the same node connects again, or this server stops leading.
     /// </summary>
+    /// <param name="accepted">Called when the agent is known to be the node, and not a copy of it.</param>
     public async Task ServeAsync(
-        string nodeId, IAsyncStreamReader<AgentMessage> requests, IServerStreamWriter<ServerMessage> responses, CancellationToken cancellation)
+        string nodeId, IAsyncStreamReader<AgentMessage> requests, IServerStreamWriter<ServerMessage> responses,
+        Action accepted, CancellationToken cancellation)
     {
         var said = await ReadRegisterAsync(nodeId, requests, cancellation);
         if (RegisterCheck.Refusal(store.State, said) is { } refusal)
@@ -114,6 +119,7 @@ internal sealed class Sessions(
         var register = RegisterCheck.Check(store.State, said, remarks);
         using var session = new AgentSession(nodeId, Registration.Running(register)) { Process = said.Process };
         Enter(session);
+        accepted();
         try
         {
             var holdings = Returns.IsDue(store.State, nodeId)

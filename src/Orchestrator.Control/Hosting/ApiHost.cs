@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Roles;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
@@ -56,6 +57,7 @@ internal static class ApiHost
         app.Use(authorization.InvokeAsync);
         app.Use(new LeaderForwarding(store, clients, calls, forwarder, loggers.CreateLogger("forwarding")).InvokeAsync);
         app.Use(app.Services.GetRequiredService<LoginCheck>().InvokeAsync);
+        app.Use(ArrivingBytes.WatchAsync);
         app.MapGrpcService<MethodBinder>();
     }
 }

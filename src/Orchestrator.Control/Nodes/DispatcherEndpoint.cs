@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
+using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
@@ -34,12 +35,20 @@ internal sealed class DispatcherEndpoint(
     private Task SessionAsync(
         IAsyncStreamReader<AgentMessage> requestStream, IServerStreamWriter<ServerMessage> responseStream,
         ServerCallContext context) =>
-        ServeAsync(context, (work, nodeId, cancellation) => work.Sessions.ServeAsync(nodeId, requestStream, responseStream, cancellation));
+        ServeAsync(context, (work, nodeId, cancellation) => work.Sessions.ServeAsync(
+            nodeId, requestStream, responseStream, () => HearBytes(context, work), cancellation));
 
     private Task AttachAsync(
         IAsyncStreamReader<StreamChunk> requestStream, IServerStreamWriter<StreamChunk> responseStream,
         ServerCallContext context) =>
-        ServeAsync(context, (work, nodeId, cancellation) => work.Streams.AttachAsync(nodeId, requestStream, responseStream, cancellation));
+        ServeAsync(context, (work, nodeId, cancellation) => work.Streams.AttachAsync(
+            nodeId, requestStream, responseStream, () => HearBytes(context, work), cancellation));
+
+    private static void HearBytes(ServerCallContext context, LeaderWork work)
+    {
+        var nodeId = Caller.Of(context).Id;
+        ArrivingBytes.Of(context.GetHttpContext()).Arrived = () => work.Heartbeats.Hear(nodeId);
+    }
 
     private async Task<GetSecretsResponse> GetSecretsAsync(GetSecretsRequest request, ServerCallContext context)
     {

@@ -116,7 +116,7 @@ internal sealed class NodeRelay(ReplicatedStore store, Leader leader)
         {
             return await chunks.MoveNextAsync();
         }
-        catch (Exception e) when (IsBroken(e) && !cancellation.IsCancellationRequested)
+        catch (NodeLostException)
         {
             return false;
         }
@@ -138,14 +138,11 @@ internal sealed class NodeRelay(ReplicatedStore store, Leader leader)
         {
             await stream.WriteAsync(chunk, cancellation);
         }
-        catch (Exception e) when (IsBroken(e))
+        catch (NodeLostException)
         {
             await Task.Delay(Timeout.Infinite, cancellation);
         }
     }
-
-    private static bool IsBroken(Exception e) =>
-        e is IOException or OperationCanceledException or InvalidOperationException;
 
     // Clients take the status Unavailable for a failure of the server, and would try another one.
     private static RpcException Refusal(Node node, EngineCallEnd end) =>

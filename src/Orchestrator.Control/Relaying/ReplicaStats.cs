@@ -10,7 +10,7 @@ namespace Orchestrator.Control.Relaying;
 internal sealed class ReplicaStats(NodeRelay relay, ServerCallContext context)
 {
     private const int NodesAtOnce = 64;
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1), s_ofNode = TimeSpan.FromSeconds(15);
 
     public async Task RunAsync(StatsRequest request, IServerStreamWriter<StatsResponse> responses)
     {
@@ -54,14 +54,24 @@ internal sealed class ReplicaStats(NodeRelay relay, ServerCallContext context)
 
     private async Task<StatsResponse> AskAsync(Node node, IEnumerable<Replica> replicas)
     {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
+        limit.CancelAfter(s_ofNode);
         try
         {
             var request = new StatsRequest { Names = { replicas.Select(r => r.Id) } };
-            return await relay.AskAsync<StatsResponse>(node, NodeRelay.Only(request), context);
+            return await relay.AskAsync<StatsResponse>(node, context.Method, NodeRelay.Only(request), limit.Token);
         }
         catch (RpcException e)
         {
-            return new() { Warnings = { $"the replicas of node {node.Hostname} are missing: {e.Status.Detail}" } };
+            return Missing(node, e.Status.Detail);
+        }
+        catch (OperationCanceledException) when (
+            limit.IsCancellationRequested && !context.CancellationToken.IsCancellationRequested)
+        {
+            return Missing(node, "it does not answer");
         }
     }
+
+    private static StatsResponse Missing(Node node, string reason) =>
+        new() { Warnings = { $"the replicas of node {node.Hostname} are missing: {reason}" } };
 }

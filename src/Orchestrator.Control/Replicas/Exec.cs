@@ -6,6 +6,7 @@ using Orchestrator.Control.Policies;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Replicas;
 
@@ -13,8 +14,9 @@ namespace Orchestrator.Control.Replicas;
 internal sealed class Exec(ReplicatedStore store, Leader leader)
 {
     public async Task RunAsync(IAsyncStreamReader<ExecInput> requests, IServerStreamWriter<ExecOutput> responses,
-        Caller caller, CancellationToken cancellation)
+        ServerCallContext context)
     {
+        var (caller, cancellation) = (Caller.Of(context), context.CancellationToken);
         if (!await requests.MoveNext(cancellation) || requests.Current.Start is not { } start)
             throw Refusals.Invalid("the first message of an exec stream must be start");
         if (start.Command.Count == 0)
@@ -26,7 +28,17 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
         var replica = RunningReplicas.FindOne(await store.ReadAsync(caller, cancellation), start.Replica);
         new Confinement(caller, store.State, null).CheckShell(replica);
         using var stream = await OpenAsync(work, replica, start, stop.Token);
-        await Together.RunAsync(stop.Token, ended => OutputAsync(stream, responses, ended), ended => InputAsync(requests, stream, ended));
+        await CallFailures.SayBegunAsync(context);
+        try
+        {
+            await Together.RunAsync(
+                stop.Token, ended => OutputAsync(stream, responses, ended),
+                ended => InputAsync(requests, stream, ended));
+        }
+        catch (NodeLostException)
+        {
+            await responses.WriteAsync(new ExecOutput { Error = LostExec.Message }, stop.Token);
+        }
     }
 
     private static async Task<AgentStream> OpenAsync(LeaderWork work, Replica replica, ExecStart start, CancellationToken cancellation)
@@ -51,8 +63,7 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
             if (output.KindCase is ExecOutput.KindOneofCase.ExitCode or ExecOutput.KindOneofCase.Error)
                 return;
         }
-        await responses.WriteAsync(new ExecOutput { Error = "the connection to the container's node was lost" },
-            cancellation);
+        await responses.WriteAsync(new ExecOutput { Error = LostExec.Message }, cancellation);
     }
 
     // Forwards the client's input to the command. When the input ends, this task waits until it is cancelled, because

@@ -113,7 +113,7 @@ internal sealed class ClusterLock(HeldKey held, Identity identity, ReplicatedSto
         catch (RpcException e)
         {
             cancellation.ThrowIfCancellationRequested();
-            return (server, e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail);
+            return (server, CallFailures.Describe(e));
         }
     }
 }

@@ -62,7 +62,7 @@ internal sealed class MachineCalls(ReplicatedStore store, Leader leader, Machine
     }
 
     private static string ReasonOf(RpcException e) =>
-        e.Status.DebugException?.GetBaseException().Message ?? e.Status.Detail;
+        CallFailures.Describe(e);
 
     private async Task<UpgradeAnswer> CallNodeAsync(UpgradeCall call, CancellationToken cancellation)
     {
