@@ -21,11 +21,13 @@ public sealed class ContextSource(
 
     /// <summary>Returns the content in parts. The last part can be empty.</summary>
     /// <exception cref="IOException">The file has become shorter since its digest was computed.</exception>
-    public IEnumerable<ContextData> Read(ByteString digest)
+    /// <param name="skipped">The number of bytes at the start that are left out.</param>
+    public IEnumerable<ContextData> Read(ByteString digest, long skipped = 0)
     {
         var place = contents[digest];
         using var file = open(place);
-        var left = place.Length;
+        skipped = skipped > 0 && skipped <= place.Length ? skipped : 0;
+        var left = place.Length - skipped;
         do
         {
             var buffer = new byte[Math.Min(ChunkBytes, left)];
@@ -39,6 +41,7 @@ public sealed class ContextSource(
                 Digest = digest,
                 Data = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, read)),
                 IsLast = left == 0,
+                Skipped = skipped,
             };
         }
         while (left > 0);

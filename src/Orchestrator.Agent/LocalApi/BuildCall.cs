@@ -7,6 +7,7 @@ using Orchestrator.Engine.Images;
 using Orchestrator.Local;
 using Orchestrator.Local.Builds;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 using Digest = Orchestrator.Oci.Digest;
 using StepReport = Orchestrator.Engine.Building.StepReport;
 using GitSource = Orchestrator.Engine.Building.GitSource;
@@ -15,8 +16,8 @@ namespace Orchestrator.Agent.LocalApi;
 
 /// <summary>Connects a build with its caller: reports go to the caller, and files come from there.</summary>
 internal sealed class BuildCall(
-    ImageBuilder builder, IAsyncStreamReader<BuildInput> requests, IServerStreamWriter<BuildOutput> responses,
-    BuildOptions options, CancellationToken cancellation)
+    ImageBuilder builder, BrokenUploads<FileArrival> broken, IAsyncStreamReader<BuildInput> requests,
+    IServerStreamWriter<BuildOutput> responses, BuildOptions options, CancellationToken cancellation)
     : IBuildCaller, IAsyncDisposable
 {
     // If a client reads slowly, up to this much output of build steps waits for it. Further output is dropped, but
@@ -25,7 +26,7 @@ internal sealed class BuildCall(
 
     private readonly Channel<BuildOutput> _outputs = Channel.CreateUnbounded<BuildOutput>();
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-    private readonly ReceivedContexts _contexts = new(builder);
+    private readonly ReceivedContexts _contexts = new(builder, broken, options.Scope?.Stack ?? "");
     private readonly CallerConnections _connections = new();
     private readonly QuietReports? _quiet = options.Quiet ? new() : null;
     private long _unsentBytes;
@@ -95,6 +96,7 @@ internal sealed class BuildCall(
                 Wanted = new ContextWanted
                 {
                     Digests = { part.Select(d => ByteString.CopyFrom(Convert.FromHexString(d.Hex))) },
+                    Kept = { KeptOf(part) },
                 },
             });
         return all.WaitAsync(cancellation);
@@ -125,6 +127,10 @@ internal sealed class BuildCall(
         _stop.Dispose();
         return ValueTask.CompletedTask;
     }
+
+    private Dictionary<string, long> KeptOf(IEnumerable<Digest> contents) => contents
+        .Select(content => (content.Hex, Bytes: _contexts.Resume(content)))
+        .Where(kept => kept.Bytes > 0).ToDictionary();
 
     private void Send(StepReport report) => Send(new BuildOutput { Step = BuildMessages.Show(report) });
 

@@ -1,20 +1,26 @@
 using Grpc.Core;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
+using Orchestrator.Engine.Building.Sources;
 using Orchestrator.Engine.Images;
 using Orchestrator.Local;
 using Orchestrator.Local.Builds;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.LocalApi;
 
 /// <summary>The gRPC service that builds images on this machine.</summary>
 internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
-    : LocalBuilds.LocalBuildsBase
+    : LocalBuilds.LocalBuildsBase, IDisposable
 {
     // Without options, `orc builder prune` keeps the results that a build has used within this time.
     private static readonly TimeSpan s_recent = TimeSpan.FromDays(2);
+
+    private readonly BrokenUploads<FileArrival> _broken = new(most: 4, TimeProvider.System);
+
+    public void Dispose() => _broken.Dispose();
 
     public override async Task Build(
         IAsyncStreamReader<BuildInput> requests, IServerStreamWriter<BuildOutput> responses, ServerCallContext context)
@@ -23,7 +29,7 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
         if (!await requests.MoveNext(stop) || requests.Current.Options is not { } options)
             throw LocalRefusal.Invalid("the first message of a build must contain its options");
         var request = new RequestedBuild(options, images.Registries);
-        await using var call = new BuildCall(builder, requests, responses, options, stop);
+        await using var call = new BuildCall(builder, _broken, requests, responses, options, stop);
         var image = await call.RunAsync(c => BuildAsync(request, call, c));
         await responses.WriteAsync(new BuildOutput
         {

@@ -98,7 +98,7 @@ internal sealed class BuildCall : IDisposable
             switch (output.KindCase)
             {
                 case BuildOutput.KindOneofCase.Wanted:
-                    Send(output.Wanted.Digests.SelectMany(ContentOf));
+                    Send(output.Wanted.Digests.SelectMany(digest => ContentOf(digest, output.Wanted)));
                     break;
                 case BuildOutput.KindOneofCase.Stream:
                     await _ssh.ReceiveAsync(output.Stream, end.Token);
@@ -159,10 +159,11 @@ internal sealed class BuildCall : IDisposable
         while (sent < source.Files.Count);
     }
 
-    private IEnumerable<BuildInput> ContentOf(ByteString digest) =>
+    private IEnumerable<BuildInput> ContentOf(ByteString digest, ContextWanted wanted) =>
         (_contexts.Values.FirstOrDefault(c => c.Has(digest))
             ?? throw new RefusedException("the agent asks for a file that the build context does not have"))
-        .Read(digest).Select(data => new BuildInput { Data = data });
+        .Read(digest, wanted.Kept.GetValueOrDefault(Convert.ToHexStringLower(digest.Span)))
+        .Select(data => new BuildInput { Data = data });
 
     private async Task<ContextSource> CloneAsync(GitWanted wanted, CancellationToken cancellation)
     {

@@ -93,8 +93,14 @@ internal static class BuildCommand
         await IsolationSupport.CheckBuilderAsync(session, request.Options.Isolation, cancellation);
         session.Warn(build.UnusedArguments.Select(a => $"no ARG declares the build argument {a}"));
         build.Job.Options.Quiet = progress == "quiet";
-        using var view = BuildView.Of(session, progress);
-        return await BuildCall.RunAsync(session, build.Job, view, cancellation);
+        async Task<BuiltImage> AttemptAsync(bool isRepeated)
+        {
+            using var view = BuildView.Of(session, progress);
+            return await BuildCall.RunAsync(session, build.Job, view, cancellation);
+        }
+
+        return await (session.IsRelayed ? UploadAttempts.RunAsync(session, AttemptAsync, cancellation)
+            : AttemptAsync(isRepeated: false));
     }
 
     private static void CheckJoined(BuildRequest request, List<BuildExport> exports)

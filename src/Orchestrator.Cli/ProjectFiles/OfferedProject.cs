@@ -136,12 +136,8 @@ internal sealed class OfferedProject
     {
         var archive = _archives[path];
         await session.Error.WriteLineAsync($"sending {Text.OneLine(path)} ({Amount.Bytes(archive.Length)})");
-        using var call = new ProjectUploads.ProjectUploadsClient(session.Servers)
-            .Upload(cancellationToken: cancellation);
-        await call.RequestStream.WriteAsync(new() { Stack = _stack, Path = path }, cancellation);
-        foreach (var part in archive.Chunk(FileLimits.PartBytes))
-            await call.RequestStream.WriteAsync(new() { Part = UnsafeByteOperations.UnsafeWrap(part) }, cancellation);
-        await call.RequestStream.CompleteAsync();
-        await call;
+        await UploadAttempts.RunAsync(
+            session, isRepeated => ArchiveUpload.SendAsync(session, _stack, path, archive, isRepeated, cancellation),
+            cancellation);
     }
 }

@@ -14,7 +14,7 @@ public sealed class AgentUnreachableException(string message) : Exception(messag
 internal sealed class AgentStreams(Sessions sessions)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20), s_restart = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_search = TimeSpan.FromSeconds(6), s_look = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<string, Awaited> _awaited = new();
 
@@ -82,7 +82,8 @@ internal sealed class AgentStreams(Sessions sessions)
             var session = sessions.Find(nodeId);
             if (session is { IsRegistered: true })
                 return session;
-            if (waited >= s_restart || (session is null && !sessions.Expects(nodeId)))
+            var limit = sessions.IsSearching(nodeId) ? s_search : s_restart;
+            if (waited >= limit || (session is null && !sessions.Expects(nodeId)))
                 throw new AgentUnreachableException($"node {sessions.HostnameOf(nodeId)} is not connected");
             await Task.Delay(s_look, cancellation);
         }

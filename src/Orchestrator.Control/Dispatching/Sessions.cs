@@ -50,6 +50,9 @@ internal sealed class Sessions(
     /// </summary>
     public bool Expects(string nodeId) => store.State.Nodes.GetValueOrDefault(nodeId) is { Status: NodeStatus.NodeReady };
 
+    /// <summary>True if the agent may still look for this server, which has only just become the leader.</summary>
+    public bool IsSearching(string nodeId) => !heartbeats.SilenceOf(nodeId).WasHeard;
+
     public string HostnameOf(string nodeId) => store.State.Nodes.GetValueOrDefault(nodeId)?.Hostname ?? nodeId;
 
     /// <summary>

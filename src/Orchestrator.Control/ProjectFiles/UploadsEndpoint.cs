@@ -7,6 +7,7 @@ using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.ProjectFiles;
 
@@ -26,6 +27,7 @@ internal sealed class UploadsEndpoint(
     // Each upload is held in memory.
     private readonly SemaphoreSlim _turns = new(2);
     private readonly ConcurrentDictionary<string, bool> _busyStacks = [];
+    private readonly BrokenUploads<MemoryStream> _broken = new(most: 1, TimeProvider.System);
 
     public void Bind(MethodBinder api)
     {
@@ -59,7 +61,7 @@ internal sealed class UploadsEndpoint(
         await _turns.WaitAsync(limit.Token);
         try
         {
-            var (version, blob) = await ReceiveAsync(requests, limit.Token);
+            var (version, blob) = await ReceiveAsync(requests, context, limit.Token);
             await StoreAsync(version, blob, Caller.Of(context), limit.Token);
             return new();
         }
@@ -69,24 +71,52 @@ internal sealed class UploadsEndpoint(
         }
     }
 
-    public void Dispose() => _turns.Dispose();
+    public void Dispose()
+    {
+        _turns.Dispose();
+        _broken.Dispose();
+    }
 
     private async Task<(string Version, byte[] Blob)> ReceiveAsync(
-        IAsyncStreamReader<UploadFilesRequest> requests, CancellationToken cancellation)
+        IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context, CancellationToken cancellation)
     {
-        using var archive = new MemoryStream();
-        UploadFilesRequest? first = null;
-        await foreach (var request in requests.ReadAllAsync(cancellation))
+        var first = await requests.MoveNext(cancellation) ? requests.Current
+            : throw Refusals.Invalid("the upload is empty");
+        var name = $"{first.Stack} {first.Digest.ToBase64()}";
+        var archive = _broken.Take(name) ?? new MemoryStream();
+        try
         {
-            first ??= request;
-            if (archive.Length + request.Part.Length > FileLimits.BytesMost)
-                throw Refusals.Invalid($"files of {first.Path}: at most {Amount.Bytes(FileLimits.BytesMost)} are sent");
-            request.Part.WriteTo(archive);
+            await ReadAsync(requests, context, archive, cancellation);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException && !first.Digest.IsEmpty)
+        {
+            _broken.Keep(name, archive);
+            throw;
         }
         var bytes = archive.GetBuffer().AsSpan(0, (int)archive.Length);
-        var version = first is null ? throw Refusals.Invalid("the upload is empty")
-            : key().VersionOfFiles(first.Stack, first.Path, SHA256.HashData(bytes));
+        var version = key().VersionOfFiles(first.Stack, first.Path, SHA256.HashData(bytes));
         return (version, Envelope.Seal(key().KeyOfFiles(version), bytes, []));
+    }
+
+    private static async Task ReadAsync(
+        IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context, MemoryStream archive,
+        CancellationToken cancellation)
+    {
+        var path = requests.Current.Path;
+        if (!requests.Current.Digest.IsEmpty)
+        {
+            await context.WriteResponseHeadersAsync(new Metadata { { FileLimits.KeptHeader, $"{archive.Length}" } });
+            var skipped = await requests.MoveNext(cancellation) ? requests.Current.Skipped : 0;
+            archive.SetLength(skipped >= 0 && skipped <= archive.Length ? skipped
+                : throw Refusals.Invalid($"files of {path}: {skipped} bytes are left out, which the server lacks"));
+        }
+        do
+        {
+            if (archive.Length + requests.Current.Part.Length > FileLimits.BytesMost)
+                throw Refusals.Invalid($"files of {path}: at most {Amount.Bytes(FileLimits.BytesMost)} are sent");
+            requests.Current.Part.WriteTo(archive);
+        }
+        while (await requests.MoveNext(cancellation));
     }
 
     private async Task StoreAsync(string version, byte[] blob, Caller caller, CancellationToken cancellation)

@@ -23,4 +23,7 @@ public static class FileLimits
 
     /// <summary>The size of the messages in which a large archive is sent.</summary>
     public const int PartBytes = 1 << 19;
+
+    /// <summary>The header with the number of bytes that the leader has of an upload that broke off.</summary>
+    public const string KeptHeader = "x-orc-kept";
 }
