@@ -5,6 +5,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Hosting;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Model.Fencing;
 using Orchestrator.Oci.Registry;
 
 namespace Orchestrator.Daemon;
@@ -21,13 +22,15 @@ internal sealed class ServerCommand
         "--raft-port", "port for Raft between servers (default 4601)");
     private readonly Option<string?> _metrics = new("--metrics") { Description = "serve Prometheus metrics here, without TLS (default: off)", HelpName = "HOST:PORT" };
     private readonly Option<TimeSpan> _period = Duration.Option("--heartbeat-period", HeartbeatRule.Default.Period, "how often agents show that they live");
-    private readonly Option<TimeSpan> _downAfter = Duration.Option("--node-down-after", HeartbeatRule.Default.DownAfter, "silence after which a node is down");
+    private readonly Option<TimeSpan?> _downAfter = Duration.Optional(
+        "--node-down-after",
+        "silence after which a node is down, with no step before it (default: the times of `orc cluster set`)");
 
     // Clients look for a leader only for some seconds, so an election must not begin later than this allows.
     private readonly Option<TimeSpan> _election = Duration.Option(
         "--election-timeout", StoreOptions.DefaultElectionTimeout,
         "shortest silence of the leader after which servers elect another",
-        (StoreOptions.DefaultElectionTimeout, TimeSpan.FromSeconds(4)));
+        (TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(4)));
 
     private readonly RestoreFlags _restore = new();
 
@@ -46,7 +49,8 @@ internal sealed class ServerCommand
 
     private async Task<int> RunAsync(ParseResult parsed)
     {
-        if (Refusal(parsed.GetRequiredValue(_period), parsed.GetRequiredValue(_downAfter)) is { } refusal)
+        var firstStep = parsed.GetValue(_downAfter) ?? TimeSpan.FromMilliseconds(SilenceLimits.Default.SilentMs);
+        if (Refusal(parsed.GetRequiredValue(_period), firstStep) is { } refusal)
         {
             await Console.Error.WriteLineAsync($"orcd: {refusal}");
             return ExitCode.Usage;
@@ -88,7 +92,7 @@ internal sealed class ServerCommand
         ShowsTokens = !Console.IsOutputRedirected,
         InsecureRegistries = parsed.GetRequiredValue(_daemon.InsecureRegistries),
         RegistryMirrors = [.. parsed.GetRequiredValue(_daemon.RegistryMirrors).Select(m => RegistryMirror.Parse(m)!)],
-        Heartbeat = new HeartbeatRule(parsed.GetRequiredValue(_period), parsed.GetRequiredValue(_downAfter)),
+        Heartbeat = new HeartbeatRule(parsed.GetRequiredValue(_period), parsed.GetValue(_downAfter)),
         ElectionTimeout = parsed.GetRequiredValue(_election),
         Metrics = parsed.GetValue(_metrics),
         RestartProgram = parsed.GetValue(_daemon.RestartProgram),

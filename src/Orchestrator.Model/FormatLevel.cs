@@ -30,7 +30,9 @@ public static class FormatLevel
     /// </summary>
     public const int Fourth = 4;
 
-    /// <summary>The fifth level. The operations and fields that release 0.5.0 adds need it.</summary>
+    /// <summary>
+    /// The fifth level. It adds silent nodes with their settings, the absences of nodes, and replicas with one attempt.
+    /// </summary>
     public const int Fifth = 5;
 
     /// <summary>The highest level that this release knows.</summary>

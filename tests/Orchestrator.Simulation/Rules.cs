@@ -68,8 +68,13 @@ internal class Rules
 
     public virtual Heartbeats Heartbeats(ClusterState state, TimeProvider time) => Control.Dispatching.Heartbeats.Of(state, HeartbeatRule.Default, time);
 
-    public virtual IReadOnlyList<NodeStatusChange> Statuses(ClusterState state, long nowMs, IReadOnlyList<string> silent, IReadOnlyList<string> alive, Func<string, Silence> silenceOf) =>
-        LivenessLoop.Changes(state, nowMs, silent, alive, silenceOf);
+    /// <summary>Half of the seeds have the shipped times. The others have <c>--node-down-after 3s</c>, with which many
+    /// more nodes are down during a run. Most planted bugs need that.</summary>
+    public virtual bool HasShippedTimes(ulong seed) => OnlyInvariant is null && seed % 2 == 0;
+
+    public virtual IReadOnlyList<NodeStatusChange> Statuses(
+        ClusterState state, SilenceLimits limits, long nowMs, IReadOnlyList<NodeSigns> signs,
+        Func<string, Silence> silenceOf) => new NodeJudge(state, limits, nowMs, silenceOf).Changes(signs);
 
     /// <summary>Returns operations that give up replicas on silent nodes, so that they can be replaced.</summary>
     public virtual IReadOnlyList<Operation> GiveUp(GivingUp givingUp, ClusterState state, Func<string, Silence> silenceOf) => givingUp.Next(state, silenceOf);

@@ -28,6 +28,8 @@ internal static class HostedStore
         Loggers = services.GetRequiredService<ILoggerFactory>(),
         DigestInterval = Seconds("STORE_HOST_DIGEST_SECONDS", 30),
         SnapshotEntries = Number("STORE_HOST_SNAPSHOT_ENTRIES", 8192),
+        // The tests kill very many leaders, and frequent elections make the store's work harder.
+        ElectionTimeout = TimeSpan.FromMilliseconds(500),
         RequestTimeout = TimeSpan.FromMilliseconds(Number("STORE_HOST_REQUEST_TIMEOUT_MS", 350)),
     };
 

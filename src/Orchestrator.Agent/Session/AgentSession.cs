@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -23,6 +24,7 @@ internal sealed class AgentSession(
 
     private const int MeasuringMs = 10_000;
 
+    private readonly ConcurrentQueue<PeerTrial> _tried = new();
     private long _heardMs = time.NowMs();
     private long _measuredMs = time.NowMs() - MeasuringMs;
     private volatile bool _isMeasuring;
@@ -108,6 +110,8 @@ internal sealed class AgentSession(
                 node.Apply(data);
             else if (message.Ping is { } ping)
                 Answer(ping);
+            else if (message.TryPeer is { } trial)
+                _ = TryAsync(trial, cancellationToken);
             else if (message.Ignored is { } ignored)
                 logger.LogWarning(
                     "the servers do not accept parts of what this node reports: {Reasons}",
@@ -135,6 +139,13 @@ internal sealed class AgentSession(
         reports.Nudge();
     }
 
+    // The trial can only fail by the end of the session, and then nobody needs its result.
+    private async Task TryAsync(PeerTrial trial, CancellationToken cancellationToken)
+    {
+        _tried.Enqueue(new PeerTrial(trial) { Reached = await node.ReachesAsync(trial.Address, cancellationToken) });
+        reports.Nudge();
+    }
+
     private static bool HasNews(ObservedReport report) =>
         report.Replicas.Count + report.Pulled.Count + report.Kept.Count > 0 || report.EndpointsRevision > 0;
 
@@ -148,6 +159,8 @@ internal sealed class AgentSession(
             {
                 if (Interlocked.Exchange(ref _ping, null) is { } pong)
                     await call.RequestStream.WriteAsync(new AgentMessage { Pong = pong }, cancellationToken);
+                while (_tried.TryDequeue(out var tried))
+                    await call.RequestStream.WriteAsync(new AgentMessage { Tried = tried }, cancellationToken);
                 await TellSleepAsync(call, cancellationToken);
                 await Task.Delay(s_batching, time, cancellationToken);
                 if (reports.Take() is var report && HasNews(report))

@@ -18,6 +18,9 @@ internal interface ISessionNode
     /// <summary>A number that rises whenever bytes of a session arrive, also before a message is complete.</summary>
     long SessionReads => 0;
 
+    /// <summary>Returns whether this machine can connect to another node.</summary>
+    Task<bool> ReachesAsync(string address, CancellationToken cancellationToken) => Task.FromResult(false);
+
     /// <summary>Creates the first message of a session, without the replicas.</summary>
     Register Introduce();
 

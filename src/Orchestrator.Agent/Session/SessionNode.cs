@@ -10,6 +10,7 @@ using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Local;
 using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Session;
@@ -75,11 +76,16 @@ internal sealed class SessionNode(
         register.Description.ExtendsLeases = true;
         register.Description.WakesServices = true;
         register.Description.LimitsEgress = true;
+        (register.Description.ImagePort, register.Description.TriesPeers) = (options.ImagePort, true);
         Process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);
         Data.BeginSession();
         return register;
     }
+
+    public async Task<bool> ReachesAsync(string address, CancellationToken cancellationToken) =>
+        await TcpTrial.TryAsync(address, TimeSpan.FromMilliseconds(WitnessChoice.TrialMs), cancellationToken)
+            is { Error.Length: 0 };
 
     public void Accept(Registered registered)
     {

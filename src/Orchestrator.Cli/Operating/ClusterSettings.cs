@@ -15,6 +15,7 @@ internal static class ClusterSettings
         "acme-email=ADDRESS", "acme-root=FILE", "acme-eab=KEYID:FILE", "acme-dns=PROVIDER:FILE",
         "registry-copies=1 to 7", "node-logins=all|needed", "subnet-pool=SUBNET from /8 to /22",
         "traefik-labels=warn|routes|ignore", "wireguard=on|off", "name=NAME",
+        "node-silent-after=DURATION", "node-down-after=DURATION", "job-lost-after=DURATION",
     ];
 
     private static string Accepted => $"{string.Join(", ", s_forms[..^1])} or {s_forms[^1]}";
@@ -31,7 +32,9 @@ internal static class ClusterSettings
                 + "where new networks get their subnets; "
                 + "whether Traefik's labels make HTTP routes; "
                 + "whether all traffic between workers goes through WireGuard; "
-                + "what alerts call the cluster",
+                + "what alerts call the cluster; "
+                + "after which silence of a node traffic avoids it (3s), its replicas are replaced (20s), and its "
+                + "jobs with one attempt fail (5m)",
         };
         settings.Validators.Add(result =>
         {
@@ -62,12 +65,24 @@ internal static class ClusterSettings
         + (settings.TraefikLabels.Length > 0 ? $" traefik-labels={settings.TraefikLabels}" : "")
         + (settings.Name.Length > 0 ? $" name={settings.Name}" : "")
         + (settings.Wireguard ? " wireguard=on" : "")
+        + Said("node-silent-after", settings.Silence?.SilentAfterMs)
+        + Said("node-down-after", settings.Silence?.DownAfterMs)
+        + Said("job-lost-after", settings.Silence?.JobLostAfterMs)
         + (settings.Acme is { } acme ? Said("directory", acme.Directory) + Said("email", acme.Email) + Said("root", acme.RootPem.Length > 0 ? "set" : "") : "");
 
     private static string? FormOf(string setting) =>
         Array.Find(s_forms, form => form.Split('=')[0] == setting.Split('=')[0]);
 
     private static string Said(string name, string value) => value.Length > 0 ? $" acme-{name}={value}" : "";
+
+    private static string Said(string name, long? ms) => ms > 0 ? $" {name}={Amount.Seconds(ms.Value)}" : "";
+
+    // An empty value brings the default back.
+    private static bool ReadTime(string text, out long ms)
+    {
+        ms = 0;
+        return text.Length == 0 || Duration.TryParse(text, out ms);
+    }
 
     private static bool Read(string setting, UpdateCluster update)
     {
@@ -84,6 +99,15 @@ internal static class ClusterSettings
                 return true;
             case ["rebalance-after", var after] when Duration.TryParse(after, out var milliseconds):
                 update.RebalanceAfterMs = milliseconds;
+                return true;
+            case ["node-silent-after", var time] when ReadTime(time, out var ms):
+                update.SilentAfterMs = ms;
+                return true;
+            case ["node-down-after", var time] when ReadTime(time, out var ms):
+                update.DownAfterMs = ms;
+                return true;
+            case ["job-lost-after", var time] when ReadTime(time, out var ms):
+                update.JobLostAfterMs = ms;
                 return true;
             case ["node-logins", "all" or "needed"]:
                 update.NeededLoginsOnly = setting.EndsWith("needed", StringComparison.Ordinal);

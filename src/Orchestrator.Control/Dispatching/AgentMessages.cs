@@ -21,6 +21,8 @@ internal sealed class AgentMessages(
 
     public MachineReports Machines { get; } = new();
 
+    public Witnesses Witnesses { get; } = new(TimeProvider.System);
+
     public SleepSignals Sleep { get; } = new SleepSignals(store);
 
     public SharedImages Images { get; } = new(() => store.State, TimeProvider.System);
@@ -53,6 +55,8 @@ internal sealed class AgentMessages(
     {
         if (message.Pong is { } pong)
             session.Answered(pong);
+        if (message.Tried is { } tried)
+            Witnesses.Hear(session.NodeId, tried);
         if (message.Heartbeat is { } heartbeat)
         {
             session.Troubles = TroubleCheck.Check(heartbeat.Troubles, remarks);

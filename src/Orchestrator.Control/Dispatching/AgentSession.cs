@@ -79,6 +79,9 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
             _data = orders;
     }
 
+    /// <summary>Sends the question unless too many messages wait. It is repeated anyway.</summary>
+    public void Ask(PeerTrial trial) => _outbox.Writer.TryWrite(new ServerMessage { TryPeer = trial });
+
     public void Supersede() => _superseded.Cancel();
 
     /// <summary>

@@ -166,8 +166,9 @@ public sealed class ClusterView
             ? []
             : [.. now.Nodes.Keys.Union(before.Nodes.Keys).Where(id => Standing(before, id) != Standing(now, id)).SelectMany(id => now.ReplicasOn(id).All.Values).Select(r => r.ServiceId)];
 
-    private static (bool IsUp, int Weight) Standing(ClusterState state, string nodeId) =>
-        state.Nodes.GetValueOrDefault(nodeId) is var node && node is { Status: not NodeStatus.NodeDown } ? (true, NodeWeight.Of(node)) : (false, 0);
+    private static (bool IsUp, bool IsSilent, int Weight) Standing(ClusterState state, string nodeId) =>
+        state.Nodes.GetValueOrDefault(nodeId) is { Status: not NodeStatus.NodeDown } node
+            ? (true, node.IsSilent(), NodeWeight.Of(node)) : default;
 
     private sealed record Step(ulong From, ulong To, IReadOnlyList<string> Changed);
 }

@@ -25,9 +25,9 @@ public sealed class Confirmations
         }
     }
 
-    /// <summary>Returns the newest revision that all ready nodes have confirmed.</summary>
+    /// <summary>Returns the newest revision that all nodes have confirmed, except for silent ones.</summary>
     public static ulong Everywhere(ClusterState state, Func<string, ulong> confirmed) => state.Nodes.Values
-        .Where(n => n.Status == NodeStatus.NodeReady).Select(n => confirmed(n.Id)).DefaultIfEmpty(ulong.MaxValue).Min();
+        .Where(n => n.Answers()).Select(n => confirmed(n.Id)).DefaultIfEmpty(ulong.MaxValue).Min();
 
     /// <summary>Records that all changes up to this revision that concern the agent were sent to it.</summary>
     /// <param name="revision">The revision of the state.</param>

@@ -53,12 +53,16 @@ internal sealed class Heartbeats(Liveness liveness)
             return liveness.SilenceOf(nodeId);
     }
 
-    public (IReadOnlyList<string> Silent, IReadOnlyList<string> Alive) FindSilent(IEnumerable<string> nodes)
+    public void NoteServer(string nodeId, string serverId)
     {
         lock (_lock)
-        {
-            var silent = liveness.Silent();
-            return (silent, [.. nodes.Where(liveness.IsAlive)]);
-        }
+            liveness.NoteServer(nodeId, serverId);
+    }
+
+    /// <inheritdoc cref="Liveness.Look"/>
+    public IReadOnlyList<NodeSigns> Look(IReadOnlyCollection<string> lostServers)
+    {
+        lock (_lock)
+            return liveness.Look(lostServers);
     }
 }

@@ -2,16 +2,8 @@ using Orchestrator.Model.Fencing;
 
 namespace Orchestrator.Control.Dispatching;
 
-/// <summary>The interval at which agents send heartbeats, and the silence after which a node is down.</summary>
-public sealed record HeartbeatRule(TimeSpan Period, TimeSpan DownAfter)
-{
-    public static HeartbeatRule Default { get; } = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3));
-}
-
 /// <summary>
-/// Tracks the time of each node's last message, by a monotonic clock in the leader's memory. After a change of the
-/// leader, each node gets twice the usual time, because its agent must first find the new leader. Only one call may run
-/// at a time.
+/// Tracks each node's last sign of life, by a monotonic clock in the leader's memory. Only one call may run at a time.
 /// </summary>
 public sealed class Liveness
 {
@@ -19,6 +11,8 @@ public sealed class Liveness
     private static readonly TimeSpan s_restart = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, long> _restarting = [], _announced = [];
+    private readonly Dictionary<string, string> _servers = [];
+    private readonly HashSet<string> _withoutServer = [];
     private readonly HeartbeatRule _rule;
     private readonly TimeProvider _time;
     private readonly Dictionary<string, (long At, bool Heard)> _nodes = [];
@@ -35,7 +29,14 @@ public sealed class Liveness
             _nodes[node] = (_lastLook, false);
     }
 
-    public void Hear(string nodeId) => _nodes[nodeId] = (_time.GetTimestamp(), true);
+    public void Hear(string nodeId)
+    {
+        _nodes[nodeId] = (_time.GetTimestamp(), true);
+        _withoutServer.Remove(nodeId);
+    }
+
+    /// <summary>Notes the server to which the node's agent has connected.</summary>
+    public void NoteServer(string nodeId, string serverId) => _servers[nodeId] = serverId;
 
     /// <summary>
     /// Announces that the agent of a node restarts now. The node is not marked as down meanwhile, because its
@@ -55,27 +56,26 @@ public sealed class Liveness
     public void Forget(string nodeId) => _nodes.Remove(nodeId);
 
     /// <summary>
-    /// Returns the nodes that have been silent for too long. It must be called regularly, because a long gap between
-    /// two calls is taken for a pause of this process. In a pause it receives no heartbeats, so the silence of all
-    /// nodes is counted anew.
+    /// Returns the signs of all nodes that are expected. It must be called regularly, because a long gap between two
+    /// calls is taken for a pause of this process. In a pause it hears nothing, so all silence is counted anew.
     /// </summary>
-    public IReadOnlyList<string> Silent()
+    /// <param name="lostServers">The ids of the followers that the leader cannot reach now.</param>
+    public IReadOnlyList<NodeSigns> Look(IReadOnlyCollection<string> lostServers)
     {
         var now = _time.GetTimestamp();
         if (_time.GetElapsedTime(_lastLook, now) > _rule.Period)
             GiveNewTime(now);
         _lastLook = now;
+        if (lostServers.Count > 0)
+            _withoutServer.UnionWith(_servers.Where(used => lostServers.Contains(used.Value)).Select(used => used.Key));
         return
         [
-            .. from node in _nodes
-            where _time.GetElapsedTime(node.Value.At, now) > Patience(node.Value.Heard) && !IsRestarting(node.Key, now)
-            select node.Key,
+            .. _nodes.Keys.Select(id => new NodeSigns(id, SilenceOf(id))
+            {
+                IsRestarting = IsRestarting(id, now), HasLostServer = _withoutServer.Contains(id),
+            }),
         ];
     }
-
-    /// <summary>True if the node has sent a heartbeat lately, and this server was the leader then.</summary>
-    public bool IsAlive(string nodeId) =>
-        _nodes.TryGetValue(nodeId, out var node) && node.Heard && _time.GetElapsedTime(node.At) <= _rule.DownAfter;
 
     /// <summary>
     /// Returns the time since the node's last message. If there was none, it is the time since this server became the
@@ -90,8 +90,6 @@ public sealed class Liveness
     private bool IsRestarting(string nodeId, long now) =>
         (_restarting.TryGetValue(nodeId, out var said) && _time.GetElapsedTime(said, now) <= s_restart)
         || (_announced.TryGetValue(nodeId, out said) && _time.GetElapsedTime(said, now) <= s_restart);
-
-    private TimeSpan Patience(bool heard) => heard ? _rule.DownAfter : _rule.DownAfter * 2;
 
     private void GiveNewTime(long now)
     {

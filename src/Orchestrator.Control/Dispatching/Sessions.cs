@@ -45,10 +45,10 @@ internal sealed class Sessions(
     }
 
     /// <summary>
-    /// True if the node is ready, so that its agent should be connected. If it has no session, the agent may only be
+    /// True if the node answers, so that its agent should be connected. If it has no session, the agent may only be
     /// restarting, so callers may wait for it.
     /// </summary>
-    public bool Expects(string nodeId) => store.State.Nodes.GetValueOrDefault(nodeId) is { Status: NodeStatus.NodeReady };
+    public bool Expects(string nodeId) => store.State.Nodes.GetValueOrDefault(nodeId).Answers();
 
     /// <summary>True if the agent may still look for this server, which has only just become the leader.</summary>
     public bool IsSearching(string nodeId) => !heartbeats.SilenceOf(nodeId).WasHeard;
@@ -63,6 +63,8 @@ internal sealed class Sessions(
 
     /// <summary>The reports of all connected nodes about their machines.</summary>
     public MachineReports Machines => _messages.Machines;
+
+    public Witnesses Witnesses => _messages.Witnesses;
 
     /// <summary>The images of all connected nodes.</summary>
     public SharedImages Images => _messages.Images;
@@ -239,7 +241,7 @@ internal sealed class Sessions(
                     "replicas {Replicas} stop now and may lose requests, because this node did not confirm in time "
                     + "that it sends them no more: {Nodes}",
                     ChangeText.FirstOf(departures.Unconfirmed, id => id),
-                    _view.State.Nodes.Values.Where(n => n.Status == NodeStatus.NodeReady).OrderBy(n => _sessions.GetValueOrDefault(n.Id)?.ConfirmedRevision ?? 0).Select(n => n.Hostname).Take(1));
+                    _view.State.Nodes.Values.Where(n => n.Answers()).MinBy(n => ConfirmedBy(n.Id))?.Hostname);
         }
     }
 

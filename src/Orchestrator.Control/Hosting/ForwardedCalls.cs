@@ -7,7 +7,7 @@ namespace Orchestrator.Control.Hosting;
 internal sealed class ForwardedCalls(Func<string?> leader, Action<string> lost, TimeProvider time) : IDisposable
 {
     /// <summary>The time for which a call waits for a leader. An election ends within it.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan s_period = TimeSpan.FromMilliseconds(250);
 

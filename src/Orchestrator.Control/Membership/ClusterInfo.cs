@@ -81,7 +81,7 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
             AnsweredBy = identity.Current.Id,
             ServerToken = request.Tokens ? cluster.ServerToken : "",
             AgentToken = request.Tokens ? cluster.AgentToken : "",
-            NodesReady = state.Nodes.Values.Count(n => n.Status == NodeStatus.NodeReady),
+            NodesReady = state.Nodes.Values.Count(n => n.Answers()),
             NodesTotal = state.Nodes.Count,
             NodesCutOff = state.Nodes.Values.Count(n => n.CutOff),
             ReplicasCutOff = state.Nodes.Values.Where(n => n.CutOff).Sum(n => state.ReplicasOn(n.Id).Live),
@@ -143,6 +143,7 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
     {
         Rebalance = cluster.Rebalance,
         RebalanceAfterMs = cluster.RebalanceAfterMs,
+        Silence = cluster.Silence,
         Acme = cluster.Acme,
         RegistryCopies = CopyRules.Wanted(cluster),
         NeededLoginsOnly = cluster.NeededLoginsOnly,

@@ -6,6 +6,7 @@ using Orchestrator.Control.Routes;
 using Orchestrator.Control.Secrets;
 using Orchestrator.Model;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Nodes;
 
@@ -36,7 +37,14 @@ internal sealed class DispatcherEndpoint(
         IAsyncStreamReader<AgentMessage> requestStream, IServerStreamWriter<ServerMessage> responseStream,
         ServerCallContext context) =>
         ServeAsync(context, (work, nodeId, cancellation) => work.Sessions.ServeAsync(
-            nodeId, requestStream, responseStream, () => HearBytes(context, work), cancellation));
+            nodeId, requestStream, responseStream, () => BeginSession(context, work), cancellation));
+
+    private static void BeginSession(ServerCallContext context, LeaderWork work)
+    {
+        var (caller, certificate) = (Caller.Of(context), context.GetHttpContext().Connection.ClientCertificate);
+        work.Heartbeats.NoteServer(caller.Id, caller.IsForwarded ? CertificateSubject.Of(certificate!)?.Id ?? "" : "");
+        HearBytes(context, work);
+    }
 
     private Task AttachAsync(
         IAsyncStreamReader<StreamChunk> requestStream, IServerStreamWriter<StreamChunk> responseStream,

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Store;
+using Orchestrator.Control.Leading;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;
@@ -8,23 +8,17 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Control.Nodes;
 
 /// <summary>
-/// Sets the status of nodes by their heartbeats, and marks the replicas of lost nodes as lost, so that the cluster
+/// Sets the status of nodes by their signs of life, and marks the replicas of lost nodes as lost, so that the cluster
 /// replaces them.
 /// </summary>
-internal sealed class LivenessLoop(
-    ReplicatedStore store, LeaderProposals proposals, Heartbeats heartbeats, Sessions sessions, TimeProvider time,
-    ILogger logger)
+internal sealed class LivenessLoop(LeaderWork work)
 {
     internal static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
 
-    private readonly GivingUp _givingUp = new(time);
+    private readonly GivingUp _givingUp = new(work.Clock);
     private Task _confirming = Task.CompletedTask;
 
-    /// <summary>
-    /// Completes when replicas of nodes that are down may be replaced. After a restore from a backup, the nodes first
-    /// get time to connect again.
-    /// </summary>
-    public Task Returned { get; init; } = Task.CompletedTask;
+    private Sessions Sessions => work.Sessions;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -33,63 +27,70 @@ internal sealed class LivenessLoop(
         {
             // The heartbeats are checked even while a change is being committed. A long gap between two checks is taken
             // for a pause of this process, and silent nodes would then get more time.
-            var (silent, alive) = heartbeats.FindSilent(store.State.Nodes.Keys);
+            var state = work.Store.State;
+            var (limits, signs) = (work.Settings.Heartbeat.LimitsOf(state), Look(state));
+            foreach (var (witness, trial) in Sessions.Witnesses.Ask(state, limits, signs))
+                Sessions.Find(witness)?.Ask(trial);
             if (deciding.IsCompleted)
             {
                 await deciding;
-                deciding = DecideAsync(silent, alive, cancellation);
+                deciding = DecideAsync(work.Store.State, limits, signs, cancellation);
             }
-            await Task.Delay(LookPeriod, time, cancellation);
+            await Task.Delay(LookPeriod, work.Clock, cancellation);
         }
     }
 
-    private async Task DecideAsync(
-        IReadOnlyList<string> silent, IReadOnlyList<string> alive, CancellationToken cancellation)
+    private List<NodeSigns> Look(ClusterState state)
     {
-        var state = store.State;
-        var changes = Changes(state, time.GetUtcNow().ToUnixTimeMilliseconds(), silent, alive, heartbeats.SilenceOf);
+        var lost = work.Store.Late;
+        var lostIds = (state.Cluster?.Servers ?? []).Where(s => lost.Contains(s.RaftAddress)).Select(s => s.Id);
+        return
+        [
+            .. work.Heartbeats.Look([.. lostIds]).Select(signs => signs with
+            {
+                HasSession = Sessions.Find(signs.NodeId) is { IsRegistered: true },
+                Reach = Sessions.Witnesses.About(signs.NodeId),
+            }),
+        ];
+    }
+
+    private async Task DecideAsync(
+        ClusterState state, SilenceLimits limits, IReadOnlyList<NodeSigns> signs, CancellationToken cancellation)
+    {
+        var nowMs = work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var changes = new NodeJudge(state, limits, nowMs, work.Heartbeats.SilenceOf).Changes(signs);
         foreach (var change in changes)
-            logger.LogInformation("node {Hostname} ({NodeId}) is {Status}", state.Nodes[change.NodeId].Hostname,
-                change.NodeId, Describe(change));
-        foreach (var change in changes.Where(change => change.Status == NodeStatus.NodeDown))
-            sessions.End(change.NodeId);
-        var givenUp = Returned.IsCompleted ? _givingUp.Next(state, heartbeats.SilenceOf) : [];
+            Announce(state.Nodes[change.NodeId], change);
+        // After a restore from a backup, the nodes first get time to connect again.
+        var givenUp = work.Returns.Over.IsCompleted ? _givingUp.Next(state, work.Heartbeats.SilenceOf) : [];
         IReadOnlyList<Operation> operations = [.. changes.Select(c => new Operation { SetNodeStatus = c }), .. givenUp];
         // If the disk is full, the change fails. The loop must continue, because agents must still learn that there is
         // a leader.
         if (operations.Count > 0)
-            await proposals.TryProposeAsync(operations, cancellation);
+            await work.Proposals.TryProposeAsync(operations, cancellation);
         // Confirm heartbeats only after the change above, which replaces replicas of silent nodes. A confirmation
         // allows an agent to keep its replicas, so it must learn first which of them were replaced. Do not wait for the
         // confirmations, because a server that hangs may delay them.
         if (_confirming.IsCompleted)
         {
             await _confirming;
-            _confirming = sessions.ConfirmAsync(cancellation);
+            _confirming = Sessions.ConfirmAsync(cancellation);
         }
     }
 
-    /// <summary>Returns the new status of each node that fell silent or came back.</summary>
-    internal static IReadOnlyList<NodeStatusChange> Changes(
-        ClusterState state, long nowMs, IReadOnlyList<string> silent, IReadOnlyList<string> alive, Func<string, Silence> silenceOf)
+    private void Announce(Node node, NodeStatusChange change)
     {
-        var down = silent.Select(state.Nodes.GetValueOrDefault).OfType<Node>().Where(n => n.Status != NodeStatus.NodeDown).ToList();
-        var cutOff = state.Nodes.Values.Where(n => n.CutOff).ToList();
-        var isMass = down.Count + cutOff.Count > 0 && MassLoss.IsOn(state, nowMs, silenceOf);
-        var ready = alive.Where(id => state.Nodes.TryGetValue(id, out var node) && node.Status != NodeStatus.NodeReady).ToList();
-        return
-        [
-            .. down.Select(n => new NodeStatusChange { NodeId = n.Id, Status = NodeStatus.NodeDown, CutOff = isMass }),
-            // Nodes that fall silent together are probably only cut off by the network. If most of them are back, the
-            // others have probably failed. They are now treated as lost, like any single node.
-            .. cutOff.Where(n => !isMass && !ready.Contains(n.Id)).Select(n => new NodeStatusChange { NodeId = n.Id, Status = n.Status }),
-            .. ready.Select(id => new NodeStatusChange { NodeId = id, Status = NodeStatus.NodeReady }),
-        ];
+        work.Logger.LogInformation("node {Hostname} ({NodeId}) is {Status}", node.Hostname, node.Id, Describe(change));
+        if (change is not { Status: NodeStatus.NodeReady, SilentMs: 0 })
+            Sessions.End(node.Id);
     }
 
-    private static string Describe(NodeStatusChange change) =>
-        change.Status == NodeStatus.NodeReady ? "ready"
-        : change.CutOff
-            ? "down together with many others, probably because the network between them and the servers failed"
-            : "down";
+    private static string Describe(NodeStatusChange change) => change switch
+    {
+        { Status: NodeStatus.NodeReady, SilentMs: 0 } => "ready",
+        { Status: NodeStatus.NodeReady } => "silent",
+        { CutOff: true } =>
+            "down together with many others, probably because the network between them and the servers failed",
+        _ => "down",
+    };
 }

@@ -42,6 +42,9 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
         // A node whose agent was stopped in order stays ready for a while, because the agent may only be restarting.
         var isStopped = leader.Current is { } work && work.Sessions.Find(node.Id) is null
             && work.Heartbeats.EndRestart(node.Id);
+        if (node.IsSilent())
+            throw Refusals.Precondition(
+                $"node {node.Hostname} is silent, but may still run; remove it when `orc node ls` shows it as down");
         // Any other ready node cannot be removed, because its agent would register it again at once.
         if (node.Status == NodeStatus.NodeReady && !isStopped)
             throw Refusals.Precondition(

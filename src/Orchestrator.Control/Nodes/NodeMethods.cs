@@ -18,9 +18,5 @@ internal static class NodeMethods
         new DispatcherEndpoint(parts.Leader, new ReplicaSecrets(parts.Store, parts.Key), logins, others).Bind(api);
     }
 
-    public static void Lead(LeaderWork work) => work.AddLoop(
-        new LivenessLoop(work.Store, work.Proposals, work.Heartbeats, work.Sessions, work.Clock, work.Logger)
-        {
-            Returned = work.Returns.Over,
-        }.RunAsync);
+    public static void Lead(LeaderWork work) => work.AddLoop(new LivenessLoop(work).RunAsync);
 }

@@ -56,6 +56,8 @@ internal sealed class RaftNode : IAsyncDisposable
 
     public IReadOnlyList<UnreachableMember> Unreachable => _cluster.Unreachable;
 
+    public IReadOnlyList<string> Late => _cluster.Late;
+
     public IReadOnlyList<string> Members =>
         [.. _parts.MemberFile.Members.Select(RaftAddress.Format).Order(StringComparer.Ordinal)];
 

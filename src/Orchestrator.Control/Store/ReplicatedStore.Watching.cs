@@ -17,6 +17,9 @@ public sealed partial class ReplicatedStore
     /// </summary>
     public IReadOnlyList<UnreachableMember> Unreachable => _node?.Unreachable ?? [];
 
+    /// <inheritdoc cref="Peers.RaftGroup.Late"/>
+    public IReadOnlyList<string> Late => _node?.Late ?? [];
+
     private async Task CheckRegularlyAsync()
     {
         var (leaderless, wasFull) = (new LeaderlessLog(_log, TimeProvider.System), false);

@@ -43,7 +43,8 @@ internal sealed class SlotCheck(ClusterState state, SlotReplicas slot, long nowM
         // A replica that crashes in a loop runs for a moment between its pauses.
         _ when Newest is { FailuresInRow: > 1 } && Newest.IsLive()
             && (Newest.RunningMs == 0 || nowMs - Newest.RunningMs < CrashMs) => DescribeCrash(service),
-        _ when HeldReplica.Explain(state, Newest, nowMs) is not null => DescribeStart(service),
+        _ when HeldReplica.Explain(state, Newest, nowMs) is not null && !NodeOf(Newest).IsSilent() =>
+            DescribeStart(service),
         _ => IsLate(service, isDown) ? DescribeStart(service) : null,
     };
 

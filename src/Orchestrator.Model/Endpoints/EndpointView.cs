@@ -129,7 +129,7 @@ public static class EndpointView
         network.Aliases.AddRange(spec.Networks.Where(a => NetworkNames.IdOf(stack, a) == networkId).SelectMany(a => a.Aliases));
         int WeightOf(Replica replica) => NodeWeight.Of(state.Nodes.GetValueOrDefault(replica.NodeId)) is > 1 and var weight ? weight : 0;
         var here = running.Where(r => r.Observed.Addresses.ContainsKey(networkId)).ToList();
-        network.Backends.AddRange(here.Where(r => r.IsServing())
+        network.Backends.AddRange(WithoutSilent(state, here.FindAll(r => r.IsServing()))
             .Select(r => Backend(state, r, networkId, WeightOf(r))));
         if (here.Count <= PeersMost)
             network.Starting.AddRange(here.Where(IsStarting).Select(r => Backend(state, r, networkId)));
@@ -139,6 +139,10 @@ public static class EndpointView
             network.Slots.AddRange(here.Select(r => Backend(state, r, networkId)));
         return network;
     }
+
+    // Silence is only a suspicion, so it never takes the last backend of a service.
+    private static List<Replica> WithoutSilent(ClusterState state, List<Replica> serving) =>
+        serving.FindAll(r => !state.Nodes[r.NodeId].IsSilent()) is { Count: > 0 } heard ? heard : serving;
 
     private static Backend Backend(ClusterState state, Replica replica, string networkId, int weight = 0) => new()
     {

@@ -4,18 +4,20 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Fencing;
 
-/// <summary>Explains to users why a replica whose node is down is not replaced yet.</summary>
+/// <summary>Explains to users why a replica whose node is silent or down is not replaced yet.</summary>
 public static class HeldReplica
 {
-    /// <summary>Returns the explanation, or null if the node of the replica is not down, or if the replica is replaced
-    /// at once.</summary>
+    /// <summary>Returns the explanation, or null if the node answers, or if the replica is replaced at once.</summary>
     /// <param name="state">The state of the cluster.</param>
     /// <param name="replica">A replica of this state.</param>
     /// <param name="nowMs">The leader's clock.</param>
     public static string? Explain(ClusterState state, Replica replica, long nowMs)
     {
-        if (!replica.IsLive() || state.Nodes.GetValueOrDefault(replica.NodeId) is not { } node
-            || !NodeRules.IsHeld(replica, node))
+        if (!replica.IsLive() || state.Nodes.GetValueOrDefault(replica.NodeId) is not { } node)
+            return null;
+        if (node.IsSilent() && !replica.Rebalancing)
+            return $"{node.Hostname} is silent, but the replica may still run there";
+        if (!NodeRules.IsHeld(replica, node))
             return null;
         if (!replica.Spec.IsFenced())
             return $"{node.Hostname} stopped answering together with other nodes, probably because the network failed, "
@@ -23,7 +25,7 @@ public static class HeldReplica
         if (LeaseExtensions.SilentExtender(state, replica) is { } standby)
             return $"{node.Hostname} and its standby, {standby}, do not answer, and may keep the replica running; it "
                 + $"waits for one of them, or for `orc node rm --force {node.Hostname}` if that machine is gone";
-        var left = Math.Max(1000, node.StatusSinceMs + StableIdentity.GoneAfterMs(replica.Spec) - nowMs) / 1000 * 1000;
+        var left = Math.Max(1000, node.AwaySinceMs() + StableIdentity.GoneAfterMs(replica.Spec) - nowMs) / 1000 * 1000;
         // Users can remove the node, so that the replica is replaced at once. They get this advice only if the replica
         // has no data there, because the record of the data would be lost with the node.
         var quicker = VolumeNames.Pinning(replica.Stack, replica.Spec, replica.Slot).Count > 0 ? ""

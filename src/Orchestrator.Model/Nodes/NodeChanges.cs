@@ -48,13 +48,14 @@ internal static class NodeChanges
     {
         if (draft.Node(change.NodeId) is not { } node)
             return Unknown(change.NodeId);
-        if (node.Status == change.Status && node.CutOff == change.CutOff)
+        var silentSinceMs = SilentSinceMs(draft, node, change);
+        if (node.Status == change.Status && node.CutOff == change.CutOff && node.SilentSinceMs == silentSinceMs)
             return null;
         if (!Enum.IsDefined(change.Status))
             return Refuse.Invalid($"node {node.Hostname}: status {(int)change.Status} is unknown; it must be unknown, ready or down");
         var next = node.Clone();
         next.StatusSinceMs = node.Status == change.Status ? node.StatusSinceMs : draft.NowMs;
-        (next.Status, next.CutOff) = (change.Status, change.CutOff);
+        (next.Status, next.CutOff, next.SilentSinceMs) = (change.Status, change.CutOff, silentSinceMs);
         draft.Put(next);
         if (next.Status == NodeStatus.NodeReady)
             ReturningReplicas.Return(draft, next);
@@ -152,6 +153,15 @@ internal static class NodeChanges
             AccessChanges.Revoke(draft, CredentialKind.CredentialAgent, id, barred: false);
         NetworkShares.NodesChanged(draft);
         return null;
+    }
+
+    // A later leader has counted the silence only from its election, so the first time stays.
+    private static long SilentSinceMs(Draft draft, Node node, NodeStatusChange change)
+    {
+        if (draft.Level < FormatLevel.Fifth || change is { Status: NodeStatus.NodeReady, SilentMs: <= 0 })
+            return 0;
+        return node.SilentSinceMs > 0 || change.SilentMs <= 0 ? node.SilentSinceMs
+            : Math.Max(1, draft.NowMs - change.SilentMs);
     }
 
     private static Refusal Unknown(string id) => Refuse.NotFound($"node {id}: there is no such node");

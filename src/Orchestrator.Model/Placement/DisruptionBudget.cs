@@ -17,9 +17,9 @@ internal static class DisruptionBudget
 
     /// <summary>Returns whether the replica may be stopped before its replacement runs.</summary>
     public static bool Allows(ClusterState state, Service service, Replica replica, IReadOnlySet<string> leaving) =>
-        service.Spec.MinAvailable == 0 || !Serves(state, replica, leaving)
+        service.Spec.MinAvailable == 0 || !MayServe(state, replica, leaving)
         || state.ReplicasOf(service.Id).Slot(replica.Slot).All.Any(r => r.Id != replica.Id && Serves(state, r, leaving))
-        || Spare(state, service, leaving) > 0;
+        || Spare(state, service, leaving) >= (Serves(state, replica, leaving) ? 1 : 0);
 
     /// <summary>Returns the rule as text for users, such as "x-orc-min-available keeps 2 of 3 running".</summary>
     public static string Explain(ClusterState state, Service service) =>
@@ -31,7 +31,11 @@ internal static class DisruptionBudget
         return service.Spec.MinAvailablePercent ? (int)(((long)asked * service.Spec.MinAvailable + 99) / 100) : Math.Min(asked, service.Spec.MinAvailable);
     }
 
+    // A replica on a silent node cannot be relied on, but it may be all that clients have.
     private static bool Serves(ClusterState state, Replica replica, IReadOnlySet<string> leaving) =>
+        MayServe(state, replica, leaving) && !state.Nodes[replica.NodeId].IsSilent();
+
+    private static bool MayServe(ClusterState state, Replica replica, IReadOnlySet<string> leaving) =>
         replica.IsServing() && replica.Desired == DesiredState.DesiredRunning && !leaving.Contains(replica.Id)
         // Do not count a replica whose node is down, or whose version has no traffic. Clients do not reach it, even if
         // it still runs.

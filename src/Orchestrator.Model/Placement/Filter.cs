@@ -22,7 +22,7 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
     /// <summary>Returns a change after which a refused node passes, or an empty text if none is known.</summary>
     public Func<Node, string> Remedy { get; init; } = _ => "";
 
-    public static Filter Ready { get; } = new("not ready", c => c.Node.Status == NodeStatus.NodeReady);
+    public static Filter Ready { get; } = new("not ready", c => c.Node.Answers());
 
     public static Filter NotDrained { get; } = new("drained", c => c.Node.Availability == Availability.Active);
 

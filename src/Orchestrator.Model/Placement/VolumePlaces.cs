@@ -234,7 +234,8 @@ internal sealed class VolumePlaces(ClusterState state)
         : "";
 
     private static string Why(Node node, Filter refusal) =>
-        refusal == Filter.Ready ? node.Status == NodeStatus.NodeDown ? ", which is down" : ", which is not ready yet"
+        refusal == Filter.Ready && node.IsSilent() ? ", which is silent"
+        : refusal == Filter.Ready ? node.Status == NodeStatus.NodeDown ? ", which is down" : ", which is not ready yet"
         : refusal == Filter.NotDrained ? ", which is drained"
         : $" ({refusal.Explain})";
 

@@ -262,8 +262,9 @@ internal sealed class RolloutProgress
     private bool IsBusy(SlotView view) =>
         !view.IsGood || (view.Going.Count > 0 && view.Up.Count == 0) || view.Up.Exists(r => IsSilent(r) || (IsCurrent(r) && (!r.IsServing() || !_round.IsPast(ProvenMs(r) + _policy.DelayMs))));
 
-    // Returns whether the replica's node is down. The replica may still run there, but clients do not reach it.
-    private bool IsSilent(Replica replica) => _round.State.Nodes.GetValueOrDefault(replica.NodeId)?.Status == NodeStatus.NodeDown;
+    // The replica may still run on a node that is silent or down, but clients do not reach it.
+    private bool IsSilent(Replica replica) => _round.State.Nodes.GetValueOrDefault(replica.NodeId)
+        is { Status: NodeStatus.NodeDown } or { SilentSinceMs: > 0 };
 
     /// <summary>Returns when the slot began to try the current spec. Its next replica stores this time, so that the
     /// deadline applies to all attempts together. The time begins anew if an earlier version came back. It also begins

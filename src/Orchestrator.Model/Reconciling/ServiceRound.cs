@@ -219,7 +219,9 @@ internal sealed partial class ServiceRound(
 
     // After a move or a start-first update, the old replica stays until its successor has run for some time. It is not
     // enough that the successor runs, because one that crashes at once also runs for a moment.
-    private bool CanGo(Replica other, Replica keeper) => keeper.IsServing() && (!IsKeptForProof(other, keeper) || _rollout.IsProven(keeper));
+    private bool CanGo(Replica other, Replica keeper) => keeper.IsServing()
+        && !round.State.Nodes.GetValueOrDefault(keeper.NodeId).IsSilent()
+        && (!IsKeptForProof(other, keeper) || _rollout.IsProven(keeper));
 
     // Returns whether the other replica must stay until its successor, "keeper", has run long enough to count as
     // stable. A replica that was created after "keeper" need not stay, because "keeper" does not replace it.

@@ -54,6 +54,7 @@ public static class RegisterCheck
         (next.NanoCpus, next.ReservedNanoCpus) = (Cpus(next.NanoCpus), Cpus(next.ReservedNanoCpus));
         (next.MemoryBytes, next.ReservedMemoryBytes) = (Bytes(next.MemoryBytes), Bytes(next.ReservedMemoryBytes));
         next.DataPort = (int)remarks.Within(0, ushort.MaxValue, next.DataPort, "data_port");
+        next.ImagePort = (int)remarks.Within(0, ushort.MaxValue, next.ImagePort, "image_port");
         next.DataMtu = (int)remarks.Within(0, ushort.MaxValue + 1, next.DataMtu, "data_mtu");
         (next.Os, next.Architecture) = (remarks.Within(TextMost, next.Os, "os"), remarks.Within(TextMost, next.Architecture, "architecture"));
         (next.Version, next.Kernel) = (remarks.Within(TextMost, next.Version, "version"), remarks.Within(TextMost, next.Kernel, "kernel"));

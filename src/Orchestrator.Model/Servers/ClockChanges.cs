@@ -66,6 +66,7 @@ internal static class ClockChanges
         var next = node.Clone();
         (next.JoinedMs, next.StatusSinceMs) = (Moved(next.JoinedMs, byMs), Moved(next.StatusSinceMs, byMs));
         next.DrainDeadlineMs = Moved(next.DrainDeadlineMs, byMs);
+        next.SilentSinceMs = Moved(next.SilentSinceMs, byMs);
         foreach (var failure in next.StartFailures)
             failure.AtMs = Moved(failure.AtMs, byMs);
         return next;

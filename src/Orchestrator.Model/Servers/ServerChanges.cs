@@ -81,6 +81,8 @@ internal static class ServerChanges
             next.Wireguard = update.Wireguard;
         if (next.Wireguard != cluster.Wireguard && WireGuardSetting.Obstacle(draft.Nodes, next.Wireguard) is { } why)
             return Refuse.Conflict($"cluster: wireguard cannot be turned {(next.Wireguard ? "on" : "off")}: {why}");
+        if (SilenceChanges.Apply(draft, update, next) is { } refusal)
+            return refusal;
         if (update.HasRegistryCopies)
             next.RegistryCopies = update.RegistryCopies;
         if (update.HasNeededLoginsOnly)

@@ -127,10 +127,19 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             return null;
         var silence = new OwnerSilence
         {
-            ClusterMs = facts.ClusterMs - facts.SilenceOf(owner.Id).Ms, NodeRevision = owner.Revision,
+            ClusterMs = LastHeardMs(group.State, owner), NodeRevision = owner.Revision,
             ExtendedMs = group.Copies.Max(copy => copy.Standby.Silence?.ExtendedMs ?? 0),
         };
         return new ChangeStandby { Silence = silence };
+    }
+
+    // The owner may have fallen silent under an earlier leader.
+    private long LastHeardMs(ClusterState state, Node owner)
+    {
+        var (silence, shiftMs) = (facts.SilenceOf(owner.Id), state.Cluster?.ClockShiftMs ?? 0);
+        var heardMs = facts.ClusterMs - silence.Ms;
+        return silence.WasHeard || owner.SilentSinceMs == 0
+            ? heardMs : Math.Min(heardMs, owner.SilentSinceMs - shiftMs);
     }
 
     // A former owner or standby has a copy until the present standby has its first one.

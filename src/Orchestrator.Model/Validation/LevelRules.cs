@@ -13,7 +13,10 @@ public static class LevelRules
     /// <summary>Returns the reason why the cluster's settings cannot be changed in this way yet, or null if they
     /// can.</summary>
     public static string? Error(UpdateCluster update, int level) =>
-        level < FormatLevel.Fourth && update.HasWireguard ? TooEarly("wireguard")
+        level < FormatLevel.Fifth && update.HasSilentAfterMs ? TooEarly("node-silent-after")
+        : level < FormatLevel.Fifth && update.HasDownAfterMs ? TooEarly("node-down-after")
+        : level < FormatLevel.Fifth && update.HasJobLostAfterMs ? TooEarly("job-lost-after")
+        : level < FormatLevel.Fourth && update.HasWireguard ? TooEarly("wireguard")
         : level < FormatLevel.Fourth && update.HasName ? TooEarly("name")
         : level < FormatLevel.Third && update.HasSubnetPool ? TooEarly("subnet-pool")
         : level < FormatLevel.Third && update.HasTraefikLabels ? TooEarly("traefik-labels")

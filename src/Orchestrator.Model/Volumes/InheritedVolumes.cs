@@ -53,7 +53,7 @@ public static class InheritedVolumes
     private static bool WasLostBefore(ClusterState state, VolumeCopy copy, Node heir) =>
         copy is { LeftBehind: false, Held: "" } && copy.NodeId != heir.Id
         && (state.Nodes.GetValueOrDefault(copy.NodeId) is not { } node ? copy.SilentSinceMs <= heir.JoinedMs + NoticeMs
-            : node.Status == NodeStatus.NodeDown && node.StatusSinceMs <= heir.JoinedMs + NoticeMs);
+            : node.Status == NodeStatus.NodeDown && node.AwaySinceMs() <= heir.JoinedMs + NoticeMs);
 
     private static bool IsSameMachine(
         ClusterState state, VolumeCopy copy, Node heir, StoredVolume held, MachineReport report)

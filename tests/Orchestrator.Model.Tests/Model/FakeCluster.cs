@@ -1,5 +1,4 @@
 using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Nodes;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Fencing;
@@ -40,6 +39,9 @@ internal sealed class FakeCluster
 
     /// <summary>True if the test itself completes the pulls of images for replicas that are not placed yet.</summary>
     public bool HoldsPulls { get; init; }
+
+    /// <summary>True if a node that is cut off is first silent. Otherwise it is down at once.</summary>
+    public bool HasShippedTimes { get; init; }
 
     public ChangeResult Propose(params IEnumerable<Operation> operations) =>
         Propose(new Change { NowMs = NowMs, Operations = { operations } });
@@ -116,6 +118,8 @@ internal sealed class FakeCluster
     {
         NowMs += StepMs;
         Fence();
+        if (HasShippedTimes)
+            LookForLife();
         GiveUp();
         Reconcile();
         var reports = _containers.Keys.Where(n => !_cut.ContainsKey(n)).SelectMany(Work).ToList();
@@ -271,11 +275,14 @@ internal sealed class FakeCluster
 
     public int Containers() => _containers.Values.Sum(c => c.Count);
 
-    private Silence SilenceOf(string node) => _cut.TryGetValue(node, out var sinceMs) ? new(true, NowMs - sinceMs + 3000) : new(true, 0);
+    private Silence SilenceOf(string node) =>
+        new(true, _cut.TryGetValue(node, out var sinceMs) ? NowMs - sinceMs + SilenceLimits.Default.SilentMs : 0);
 
     private void LookForLife()
     {
-        var changes = LivenessLoop.Changes(State, NowMs, [.. _cut.Keys], [.. State.Nodes.Keys.Where(n => !_cut.ContainsKey(n))], SilenceOf);
+        var limits = HasShippedTimes ? SilenceLimits.Of(State) : SilenceLimits.Of(State, SilenceLimits.LeastMs);
+        var signs = State.Nodes.Keys.Select(node => new NodeSigns(node, SilenceOf(node)) { HasSession = true });
+        var changes = new NodeJudge(State, limits, NowMs, SilenceOf).Changes(signs);
         if (changes.Count > 0)
             Do(changes.Select(c => new Operation { SetNodeStatus = c }));
     }

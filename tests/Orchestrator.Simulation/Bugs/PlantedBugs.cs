@@ -15,6 +15,7 @@ internal static class PlantedBugs
         Plant<BudgetsIgnored, Disruptions>("budgets are ignored", 2),
         Plant<NearPrioritiesPreempted, Disruptions>("hardly lower priorities are preempted", 342),
         Plant<LostReplicasStay, Services>("replicas of lost nodes are not replaced", 234),
+        Plant<SilenceIsLoss, NeedlessLosses>("a silent node is down at once", 1),
         Plant<SlotFilledTwice, Slots>("a slot is filled twice", 101),
         Plant<BackOffNeverReset, BackOff>("back-off is never reset", 102),
         Plant<ReplicaPlacedAgain, ReplicasAdvance>("a placed replica is placed again", 3),

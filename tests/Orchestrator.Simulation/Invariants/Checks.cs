@@ -30,6 +30,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new Endpoints(cluster),
         new Traffic(cluster),
         new NodeStatuses(cluster),
+        new NeedlessLosses(cluster),
         new Services(cluster),
         new JobRuns(cluster),
         new LeftBehind(cluster),

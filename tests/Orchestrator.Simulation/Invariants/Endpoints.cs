@@ -108,7 +108,9 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
             return;
         }
         var since = _deadSinceMs[backend.Id] = _deadSinceMs.GetValueOrDefault(backend.Id, now);
-        if (now - since > DeadMs && IsQuiet(DeadMs))
+        // The last backends of a service stay until their node is down, which takes longest if others reach it.
+        var limitMs = Cluster.Log.Newest.Nodes[backend.NodeId].IsSilent() ? DeadMs + 3 * Cluster.Limits.DownMs : DeadMs;
+        if (now - since > limitMs && IsQuiet(limitMs))
             throw Violation($"{backend.Id} on {backend.NodeId} is dead for {now - since} ms and still a backend");
     }
 

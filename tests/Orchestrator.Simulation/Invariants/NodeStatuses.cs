@@ -4,7 +4,7 @@ using Orchestrator.Simulation.Running;
 namespace Orchestrator.Simulation.Invariants;
 
 /// <summary>After the failures, nodes are ready if their machines are on, and down if they are off. While the servers
-/// work, a machine that is off is soon down.</summary>
+/// work, a machine that is off is soon silent, and then down.</summary>
 internal sealed class NodeStatuses(SimulatedCluster cluster) : Invariant(cluster)
 {
     private const long PatienceMs = 12_000;
@@ -15,9 +15,12 @@ internal sealed class NodeStatuses(SimulatedCluster cluster) : Invariant(cluster
         if (Cluster.Log.SteadySinceMs is not { } steady || Cluster.Time.NowMs - Math.Max(steady, Cluster.Network.ChangedMs) < PatienceMs || Cluster.Log.SlowMs > 0)
             return;
         foreach (var machine in Cluster.Machines)
-            if (Cluster.Time.NowMs - machine.OffSinceMs > PatienceMs
-                && Cluster.Log.Newest.Nodes.GetValueOrDefault(machine.Name) is { Status: not NodeStatus.NodeDown } node)
-                throw Violation($"{machine.Name} is off for {Cluster.Time.NowMs - machine.OffSinceMs} ms and still {node.Status}");
+        {
+            var offMs = Cluster.Time.NowMs - machine.OffSinceMs;
+            if (offMs > PatienceMs && Cluster.Log.Newest.Nodes.GetValueOrDefault(machine.Name) is { } node
+                && node.Status != NodeStatus.NodeDown && !(node.IsSilent() && !IsOverdue(offMs.Value, steady)))
+                throw Violation($"{machine.Name} is off for {offMs} ms and still {node.Status}");
+        }
     }
 
     public override IEnumerable<string> Unsettled()
@@ -29,4 +32,7 @@ internal sealed class NodeStatuses(SimulatedCluster cluster) : Invariant(cluster
                 yield return $"{machine.Name} is {(machine.IsOn ? "on" : "off")}, its node is {Cluster.Log.Newest.Nodes.GetValueOrDefault(machine.Name)?.Status}";
         }
     }
+
+    private bool IsOverdue(long offMs, long steadySinceMs) => Cluster.Limits.DownMs + PatienceMs
+        < Math.Min(offMs, Cluster.Time.NowMs - Math.Max(steadySinceMs, Cluster.Network.ChangedMs));
 }

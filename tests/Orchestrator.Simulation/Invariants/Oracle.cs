@@ -46,7 +46,12 @@ internal static class Oracle
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
 
-    public static bool IsBackend(ClusterState state, Replica replica) =>
+    /// <summary>A replica on a silent node is a backend only while its service has no better one.</summary>
+    public static bool IsBackend(ClusterState state, Replica replica) => IsReady(state, replica)
+        && (state.Nodes[replica.NodeId].SilentSinceMs == 0 || !state.ReplicasOf(replica.ServiceId).All
+            .Any(other => IsReady(state, other) && state.Nodes[other.NodeId].SilentSinceMs == 0));
+
+    private static bool IsReady(ClusterState state, Replica replica) =>
         replica.Desired == DesiredState.DesiredRunning && replica.Observed.State == ReplicaState.Running
         && (replica.Observed.Health == Health.None || replica.Observed.Health == Health.Healthy) && !replica.Observed.NotReady
         && state.Services[replica.ServiceId] is { Removing: false, Run: null } service

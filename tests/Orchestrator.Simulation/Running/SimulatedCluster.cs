@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
 using Orchestrator.Simulation.Agents;
 using Orchestrator.Simulation.Faults;
 using Orchestrator.Simulation.Invariants;
@@ -57,6 +58,8 @@ internal sealed class SimulatedCluster
 
     /// <summary>Whether agents' reports may arrive twice in this run.</summary>
     public bool Repeats { get; }
+
+    public SilenceLimits Limits => SilenceLimits.Of(Log.Newest, Rules.HasShippedTimes(Seed) ? 0 : 3000);
 
     /// <summary>Whether services sleep in this run, and get requests.</summary>
     public bool Sleeps { get; }

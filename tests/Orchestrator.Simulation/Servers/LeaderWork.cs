@@ -2,6 +2,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Nodes;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -26,6 +27,7 @@ internal sealed class LeaderWork
     private readonly List<Operation> _reports = [];
     private readonly Departures _departures;
     private readonly SimulatedReturnWait _returns;
+    private readonly SimulatedWitnesses _witnesses;
     private ClusterView _view;
     private bool _committingReports;
     private bool _deciding;
@@ -41,6 +43,7 @@ internal sealed class LeaderWork
         _departures = new(cluster.Time);
         _givingUp = new(cluster.Time);
         _returns = new SimulatedReturnWait(cluster, server);
+        _witnesses = new SimulatedWitnesses(cluster, server, this);
         _view = cluster.Rules.View(server.State, null, _departures);
     }
 
@@ -121,6 +124,8 @@ internal sealed class LeaderWork
         _sessions[register.NodeId] = session;
         stream.ServerTold = () => _server.Do(() => Leave(session));
         _heartbeats.Hear(register.NodeId);
+        var follower = _cluster.Servers.FirstOrDefault(other => other != _server && stream.Passes(other.Name));
+        _heartbeats.NoteServer(register.NodeId, follower?.Name ?? "");
         if (!Returns.IsDue(_server.State, register.NodeId))
         {
             Propose(_cluster.Rules.Registration(register, _server.State), result => Registered(session, result));
@@ -240,18 +245,23 @@ internal sealed class LeaderWork
 
     private void LookForLife()
     {
-        var (silent, alive) = _heartbeats.FindSilent(_server.State.Nodes.Keys);
+        var signs = _witnesses.Add(_heartbeats.Look(_witnesses.LateServers()));
         if (!_deciding)
-            Decide(silent, alive);
+            Decide(signs);
         After((long)LivenessLoop.LookPeriod.TotalMilliseconds, LookForLife);
     }
 
-    private void Decide(IReadOnlyList<string> silent, IReadOnlyList<string> alive)
+    private void Decide(IReadOnlyList<NodeSigns> signs)
     {
         var state = _server.State;
-        var changes = _cluster.Rules.Statuses(state, _server.WallMs, silent, alive, _heartbeats.SilenceOf);
+        var changes = _cluster.Rules.Statuses(state, _cluster.Limits, _server.WallMs, signs, _heartbeats.SilenceOf);
         foreach (var change in changes)
-            _cluster.Trace.Write(_server.Name, $"says that {change.NodeId} is {change.Status}{(change.CutOff ? ", cut off" : "")}");
+        {
+            _cluster.Trace.Write(_server.Name, $"says {change}");
+            if (change is not { Status: NodeStatus.NodeReady, SilentMs: 0 }
+                && _sessions.Remove(change.NodeId, out var session))
+                session.Stream.CloseByServer();
+        }
         var givenUp = _returns.IsOver() ? _cluster.Rules.GiveUp(_givingUp, state, _heartbeats.SilenceOf) : [];
         IReadOnlyList<Operation> operations = [.. changes.Select(c => new Operation { SetNodeStatus = c }), .. givenUp];
         _deciding = operations.Count > 0;

@@ -9,7 +9,7 @@ namespace Orchestrator.Control.Store.Members;
 
 public sealed record StoreOptions
 {
-    public static readonly TimeSpan DefaultElectionTimeout = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan DefaultElectionTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The directory of the log, the snapshots and the member list. It is created if it is missing.</summary>
     public required string Directory { get; init; }

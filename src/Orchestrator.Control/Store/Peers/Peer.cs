@@ -42,6 +42,8 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     /// <summary>The time at which the member stopped answering, or null if it answered the last request.</summary>
     public DateTimeOffset? UnreachableSince => _reachability.LostAt;
 
+    public bool IsLate => _reachability.IsLate;
+
     /// <summary>The number of finished requests with entries or heartbeats, or null if one is under way.</summary>
     public long? LogRequests =>
         Volatile.Read(ref _ended) is var ended && ended == Volatile.Read(ref _begun) ? ended : null;

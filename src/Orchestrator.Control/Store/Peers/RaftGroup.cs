@@ -65,6 +65,11 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     public IReadOnlyList<UnreachableMember> Unreachable =>
         [.. from peer in Members where peer is { IsRemote: true, UnreachableSince: not null } select new UnreachableMember(RaftAddress.Format(peer.EndPoint), peer.UnreachableSince!.Value)];
 
+    /// <summary>The Raft addresses of the members that have missed several heartbeats of this leader. They count as
+    /// unreachable only later.</summary>
+    public IReadOnlyList<string> Late =>
+        [.. Members.Where(peer => peer.IsRemote && peer.IsLate).Select(peer => RaftAddress.Format(peer.EndPoint))];
+
     /// <summary>The sum of <see cref="Peer.LogRequests"/>, or null if this server leads no other one.</summary>
     public long? LogRequests =>
         Leader is { IsRemote: false } && Members.Where(p => p.IsRemote).ToList() is { Count: > 0 } others
@@ -312,7 +317,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         };
 
         // Followers learn of commits by heartbeats, so a longer election timeout must not make these rarer.
-        public double HeartbeatThreshold => 0.3 * (StoreOptions.DefaultElectionTimeout / options.ElectionTimeout);
+        public double HeartbeatThreshold => TimeSpan.FromMilliseconds(150) / options.ElectionTimeout;
 
         public bool Standby => false;
 

@@ -3,8 +3,10 @@ namespace Orchestrator.Control.Store.Peers;
 /// <summary>Tracks whether another server answers, by the result of the last request.</summary>
 internal sealed class Reachability
 {
-    private const long Answering = 0;
-    private long _lostAtMs = Answering;
+    private const long Answering = 0, LateMs = 1500;
+    private long _lostAtMs = Answering, _answeredTick = Environment.TickCount64;
+
+    public bool IsLate => Environment.TickCount64 - Interlocked.Read(ref _answeredTick) > LateMs;
 
     /// <summary>
     /// The time of the first failed request since the last answer, or null if no request has failed since.
@@ -14,6 +16,7 @@ internal sealed class Reachability
     public Answer Answered(Answer answer)
     {
         Interlocked.Exchange(ref _lostAtMs, Answering);
+        Interlocked.Exchange(ref _answeredTick, Environment.TickCount64);
         return answer;
     }
 

@@ -85,5 +85,6 @@ export function detailOf(replica: Message<"Replica">): string {
 
 export function stateOfNode(node: Message<"Node">): State {
   if (node.status !== "NODE_READY") return [node.status === "NODE_DOWN" ? "bad" : "warn", formatEnum(node.status)];
+  if (Number(node.silentSinceMs ?? 0) > 0) return ["warn", "Silent"];
   return node.availability === "DRAIN" ? ["idle", "Drained"] : ["good", "Ready"];
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Model.Fencing;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Dispatching;
@@ -8,38 +9,33 @@ public sealed class LivenessTests
     private readonly ManualTime _time = new();
 
     [Fact]
-    public void A_node_is_silent_after_three_seconds_without_a_heartbeat()
+    public void The_silence_of_a_node_counts_from_its_last_sign_of_life()
     {
         var liveness = new Liveness(HeartbeatRule.Default, _time, []);
         liveness.Hear("a");
-        Assert.Empty(LookAfter(liveness, 3000));
-        Assert.Equal(["a"], LookAfter(liveness, 1));
+        Assert.Equal(new Silence(true, 3001), LookAfter(liveness, 3001)["a"].Silence);
         liveness.Hear("a");
-        Assert.Empty(LookAfter(liveness, 1));
-        Assert.True(liveness.IsAlive("a"));
+        Assert.Equal(new Silence(true, 1), LookAfter(liveness, 1)["a"].Silence);
     }
 
     [Fact]
-    public void A_node_not_heard_yet_has_twice_the_time_after_a_leader_change()
+    public void A_new_leader_knows_which_nodes_it_has_not_heard_yet()
     {
         var liveness = new Liveness(HeartbeatRule.Default, _time, ["a", "b"]);
         liveness.Hear("b");
-        Assert.Equal(["b"], LookAfter(liveness, 3001));
-        Assert.Equal(["b"], LookAfter(liveness, 2999));
-        Assert.Equal(["a", "b"], LookAfter(liveness, 1).Order());
+        var signs = LookAfter(liveness, 3001);
+        Assert.Equal([new Silence(false, 3001), new Silence(true, 3001)], [signs["a"].Silence, signs["b"].Silence]);
     }
 
     [Fact]
     public void A_node_whose_agent_restarts_may_be_silent_for_half_a_minute()
     {
-        var liveness = new Liveness(HeartbeatRule.Default, _time, []);
-        liveness.Hear("a");
-        liveness.Hear("b");
+        var liveness = new Liveness(HeartbeatRule.Default, _time, ["a", "b"]);
         liveness.ExpectRestart("a");
-        Assert.Equal(["b"], LookAfter(liveness, 3001));
+        Assert.False(LookAfter(liveness, 3001)["b"].IsRestarting);
         liveness.ExpectRestart("a");
-        Assert.Equal(["b"], LookAfter(liveness, 30_000));
-        Assert.Equal(["a", "b"], LookAfter(liveness, 1).Order());
+        Assert.True(LookAfter(liveness, 30_000)["a"].IsRestarting);
+        Assert.False(LookAfter(liveness, 1)["a"].IsRestarting);
     }
 
     [Fact]
@@ -47,21 +43,34 @@ public sealed class LivenessTests
     {
         var liveness = new Liveness(HeartbeatRule.Default, _time, []);
         liveness.Hear("a");
-        Assert.Empty(liveness.Silent());
+        liveness.Look([]);
         _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.Empty(liveness.Silent());
-        Assert.False(liveness.IsAlive("a"));
-        Assert.Empty(LookAfter(liveness, 6000));
-        Assert.Equal(["a"], LookAfter(liveness, 1));
+        Assert.Equal(new Silence(false, 0), liveness.Look([]).Single().Silence);
+        Assert.Equal(new Silence(false, 6000), LookAfter(liveness, 6000)["a"].Silence);
     }
 
-    private IReadOnlyList<string> LookAfter(Liveness liveness, int milliseconds)
+    [Fact]
+    public void The_loss_of_a_follower_excuses_its_nodes_until_they_are_heard_again()
+    {
+        var liveness = new Liveness(HeartbeatRule.Default, _time, ["a", "b"]);
+        liveness.NoteServer("a", "server2");
+        liveness.NoteServer("b", "server3");
+
+        liveness.Look(["server2"]);
+        var signs = LookAfter(liveness, 1000);
+        Assert.Equal((true, false), (signs["a"].HasLostServer, signs["b"].HasLostServer));
+
+        liveness.Hear("a");
+        Assert.False(LookAfter(liveness, 1)["a"].HasLostServer);
+    }
+
+    private Dictionary<string, NodeSigns> LookAfter(Liveness liveness, int milliseconds)
     {
         for (var passed = 0; passed < milliseconds; passed += 200)
         {
             _time.Advance(TimeSpan.FromMilliseconds(Math.Min(200, milliseconds - passed)));
-            liveness.Silent();
+            liveness.Look([]);
         }
-        return liveness.Silent();
+        return liveness.Look([]).ToDictionary(signs => signs.NodeId);
     }
 }

@@ -33,15 +33,17 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public async Task A_silent_node_is_down_and_ready_again_when_it_comes_back()
+    public async Task A_silent_node_loses_its_session_and_is_ready_again_when_it_comes_back()
     {
         await using var group = await ServerGroup.StartAsync(1, new HeartbeatRule(TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(300)));
         var api = new ApiClient(group.Channel(Role.Admin));
         using var agent = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1");
 
         await StatusAsync(api, NodeStatus.NodeDown);
+        await Assert.ThrowsAsync<RpcException>(() => agent.UntilAsync(_ => false));
+        using var again = await FakeAgent.RegisterAsync(group.Channel(Role.Agent, "n1"), "n1");
         using var back = CancellationTokenSource.CreateLinkedTokenSource(ServerGroup.Deadline);
-        var beating = BeatAsync(agent, back.Token);
+        var beating = BeatAsync(again, back.Token);
         await StatusAsync(api, NodeStatus.NodeReady);
         await back.CancelAsync();
         await beating;

@@ -1,0 +1,15 @@
+namespace Orchestrator.Model;
+
+/// <summary>Extension methods for common questions about the state of a node.</summary>
+public static class NodeStates
+{
+    /// <summary>Returns whether traffic and new replicas avoid the node, although it is not down yet.</summary>
+    public static bool IsSilent(this Node? node) => node is { Status: NodeStatus.NodeReady, SilentSinceMs: > 0 };
+
+    /// <summary>Returns whether the node is ready and not silent.</summary>
+    public static bool Answers(this Node? node) => node is { Status: NodeStatus.NodeReady, SilentSinceMs: 0 };
+
+    /// <summary>Returns the time of the last sign of life of a node that is down. Below format level 5, only the later
+    /// time of its status is known.</summary>
+    public static long AwaySinceMs(this Node node) => node.SilentSinceMs > 0 ? node.SilentSinceMs : node.StatusSinceMs;
+}

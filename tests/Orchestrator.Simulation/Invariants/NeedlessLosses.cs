@@ -1,0 +1,49 @@
+using Orchestrator.Model;
+using Orchestrator.Model.State;
+using Orchestrator.Simulation.Machines;
+using Orchestrator.Simulation.Running;
+using Orchestrator.Simulation.Servers;
+
+namespace Orchestrator.Simulation.Invariants;
+
+/// <summary>Healing does no harm: a node that was never cut off for as long as the limit is not down, so it loses no
+/// replica. The loss of a follower or a slow link does not count as a cut.</summary>
+internal sealed class NeedlessLosses(SimulatedCluster cluster) : Invariant(cluster)
+{
+    // An agent has surely found the leader after this time, so a later cut is a new one.
+    private const long CalmMs = 12_000;
+
+    // The last heartbeat before a cut is up to a period old, and a slow link adds to that.
+    private const long SlackMs = 3000;
+
+    private readonly Dictionary<string, (long FirstMs, long LastMs)> _cuts = [];
+
+    public override void Check()
+    {
+        var nowMs = Cluster.Time.NowMs;
+        foreach (var machine in Cluster.Machines.Where(IsCutOff))
+            _cuts[machine.Name] = (CutSinceMs(machine.Name) ?? nowMs, nowMs);
+    }
+
+    public override void Applied(ClusterState before, LogEntry entry)
+    {
+        if (Cluster.Limits.IsOneStep)
+            return;
+        var down = entry.Change.Operations.Select(operation => operation.SetNodeStatus)
+            .Where(change => change is { Status: NodeStatus.NodeDown, SilentMs: > 0 });
+        foreach (var nodeId in down.Select(change => change.NodeId))
+        {
+            var cutMs = Cluster.Time.NowMs - CutSinceMs(nodeId) ?? 0;
+            if (cutMs < Cluster.Limits.DownMs - SlackMs)
+                throw Violation($"{nodeId} is down, although it was cut off for only {cutMs} ms");
+        }
+    }
+
+    private long? CutSinceMs(string name) =>
+        _cuts.TryGetValue(name, out var cut) && Cluster.Time.NowMs - cut.LastMs <= CalmMs ? cut.FirstMs : null;
+
+    private bool IsCutOff(SimulatedMachine machine) => machine.Agent is not { IsPaused: false }
+        || Cluster.Log.SlowMs > 0 || Cluster.Log.SteadySinceMs is null
+        || Cluster.Log.Leader is not { IsRunning: true } leader
+        || !Cluster.Network.ReachBoth(machine.Name, leader.Name);
+}
