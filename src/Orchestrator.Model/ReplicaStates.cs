@@ -31,6 +31,12 @@ public static class ReplicaStates
     public static bool IsHealthy(this Replica replica) =>
         replica.State() == ReplicaState.Running && replica.Observed.Health is Health.None or Health.Healthy;
 
+    /// <summary>Returns whether the only attempt of a job has ended unfinished, because the cluster lost or stopped it.
+    /// An attempt on a lost node counts as begun, because nobody knows more.</summary>
+    public static bool IsCutShort(this Replica replica) => replica.OneAttempt && replica.IsPlaced()
+        && (replica.State() == ReplicaState.Orphaned
+            || (replica.State() == ReplicaState.Shutdown && replica.Observed.StartedMs > 0));
+
     /// <summary>Returns a copy of the replica, which shares the spec and the observed state with the original. This is
     /// safe, because these objects are replaced as a whole and never changed.</summary>
     internal static Replica Copy(this Replica replica) => new()
@@ -59,5 +65,6 @@ public static class ReplicaStates
         Preparation = replica.Preparation,
         LostAs = replica.LostAs,
         SlotHostname = replica.SlotHostname,
+        OneAttempt = replica.OneAttempt,
     };
 }

@@ -20,9 +20,11 @@ internal static class RestartRule
 
     public static RestartDecision After(Replica ended, RestartPolicy? policy)
     {
+        if (ended.OneAttempt && ended.IsPlaced() && (ended.IsLive() || ended.IsCutShort()))
+            return new(false, 0, ended.FailuresInRow, Explanation.NotRestarted("it has only one attempt"));
         if (IsLost(ended))
             return RestartDecision.AtOnce(ended.FailuresInRow);
-        if (ended.Desired == DesiredState.DesiredShutdown)
+        if (ended.Desired == DesiredState.DesiredShutdown && !(ended.OneAttempt && ended.Observed.StartedMs > 0))
             return RestartDecision.AtOnce(0);
         policy ??= new();
         if (!Covers(policy.Condition, ended.State()))
@@ -39,10 +41,12 @@ internal static class RestartRule
 
     /// <summary>
     /// Returns whether the replica ended by itself, either with an error or although its restart policy wants it to
-    /// run.
+    /// run. A job whose only attempt was cut short has failed, too.
     /// </summary>
-    public static bool IsFailure(Replica ended, RestartPolicy? policy) =>
-        ended.Desired == DesiredState.DesiredRunning && (ended.State() != ReplicaState.Complete || Covers(policy?.Condition ?? RestartCondition.Any, ended.State()));
+    public static bool IsFailure(Replica ended, RestartPolicy? policy) => ended.IsCutShort()
+        || (ended.Desired == DesiredState.DesiredRunning
+            && (ended.State() != ReplicaState.Complete
+                || Covers(policy?.Condition ?? RestartCondition.Any, ended.State())));
 
     public static long Window(RestartPolicy? policy) => policy?.WindowMs > 0 ? policy.WindowMs : DefaultWindowMs;
 
@@ -74,6 +78,7 @@ internal static class RestartRule
     public static string Reason(Replica ended) => ended.Observed switch
     {
         { OomKilled: true } => "out of memory",
+        { State: ReplicaState.Orphaned } when ended.OneAttempt => "its node was lost, so its result is unknown",
         { Message.Length: > 0 } observed => observed.Message,
         var observed => Text($"exit code {observed.ExitCode}"),
     };

@@ -11,6 +11,10 @@ public static class RunStates
     /// they are not started again.</summary>
     public static bool IsJob(this ServiceSpec spec) => spec.IsScheduled() || (spec.Restart?.Condition ?? RestartCondition.Any) != RestartCondition.Any;
 
+    /// <summary>Returns whether the other service starts only when this one has completed.</summary>
+    public static bool IsStepOf(this Service service, ServiceSpec other) => other.DependsOn.Any(dependency =>
+        dependency.Service == service.Name && dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully);
+
     /// <summary>Returns whether the replica has failed, and its restart policy allows no further attempt.</summary>
     public static bool IsGivenUp(this Replica replica, RestartPolicy? policy) =>
         replica.State().IsFinal() && RestartRule.IsFailure(replica, policy) && !RestartRule.After(replica, policy).Restart;

@@ -19,6 +19,9 @@ public static class HeldReplica
             return $"{node.Hostname} is silent, but the replica may still run there";
         if (!NodeRules.IsHeld(replica, node))
             return null;
+        if (NodeRules.WaitsForNode(replica))
+            return $"{node.Hostname} does not answer; the job has only one attempt, and fails if the node stays away "
+                + $"for {Amount.Time(SilenceLimits.Of(state).JobLostMs)}";
         if (!replica.Spec.IsFenced())
             return $"{node.Hostname} stopped answering together with other nodes, probably because the network failed, "
                 + "so its replicas are replaced slowly";

@@ -13,7 +13,7 @@ public static class LostReplicas
     private const int ShareOfRound = 100;
 
     /// <summary>Returns replicas of services with a stable identity whose nodes were silent for too long. The nodes
-    /// themselves must have killed them by now.</summary>
+    /// themselves must have killed them by now. It also returns jobs that have waited long enough.</summary>
     /// <param name="state">The state of the cluster.</param>
     /// <param name="silenceOf">Returns how long a node has been silent, by the id of the node.</param>
     public static IEnumerable<Replica> Gone(ClusterState state, Func<string, Silence> silenceOf) => Held(state, cutOff: false, silenceOf, 0);
@@ -38,6 +38,7 @@ public static class LostReplicas
         from replica in state.ReplicasOn(node.Id).All.Values
         where replica.IsLive() && NodeRules.IsHeld(replica, node)
             && (!replica.Spec.IsFenced() || silentMs >= StableIdentity.GoneAfterMs(replica.Spec))
+            && (!NodeRules.WaitsForNode(replica) || silentMs >= SilenceLimits.Of(state).JobLostMs)
             && !LeaseExtensions.Outstanding(state, replica, node).Any()
         select replica;
 }

@@ -11,7 +11,11 @@ internal sealed class Moves(Round round, Service service, AskedSlots asked)
 
     private int AtOnce => service.Spec.Update is not { HasParallelism: true } update ? 1 : update.Parallelism == 0 ? int.MaxValue : update.Parallelism;
 
-    public bool MustLeave(Replica replica) => (replica.Rebalancing && !_staying.Contains(replica.Id))
+    // The only attempt of a job cannot begin again elsewhere, so a drain or a new constraint waits for its end.
+    public bool MustLeave(Replica replica) =>
+        !(replica.OneAttempt && replica.SpecRevision == service.SpecRevision) && IsMisplaced(replica);
+
+    private bool IsMisplaced(Replica replica) => (replica.Rebalancing && !_staying.Contains(replica.Id))
         || (replica.IsPlaced() && asked.NodeOf(replica.Slot) is { } only && only.Id != replica.NodeId)
         || NodeRules.MustMove(replica, round.State.Nodes.GetValueOrDefault(replica.NodeId), service, round.State.Cluster);
 

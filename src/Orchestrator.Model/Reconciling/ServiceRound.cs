@@ -97,11 +97,18 @@ internal sealed partial class ServiceRound(
     /// that have ended.</summary>
     private int Retire(SlotView view)
     {
-        foreach (var replica in view.Up.ToList())
+        foreach (var replica in view.Up.Where(r => !IsOnlyAttemptOfNode(r)).ToList())
             view.Shut(replica);
-        view.RemoveEnded(keep: HasDoneItsWork(view) || MayReturn(view) ? 1 : 0);
+        var isNeeded = HasDoneItsWork(view) || MayReturn(view)
+            || (view.Ended.LastOrDefault() is { } last && IsOnlyAttemptOfNode(last));
+        view.RemoveEnded(keep: isNeeded ? 1 : 0);
         return view.Going.Count;
     }
+
+    // A global job has no slot for a node that is down, but its only attempt there must neither stop nor be forgotten.
+    private bool IsOnlyAttemptOfNode(Replica replica) => replica.OneAttempt && IsCurrent(replica)
+        && service is { Removing: false, Stopped: false, Spec.Mode: ServiceMode.Global }
+        && round.State.Nodes.GetValueOrDefault(replica.NodeId)?.Status == NodeStatus.NodeDown;
 
     // A global service has no slot for a node that is down. The record stays, so that the replica can return with it.
     private bool MayReturn(SlotView view) => service is { Removing: false, Spec.Mode: ServiceMode.Global }
@@ -350,8 +357,15 @@ internal sealed partial class ServiceRound(
             FailuresInRow = decision.FailuresInRow,
             Message = why.Message,
             Reason = why.Reason,
+            OneAttempt = restored?.OneAttempt ?? HasOneAttempt,
         };
     }
+
+    // Any other service with the policy "none" may be a server, which must move and be replaced like all others.
+    private bool HasOneAttempt => round.State.FormatLevel >= FormatLevel.Fifth
+        && service.Spec.Restart?.Condition == RestartCondition.None
+        && (service.Run is not null || service.Spec.Job is not null
+            || round.State.Stacks.GetValueOrDefault(service.Stack)?.Spec.Services.Any(service.IsStepOf) == true);
 
     private Wanted WantedOf(SlotView view, Replica replica, bool isNew, IReadOnlyList<Replica> predecessors) =>
         new(service, replica, isNew, IsFirstStart(view, replica), _asked.NodeOf(view.Number), predecessors);

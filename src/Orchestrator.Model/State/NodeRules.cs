@@ -14,7 +14,11 @@ internal static class NodeRules
     /// <summary>Returns whether the replica's node is down, but the replica is not replaced yet because it may still
     /// run.</summary>
     public static bool IsHeld(Replica replica, Node node) =>
-        node.Status == NodeStatus.NodeDown && (replica.Spec.IsFenced() || node.CutOff);
+        node.Status == NodeStatus.NodeDown && (replica.Spec.IsFenced() || node.CutOff || WaitsForNode(replica));
+
+    /// <summary>Returns whether the replica is the only attempt of a job, which nothing could replace.</summary>
+    public static bool WaitsForNode(Replica replica) =>
+        replica is { OneAttempt: true, Desired: DesiredState.DesiredRunning };
 
     /// <summary>Returns whether the replica must leave its node, because the node is drained or the service's
     /// constraints do not allow it.</summary>

@@ -14,9 +14,7 @@ public static class JobProgress
     /// on-failure`, because they may be meant to run all the time.</summary>
     public static bool IsAwaited(Service service, IEnumerable<Service> stack) =>
         !service.Spec.IsScheduled() && service.Spec.IsJob()
-        && (service.Spec.Job is not null
-            || stack.Any(s => s.Spec.DependsOn.Any(d =>
-                d.Service == service.Name && d.Condition == DependencyCondition.ServiceCompletedSuccessfully)));
+        && (service.Spec.Job is not null || stack.Any(other => service.IsStepOf(other.Spec)));
 
     /// <summary>Returns the progress of a job.</summary>
     /// <param name="status">The state of the job.</param>

@@ -16,6 +16,7 @@ internal static class PlantedBugs
         Plant<NearPrioritiesPreempted, Disruptions>("hardly lower priorities are preempted", 342),
         Plant<LostReplicasStay, Services>("replicas of lost nodes are not replaced", 234),
         Plant<SilenceIsLoss, NeedlessLosses>("a silent node is down at once", 1),
+        Plant<LostJobsRepeated, SingleAttempts>("a job with one attempt is repeated", 1),
         Plant<SlotFilledTwice, Slots>("a slot is filled twice", 101),
         Plant<BackOffNeverReset, BackOff>("back-off is never reset", 102),
         Plant<ReplicaPlacedAgain, ReplicasAdvance>("a placed replica is placed again", 3),

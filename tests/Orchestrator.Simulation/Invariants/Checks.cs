@@ -33,6 +33,7 @@ internal sealed class Checks(SimulatedCluster cluster)
         new NeedlessLosses(cluster),
         new Services(cluster),
         new JobRuns(cluster),
+        new SingleAttempts(cluster),
         new LeftBehind(cluster),
         new Volumes(cluster),
         new StableSlots(cluster),

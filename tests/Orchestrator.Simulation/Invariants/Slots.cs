@@ -45,6 +45,10 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
         operation.SetMessage is not null
         || (operation.SetRollout is { RollsBack: false } set && state.Services[set.ServiceId].Rollout.State == set.State);
 
+    // A global job has no slot for a node that is down, but its only attempt there waits.
+    private static bool Waits(ClusterState state, List<Replica> up) =>
+        up is [{ OneAttempt: true } only] && state.Nodes.GetValueOrDefault(only.NodeId)?.Status == NodeStatus.NodeDown;
+
     private void Check(ClusterState state)
     {
         foreach (var service in state.Services.Values)
@@ -53,7 +57,8 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
             foreach (var (number, slot) in state.ReplicasOf(service.Id).Slots)
             {
                 var up = slot.All.Where(r => r.IsLive() && r.Desired == DesiredState.DesiredRunning).ToList();
-                if (up.Count > 0 && (service.Removing || (!asked.Contains(number) && !IsOtherMode(service))))
+                if (up.Count > 0 && (service.Removing
+                    || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up))))
                     throw Violation($"{service.Id}.{number} is wanted, asked are {asked.Count}{(service.Removing ? ", it is being removed" : "")}");
                 if (up.Count > (service.Rollout?.WithoutTraffic.Count > 0 ? 4 : 2)
                     || up.Where(r => r.IsServing() && !IsLeaving(state, service, r)).CountBy(r => KeepsOld(service) ? r.SpecRevision : 0).Any(c => c.Value > 1))
