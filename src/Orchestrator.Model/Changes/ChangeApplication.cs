@@ -118,6 +118,7 @@ public static class ChangeApplication
         Operation.KindOneofCase.SetServerLocked => ServerChanges.SetLocked(draft, operation.SetServerLocked),
         Operation.KindOneofCase.PutNode => NodeChanges.Put(draft, operation.PutNode),
         Operation.KindOneofCase.SetNodeStatus => NodeChanges.SetStatus(draft, operation.SetNodeStatus),
+        Operation.KindOneofCase.EndAbsence => NodeChanges.EndAbsence(draft, operation.EndAbsence.NodeId),
         Operation.KindOneofCase.UpdateNode => NodeChanges.Update(draft, operation.UpdateNode),
         Operation.KindOneofCase.RenewNode => NodeChanges.Renew(draft, operation.RenewNode),
         Operation.KindOneofCase.RemoveNode => NodeChanges.Remove(draft, operation.RemoveNode),

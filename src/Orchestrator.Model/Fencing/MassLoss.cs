@@ -22,8 +22,10 @@ public static class MassLoss
     {
         var counted = state.Nodes.Values.Where(n => n.Status != NodeStatus.NodeDown || n.CutOff || nowMs - n.StatusSinceMs <= TogetherMs).ToList();
         var silent = counted.Count(n => IsSilent(n, silenceOf(n.Id)));
-        return silent >= NodesMin && silent * ShareMin > counted.Count;
+        return AreMany(silent, counted.Count);
     }
+
+    public static bool AreMany(int silent, int all) => silent >= NodesMin && silent * ShareMin > all;
 
     // After a change of the leader, the new leader has not heard from any node yet. So a node that is marked as down
     // counts as silent until the new leader hears from it.

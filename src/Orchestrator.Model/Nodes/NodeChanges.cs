@@ -56,9 +56,20 @@ internal static class NodeChanges
         var next = node.Clone();
         next.StatusSinceMs = node.Status == change.Status ? node.StatusSinceMs : draft.NowMs;
         (next.Status, next.CutOff, next.SilentSinceMs) = (change.Status, change.CutOff, silentSinceMs);
+        if (next.Answers() && draft.Level >= FormatLevel.Fifth)
+            next.Absence = AbsenceAfterReturn(node, draft.NowMs);
         draft.Put(next);
-        if (next.Status == NodeStatus.NodeReady)
+        if (next.Answers())
             ReturningReplicas.Return(draft, next);
+        if (next.Answers() && node.SilentSinceMs > 0)
+            ReturningReplicas.CancelSuccessors(draft, node);
+        return null;
+    }
+
+    public static Refusal? EndAbsence(Draft draft, string nodeId)
+    {
+        if (draft.Node(nodeId) is { Absence: not null } node && node.Answers())
+            draft.Put(new Node(node) { Absence = null });
         return null;
     }
 
@@ -154,6 +165,11 @@ internal static class NodeChanges
         NetworkShares.NodesChanged(draft);
         return null;
     }
+
+    // Each further silence begins the wait for a steady node anew.
+    private static Absence? AbsenceAfterReturn(Node away, long nowMs) =>
+        away.Status != NodeStatus.NodeDown && away.Absence is null ? null
+            : new Absence { AwayMs = away.Absence?.AwayMs ?? away.AwaySinceMs(), BackMs = nowMs };
 
     // A later leader has counted the silence only from its election, so the first time stays.
     private static long SilentSinceMs(Draft draft, Node node, NodeStatusChange change)

@@ -56,7 +56,7 @@ internal static class Rebalancing
 
     /// <summary>Returns the node that the scheduler would choose if it placed the replica now. Returns null if this is
     /// the replica's own node, or if there is none.</summary>
-    private static Node? Target(Round round, Replica replica)
+    public static Node? Target(Round round, Replica replica)
     {
         var state = round.State;
         var service = state.Services[replica.ServiceId];
@@ -65,6 +65,6 @@ internal static class Rebalancing
     }
 
     /// <summary>Returns whether the service has no rollout under way, and all its replicas serve.</summary>
-    private static bool IsCalm(ClusterState state, Service service) =>
+    public static bool IsCalm(ClusterState state, Service service) =>
         !service.Removing && !service.IsUnderWay() && state.ReplicasOf(service.Id).Slots.Values.All(s => s.All.Count(r => r.IsLive()) <= 1 && s.All.All(r => !r.IsLive() || r.IsServing()));
 }

@@ -61,6 +61,11 @@ public static class Reconciler
             if (round.Count < OperationsEnough)
                 ReconcileService(round, service);
         round.PlaceAll();
+        // These moves choose nodes by the state, so they wait for a pass in which nothing else takes room.
+        if (round.Operations.Count == 0)
+            Rescues.Run(round);
+        if (round.Operations.Count == 0)
+            Spreading.Run(round);
         if (state.Cluster?.Rebalance == true)
             Rebalancing.Run(round);
         return new(round.Operations, round.WakeMs);

@@ -34,6 +34,24 @@ internal static class ReturningReplicas
                 Observe(draft, replica, replica.Observed);
     }
 
+    /// <summary>Stops the successors that a node's silence has caused, unless they serve already.</summary>
+    public static void CancelSuccessors(Draft draft, Node silent)
+    {
+        var left = draft.ReplicasOn(silent.Id).All.Values
+            .Where(r => r is { Rebalancing: true, Desired: DesiredState.DesiredRunning } && r.IsServing());
+        foreach (var replica in left.ToList())
+        {
+            var successors = Rivals(draft, replica).Where(r => r.IsLive()).ToList();
+            if (successors.Exists(r =>
+                r.IsServing() || r.SpecRevision != replica.SpecRevision || r.CreatedMs < silent.SilentSinceMs))
+                continue;
+            successors.ForEach(successor => draft.Stop(successor));
+            var next = replica.Copy();
+            next.Rebalancing = false;
+            PutAsNewest(draft, replica, next);
+        }
+    }
+
     private static bool IsWorthKeeping(Observed observed) =>
         observed is { State: ReplicaState.Running, Health: not Health.Unhealthy };
 
@@ -79,11 +97,15 @@ internal static class ReturningReplicas
                 draft.Remove(successor);
         var next = lost.Copy();
         (next.Desired, next.Observed, next.LostAs) = (DesiredState.DesiredRunning, lost.LostAs, null);
-        (next.Message, next.Reason) = ("", ReplicaReason.None);
-        // The restart policy and the name of a slot refer to its newest replica, so this one must be the newest.
-        next.CreatedRevision = draft.Revision;
-        draft.Remove(lost);
-        draft.Put(next);
+        PutAsNewest(draft, lost, next);
         VolumeChanges.Placed(draft, next);
+    }
+
+    // The restart policy and the name of a slot refer to its newest replica, so the one that stays must be the newest.
+    private static void PutAsNewest(Draft draft, Replica before, Replica next)
+    {
+        (next.Message, next.Reason, next.CreatedRevision) = ("", ReplicaReason.None, draft.Revision);
+        draft.Remove(before);
+        draft.Put(next);
     }
 }

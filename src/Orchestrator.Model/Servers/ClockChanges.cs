@@ -67,6 +67,8 @@ internal static class ClockChanges
         (next.JoinedMs, next.StatusSinceMs) = (Moved(next.JoinedMs, byMs), Moved(next.StatusSinceMs, byMs));
         next.DrainDeadlineMs = Moved(next.DrainDeadlineMs, byMs);
         next.SilentSinceMs = Moved(next.SilentSinceMs, byMs);
+        if (next.Absence is { } absence)
+            (absence.AwayMs, absence.BackMs) = (Moved(absence.AwayMs, byMs), Moved(absence.BackMs, byMs));
         foreach (var failure in next.StartFailures)
             failure.AtMs = Moved(failure.AtMs, byMs);
         return next;

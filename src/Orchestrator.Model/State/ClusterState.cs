@@ -81,6 +81,10 @@ public sealed class ClusterState
     /// <summary>Ids of the services that need work from the reconciler.</summary>
     internal ImmutableSortedSet<string> Unsettled { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
+    /// <summary>Ids of the nodes that are silent, or have an absence. Replicas may have to move for them.</summary>
+    internal ImmutableSortedSet<string> Unsteady { get; init; } =
+        ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
     /// <summary>The times at which the reconciler has work even if nothing changes, for example because a job is
     /// due.</summary>
     internal Timetable Timetable { get; init; } = Timetable.Empty;

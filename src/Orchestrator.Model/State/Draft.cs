@@ -24,6 +24,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     private readonly ImmutableSortedSet<string>.Builder _unsettled = from.Unsettled.ToBuilder();
     private readonly ImmutableSortedSet<NodeRank>.Builder _ranking = from.Ranking.ToBuilder();
     private readonly StateLaws _laws = new(from);
+    private ImmutableSortedSet<string> _unsteady = from.Unsteady;
     private Timetable _timetable = from.Timetable;
     private bool _sweepsNetworks;
 
@@ -204,6 +205,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     public void Load(Node node)
     {
         _nodes[node.Id] = node;
+        _unsteady = node.IsSilent() || node.Absence is not null ? _unsteady.Add(node.Id) : _unsteady.Remove(node.Id);
         _laws.Put(node);
         _nodesToRank.Add(node.Id);
     }
@@ -211,6 +213,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     public void RemoveNode(string id)
     {
         _nodes.Remove(id);
+        _unsteady = _unsteady.Remove(id);
         _laws.RemoveNode(id);
         _nodesToRank.Add(id);
         SettleLater(ReplicasOn(id));
@@ -335,6 +338,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         ByNode = _byNode.ToImmutable(),
         Ranking = _ranking.ToImmutable(),
         Unsettled = _unsettled.ToImmutable(),
+        Unsteady = _unsteady,
         Timetable = _timetable,
         Answered = answered,
         Secrets = Secrets.ToImmutable(),

@@ -1,0 +1,41 @@
+using Orchestrator.Model.Fencing;
+using Orchestrator.Model.Placement;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Reconciling;
+
+/// <summary>Gives a service a successor at once if all of its ready replicas are on silent nodes. It is a move, so the
+/// old replica serves on if it can, and stays if its node is back in time.</summary>
+internal static class Rescues
+{
+    public static void Run(Round round)
+    {
+        var state = round.State;
+        var silent = state.Unsteady.Select(id => state.Nodes[id]).Where(node => node.IsSilent()).ToList();
+        if (silent.Count == 0 || MassLoss.AreMany(silent.Count, state.Nodes.Values.Count(IsUp)))
+            return;
+        var scheduler = new Scheduler(state.At(round.NowMs));
+        var stranded = silent.SelectMany(node => state.ReplicasOn(node.Id).All.Values)
+            .Where(replica => FreeReplicas.MayMove(state, replica) && !HasBeenTried(state, replica))
+            .DistinctBy(replica => replica.ServiceId).Where(replica => !HasOther(state, replica.ServiceId));
+        foreach (var replica in stranded.OrderByDescending(replica => replica.Spec.Priority))
+        {
+            var service = state.Services[replica.ServiceId];
+            if (scheduler.Place(service.Id, PlacementRules.For(service, replica), 1).Placed is [var node])
+                round.MoveTo(service, replica, node);
+        }
+    }
+
+    private static bool IsUp(Node node) => node.Status != NodeStatus.NodeDown;
+
+    // A successor that has failed is not tried again, because a move has no back-off.
+    private static bool HasBeenTried(ClusterState state, Replica replica) =>
+        state.ReplicasOf(replica.ServiceId).Slot(replica.Slot).All.Any(other =>
+            other.Id != replica.Id && other.CreatedMs >= state.Nodes[replica.NodeId].SilentSinceMs);
+
+    // Returns whether the service has a ready replica on a node that answers, or is getting one.
+    private static bool HasOther(ClusterState state, string serviceId) => state.ReplicasOf(serviceId).All.Any(other =>
+        other.IsLive() && other.Desired == DesiredState.DesiredRunning
+        && (other.Rebalancing || (other.IsServing() && state.Nodes.GetValueOrDefault(other.NodeId).Answers())));
+}
