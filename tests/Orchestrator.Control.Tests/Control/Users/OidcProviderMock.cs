@@ -8,11 +8,15 @@ using Microsoft.AspNetCore.Http;
 namespace Orchestrator.Tests.Control.Users;
 
 /// <summary>An OpenID Connect provider that is as strict about the client's credentials as Okta.</summary>
-internal sealed class OidcProviderMock : IDisposable
+internal sealed class OidcProviderMock
 {
     public const string Client = "orc", Secret = "hunter2";
 
-    private readonly RSA _key = RSA.Create(2048);
+    // .NET searches for the primes at the first use of a key. That takes a random time, which must not count against
+    // the server's limit for an answer.
+    private static readonly RSAParameters s_key = CreateKey();
+
+    private readonly RSAParameters _key = s_key;
     private string _nonce = "", _challenge = "";
 
     /// <summary>The only way in which the client may show its secret.</summary>
@@ -30,7 +34,7 @@ internal sealed class OidcProviderMock : IDisposable
 
     public async Task AnswerAsync(HttpContext call)
     {
-        var (issuer, key) = ($"http://{call.Request.Host}", _key.ExportParameters(false));
+        var (issuer, key) = ($"http://{call.Request.Host}", _key);
         var answer = call.Request.Path.Value switch
         {
             "/keys" => $"'keys':[{{'kty':'RSA','kid':'1','n':'{Encode(key.Modulus!)}','e':'{Encode(key.Exponent!)}'}}]",
@@ -41,7 +45,11 @@ internal sealed class OidcProviderMock : IDisposable
         await call.Response.WriteAsync(JsonOf(answer), call.RequestAborted);
     }
 
-    public void Dispose() => _key.Dispose();
+    private static RSAParameters CreateKey()
+    {
+        using var key = RSA.Create(2048);
+        return key.ExportParameters(includePrivateParameters: true);
+    }
 
     private static string JsonOf(string fields) => JsonNode.Parse($"{{{fields}}}".Replace('\'', '"'))!.ToJsonString();
 
@@ -60,8 +68,8 @@ internal sealed class OidcProviderMock : IDisposable
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         var claims = $"'iss':'{issuer}','aud':'{Client}','sub':'7','iat':{now},'exp':{now + 600},'nonce':'{_nonce}'";
         var text = $"{Encode("'alg':'RS256','kid':'1'")}.{Encode($"{claims},{Claims}")}";
-        var signature =
-            _key.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        using var key = RSA.Create(_key);
+        var signature = key.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         return $"'token_type':'Bearer','access_token':'a','id_token':'{text}.{Encode(signature)}'";
     }
 }

@@ -21,7 +21,7 @@ public sealed class OidcTests
     public async Task A_login_gets_its_roles_or_the_reason(string method, string claim, string claims, string? refusal)
     {
         await using var cluster = await TeamCluster.StartAsync();
-        using var provider = new OidcProviderMock { Method = method, Claims = claims };
+        var provider = new OidcProviderMock { Method = method, Claims = claims };
         await using var server = await LoopbackServer.StartAsync(provider.AnswerAsync);
         await cluster.Owner.AskAsync(
             "Accounts/SetOidc",
