@@ -10,7 +10,7 @@ namespace Orchestrator.Transport;
 public static class PeerVerification
 {
     // Each call on a connection brings the same object, and a rotation makes a new object of the CAs.
-    private static readonly ConditionalWeakTable<X509Certificate2, TrustedAuthorities> s_signers = [];
+    private static readonly ConditionalWeakTable<X509Certificate2, Verdict> s_verdicts = [];
 
     /// <summary>Returns the holder of a certificate, or null if it has expired or this CA did not sign it.</summary>
     public static CertificateSubject? Verify(X509Certificate2? peer, TrustedAuthorities authority) =>
@@ -57,17 +57,18 @@ public static class PeerVerification
     // the signing server's clock was ahead. Only servers have the CA's key, so the signature is proof enough.
     private static bool IsSignedBy(TrustedAuthorities authority, X509Certificate2 peer)
     {
-        if (s_signers.TryGetValue(peer, out var signer) && signer == authority)
-            return true;
+        if (s_verdicts.TryGetValue(peer, out var known) && known.Authority == authority)
+            return known.IsSigned;
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(authority.All.ToArray());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
-        if (!chain.Build(peer))
-            return false;
-        s_signers.AddOrUpdate(peer, authority);
-        return true;
+        var verdict = new Verdict(authority, chain.Build(peer));
+        s_verdicts.AddOrUpdate(peer, verdict);
+        return verdict.IsSigned;
     }
+
+    private sealed record Verdict(TrustedAuthorities Authority, bool IsSigned);
 }

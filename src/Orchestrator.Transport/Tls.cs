@@ -93,10 +93,14 @@ public static class Tls
         }
     }
 
-    /// <summary>.NET builds a chain before it asks a callback. Without this policy, it would fetch any address that a
-    /// stranger's certificate names for its issuer.</summary>
-    public static X509ChainPolicy WithoutDownloads() =>
-        new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+    /// <summary>.NET builds a chain before it asks a callback, which alone decides. Without this policy, it would read
+    /// the machine's CAs, and fetch any address that a stranger's certificate names for its issuer.</summary>
+    public static X509ChainPolicy WithoutDownloads() => new()
+    {
+        DisableCertificateDownloads = true,
+        RevocationMode = X509RevocationMode.NoCheck,
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+    };
 
     private static async Task<Stream> HandshakeAsync(Socket socket, SslClientAuthenticationOptions options, CancellationToken cancellation)
     {
