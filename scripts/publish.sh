@@ -8,6 +8,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_TieredPGO=0
 . scripts/debian.sh
+. scripts/sdk.sh
 bin=out/bin options=()
 declare -A projects=([orcd]=src/Orchestrator.Daemon [orc-runtime]=src/Orchestrator.Runtime [orc]=src/Orchestrator.Cli)
 
@@ -81,6 +82,6 @@ esac
 [ $# -gt 0 ] || set -- orcd orc-runtime orc
 for program in "$@"; do
   : "${projects[$program]:?publish: unknown program $program; one of: ${!projects[*]}}"
-  $action "$program"
+  compiler $action "$program"
 done
 [ -z "$target" ] || echo "$bin"
