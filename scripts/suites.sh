@@ -3,11 +3,13 @@
 results=out/test-results
 work=$(mktemp -d)
 trap 'remove_labs "$work"/labs*; rm -rf "$work"' EXIT
-touch "$work"/{times,failures,counts,labs}
+touch "$work"/{times,failures,counts,labs,close,missing}
 export ORC_TEST_LABS=$work/labs
 mkdir -p $results
 # Compilers and tests end too soon to gain from the profiling of the JIT compiler.
 export DOTNET_TieredPGO=0
+# They also call many methods only a few times, which are not worth a second compilation. The number is hexadecimal.
+export DOTNET_TC_CallCountThreshold=400
 
 # A suite that is interrupted or killed cannot remove its hosts, so lab.sh and machine.sh list them here.
 remove_labs() { # LIST...
@@ -31,6 +33,8 @@ quietly() { # CMD...
   log=$(mktemp "$results/$(basename "$1")-XXX.log")
   "$@" >"$log" 2>&1 || { cat "$log"; return 1; }
 }
+
+check() { if quietly "$1"; then count 1 0; else fail "$1 has failed"; fi; } # SCRIPT
 
 # A budget is for people to see where time goes. No step fails by it.
 step() { # NAME BUDGET-SECONDS CMD...
@@ -57,6 +61,8 @@ suite() { # DIRECTORY [OPTION...]
     ${around:-} "$(program_of "$1")" :1 -noColor -noLogo -diagnostics -longRunning 30 -result-xml "${log%.log}.xml" \
     "${@:2}" 2>&1 | tee "$log" | ${shown:-failures_and_summary}
   remove_labs "$labs"
+  sed -n 's/.*\[Close To Limit\] \(Orchestrator\.\w*\.\)\?/    /p' "$log" >>"$work/close"
+  skips "$log" | grep -o 'this machine has no .*' >>"$work/missing"
   tally "$log" && check_skips "$log"
 }
 
@@ -94,11 +100,12 @@ tally() { # LOG
   [ $((errors + failed)) -eq 0 ]
 }
 
+skips() { sed -n '/\[SKIP\]$/ { N; s/ \[SKIP\]\n */: /p }' "$1"; } # LOG
+
 # A missing tool must not pass for a passed test.
 check_skips() { # LOG
   local unexpected
-  unexpected=$(sed -n '/\[SKIP\]$/ { N; s/ \[SKIP\]\n */: /p }' "$1" |
-    grep -vFf <(grep '^[^#]' tests/expected-skips.txt))
+  unexpected=$(skips "$1" | grep -vFf <(grep '^[^#]' tests/expected-skips.txt))
   [ -z "$unexpected" ] || fail "these skips are not in tests/expected-skips.txt:"$'\n'"$unexpected"
 }
 
@@ -109,6 +116,8 @@ summarize() {
     cat "$work/times"
     printf '== %-36s %5d s, CPU %5d s\n' "in all" $SECONDS $(($(cpu_seconds) - cpu_at_start))
   fi
+  [ ! -s "$work/close" ] || { echo "== These tests needed more than a quarter of a time limit"; cat "$work/close"; }
+  [ ! -s "$work/missing" ] || { echo "== Tests that were skipped for a missing tool"; sort "$work/missing" | uniq -c; }
   [ ! -s "$work/failures" ] || { echo "== Failed"; cat "$work/failures"; }
   awk '{ passed += $1; failed += $2; skipped += $3 } END {
     if (skipped) print skipped " skipped"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs tests, and ends with the line "N passed, N failed". CONTRIBUTING.md says what the gate and each part cover.
-#   test.sh                  the gate, which ends at its first failed step
+#   test.sh                  the gate. A step runs all of its suites, and a failed step ends the gate
 #   test.sh slow [PART...]   slow parts; without a name, those that the changes since the commit $SINCE concern
 #   test.sh all              the gate, and then all slow parts
 set -uo pipefail
@@ -19,14 +19,14 @@ together() { # FUNCTION...
   { "$1" </dev/null >&3 3>&- | together "${@:2}" </dev/null 3>&-; } 3>&1
 }
 
-compile() { quietly dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
+compile() { compiler quietly dotnet build Orchestrator.sln -c Release -v quiet -nologo; }
 fetch_tools() {
   quietly scripts/setup.sh test site headers && quietly scripts/images.sh busybox && quietly scripts/runsc.sh &&
     quietly scripts/conda.sh git
 }
-lint() { quietly scripts/lint.sh && count 1 0; }
-check_site() { quietly scripts/site.sh && count 1 0; }
-check_dashboard() { quietly scripts/check-types.sh && count 1 0 && dashboard_suite; }
+lint() { check scripts/lint.sh; }
+check_site() { check scripts/site.sh; }
+check_dashboard() { check scripts/check-types.sh; dashboard_suite; }
 
 # Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
 publish_quickly() {
@@ -34,28 +34,38 @@ publish_quickly() {
 }
 
 short() { suite "$1" -trait- 'Part=*' "${@:2}"; } # DIRECTORY [OPTION...]
-units() { local subject; for subject; do short "tests/Orchestrator.$subject.Tests" || return; done; }
+unit() { short "tests/Orchestrator.$1.Tests" "${@:2}"; } # SUBJECT [OPTION...]
 
-test_commands() { check_site && check_dashboard && units Http Cli; }
-test_failures() { short integration/Orchestrator.Integration -trait Timers=shipped; }
+# A suite counts its own failures, so the next one runs in any case.
+test_commands() {
+  check_site
+  check_dashboard
+  unit Http
+  unit Cli
+  unit Images
+  short tests/Orchestrator.Simulation -maxThreads 1
+}
 
 test_machines() {
-  short tests/Orchestrator.Control.Tests -maxThreads 8 && units Node && short tests/Orchestrator.Conformance
+  unit Control -maxThreads 4
+  unit Node
+  short tests/Orchestrator.Conformance
+  unit Model -maxThreads 1
 }
 
 test_cluster() {
-  short integration/Orchestrator.Integration -trait- Timers=shipped && ORC_ROUNDS=1 short tests/Orchestrator.Durability
+  short integration/Orchestrator.Integration -trait- Detects=failures
+  ORC_ROUNDS=1 short tests/Orchestrator.Durability
 }
 
-# These tests wait for nothing, so they take only the time in which the others leave the processors idle.
-test_decisions() { renice 19 $BASHPID >/dev/null && units Model Images && short tests/Orchestrator.Simulation; }
+test_failures() { short integration/Orchestrator.Integration -trait Detects=failures; }
 
 gate() {
   export ORC_BIN=$work/bin
   step "build and lint" 200 together fetch_tools lint compile &&
-    step "programs, dashboard and commands" 180 together publish_quickly test_commands &&
-    step "decisions, machines and cluster" 500 together test_decisions test_machines test_cluster &&
-    step "a cluster with short timers, alone" 60 test_failures
+    step "programs, commands and simulator" 300 together publish_quickly test_commands &&
+    step "machines, decisions and cluster" 600 together test_machines test_cluster &&
+    step "a cluster that fails, alone" 120 test_failures
 }
 
 scripts/setup.sh build || exit 1

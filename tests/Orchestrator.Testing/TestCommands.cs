@@ -7,15 +7,21 @@ namespace Orchestrator.Testing;
 /// <summary>Runs the programs that a test needs. They share a time limit, and none of them outlives the test.</summary>
 public static class TestCommands
 {
+    private const string LimitName = "the programs of the test";
+
     private static readonly ConditionalWeakTable<object, CancellationTokenSource> s_limits = [];
 
     // A fixture runs outside any test, so each of its commands has its own limit.
     private static object Owner => TestContext.Current.Test ?? new object();
 
-    private static CancellationTokenSource Limit => s_limits.GetValue(Owner, _ => new(TimeSpan.FromMinutes(8)));
+    private static CancellationTokenSource Limit => s_limits.GetValue(Owner, _ => Begin(TimeSpan.FromMinutes(8)));
 
     /// <summary>Gives the present test another time limit, counted from now.</summary>
-    public static void SetLimit(TimeSpan limit) => Limit.CancelAfter(limit);
+    public static void SetLimit(TimeSpan limit)
+    {
+        Limit.CancelAfter(limit);
+        TimeLimit.Begin(LimitName, limit);
+    }
 
     /// <summary>Kills the programs of the present test. Its cleanup then has a new time limit.</summary>
     public static void KillAll()
@@ -51,5 +57,10 @@ public static class TestCommands
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
             start.Environment[name] = value;
         return Process.Start(start)!;
+    }
+    private static CancellationTokenSource Begin(TimeSpan limit)
+    {
+        TimeLimit.Begin(LimitName, limit);
+        return new CancellationTokenSource(limit);
     }
 }

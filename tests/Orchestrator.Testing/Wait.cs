@@ -6,7 +6,7 @@ namespace Orchestrator.Testing;
 /// <summary>Polls a condition until it holds. The limit ends a hanging test, and is no test of speed.</summary>
 public static class Wait
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
     /// <returns>The time until the condition held.</returns>
     public static async Task<TimeSpan> UntilAsync(string what, Func<Task<bool>> condition, TimeSpan? limit = null)
@@ -14,6 +14,9 @@ public static class Wait
         var clock = Stopwatch.StartNew();
         while (!await condition().ConfigureAwait(false))
             await Task.Delay(NextPause(what, clock.Elapsed, limit ?? Limit)).ConfigureAwait(false);
+        // A limit of the caller may be what the test checks.
+        if (limit is null)
+            TimeLimit.ReportIfClose(what, clock.Elapsed, Limit);
         return clock.Elapsed;
     }
 
@@ -65,6 +68,7 @@ public static class Wait
         var clock = Stopwatch.StartNew();
         while (!condition())
             Thread.Sleep(NextPause(what, clock.Elapsed, Limit));
+        TimeLimit.ReportIfClose(what, clock.Elapsed, Limit);
     }
 
     // The pause grows, because many conditions start programs, which slow down the product.

@@ -34,7 +34,7 @@ internal sealed class ServerGroup : IAsyncDisposable
     public ILoggerFactory? Loggers { get; init; }
 
     /// <summary>
-    /// The time limit of two minutes for each test, so that a hanging test fails and does not delay the others.
+    /// The time limit for each test, so that a hanging test fails and does not delay the others.
     /// </summary>
     public static CancellationToken Deadline => Xunit.TestContext.Current is { Test: { } test, CancellationToken: var end }
         ? s_deadlines.GetValue(test, _ => Limit(end)).Token : Xunit.TestContext.Current.CancellationToken;
@@ -119,7 +119,8 @@ internal sealed class ServerGroup : IAsyncDisposable
     private static CancellationTokenSource Limit(CancellationToken end)
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(end);
-        limit.CancelAfter(TimeSpan.FromMinutes(2));
+        limit.CancelAfter(TimeLimit.Milliseconds);
+        TimeLimit.Begin("the calls of the test", TimeSpan.FromMilliseconds(TimeLimit.Milliseconds));
         return limit;
     }
 }

@@ -16,7 +16,7 @@ public sealed class DamagedDataTests
 {
     private const int Stacks = 50;
 
-    [Fact(Timeout = 90_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task Every_damage_to_a_file_is_found_or_harmless()
     {
         await using var cluster = await StoreCluster.StartAsync(1, o => MembershipTests.With(o, snapshotEntries: 20));
@@ -48,7 +48,7 @@ public sealed class DamagedDataTests
         Assert.Equal(Stacks, (await cluster.LeaderAsync()).Store.State.Stacks.Count);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_lone_server_does_not_begin_anew_with_an_emptied_checkpoint()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
@@ -100,7 +100,7 @@ public sealed class DamagedDataTests
         await group.AddAsync(options);
     }
 
-    [Fact(Timeout = 90_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_server_of_three_sets_its_damaged_data_aside_and_joins_again()
     {
         StoreCluster? cluster = null;

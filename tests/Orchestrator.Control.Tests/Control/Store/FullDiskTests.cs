@@ -9,7 +9,7 @@ public sealed class FullDiskTests
 {
     private const string Fill = "fill";
 
-    [Fact(Timeout = 90_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_lone_server_serves_reads_and_says_why_it_refuses_changes()
     {
         using var disk = SmallDisk.Mount();
@@ -33,7 +33,7 @@ public sealed class FullDiskTests
         Assert.Superset(new HashSet<string> { "before", "after" }, (await ReadAsync(cluster)).ToHashSet());
     }
 
-    [Fact(Timeout = 90_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task The_leader_makes_way_for_a_server_with_room_and_follows_it_when_there_is_room_again()
     {
         using var disk = SmallDisk.Mount();

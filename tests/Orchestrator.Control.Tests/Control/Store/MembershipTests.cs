@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Control.Store;
 
 public sealed class MembershipTests
 {
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_joiner_that_cannot_be_reached_is_not_added_and_the_cluster_goes_on()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
@@ -19,7 +19,7 @@ public sealed class MembershipTests
         Assert.Single(cluster.Servers[0].Store.Members);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_change_of_members_that_hangs_ends_at_its_deadline_and_the_next_one_works()
     {
         var cancellation = TestContext.Current.CancellationToken;
@@ -41,7 +41,7 @@ public sealed class MembershipTests
         await cluster.AgreeAsync(members: 2);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_longer_election_timeout_gives_a_busy_server_more_time_for_its_handshake()
     {
         var cancellation = TestContext.Current.CancellationToken;
@@ -96,7 +96,7 @@ public sealed class MembershipTests
         }
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_joiner_that_dies_while_it_joins_can_come_back_and_join()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
@@ -128,7 +128,7 @@ public sealed class MembershipTests
         }
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_server_that_joins_late_catches_up_from_a_snapshot_and_a_tail()
     {
         await using var cluster = await StoreCluster.StartAsync(1, o => With(o, snapshotEntries: 50));
@@ -140,7 +140,7 @@ public sealed class MembershipTests
         Assert.Equal(500, joiner.Store.State.Stacks.Count);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_removed_server_can_be_added_again_with_its_old_data()
     {
         await using var cluster = await StoreCluster.StartAsync(3);
@@ -153,7 +153,7 @@ public sealed class MembershipTests
         Assert.Equal(50, removed.Store.State.Stacks.Count);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_server_that_lost_its_disk_is_removed_and_joins_again()
     {
         await using var cluster = await StoreCluster.StartAsync(3, o => With(o, snapshotEntries: 50));
@@ -172,7 +172,7 @@ public sealed class MembershipTests
     }
 
     /// <summary>After a restart, a single server leads without a new entry of its own term.</summary>
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_leader_of_one_that_has_only_restarted_can_add_a_server()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
@@ -184,7 +184,7 @@ public sealed class MembershipTests
         await cluster.AgreeAsync(members: 2);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_leader_that_is_removed_is_followed_by_another()
     {
         await using var cluster = await StoreCluster.StartAsync(3);
@@ -194,7 +194,7 @@ public sealed class MembershipTests
         Assert.Null((await cluster.ProposeAsync(StoreCluster.PutStack("after"))).Refusal);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_sixth_server_is_refused()
     {
         await using var cluster = await StoreCluster.StartAsync(5);
@@ -203,7 +203,7 @@ public sealed class MembershipTests
         Assert.Contains("5 servers", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_follower_refuses_and_names_the_leader()
     {
         await using var cluster = await StoreCluster.StartAsync(2);

@@ -22,7 +22,7 @@ public sealed class ReadBarrierTests : IDisposable
     /// DotNext releases a reader at once if a round of heartbeats begins while the reader joins its queue. That moment
     /// is too short to meet by chance, so the test holds the lock of the queue.
     /// </summary>
-    [Fact(Timeout = 120_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_read_that_begins_together_with_a_heartbeat_waits_for_the_answer_of_the_follower()
     {
         var cancellation = TestContext.Current.CancellationToken;

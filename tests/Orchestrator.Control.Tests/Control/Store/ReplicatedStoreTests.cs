@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Control.Store;
 
 public sealed class ReplicatedStoreTests
 {
-    [Fact(Timeout = 30_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_single_server_leads_and_keeps_its_state_over_restarts()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
@@ -25,7 +25,7 @@ public sealed class ReplicatedStoreTests
         Assert.True(leadership.Term > term, "every leadership has a term of its own");
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task Three_servers_grown_from_one_while_writes_go_on_agree()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
@@ -55,7 +55,7 @@ public sealed class ReplicatedStoreTests
         Assert.True(again.Revision < (await cluster.LeaderAsync()).Store.State.Revision, "the repetition was an entry of its own");
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task Work_of_an_earlier_leadership_is_refused()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
