@@ -8,6 +8,7 @@ using Orchestrator.Model.Changes;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Control.Stacks;
 
@@ -132,6 +133,15 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         Completed = SlotsOfJob(state, service, r => r.State() == ReplicaState.Complete),
         Failed = SlotsOfJob(state, service, r => r.IsGivenUp(service.Spec.Restart)),
     };
+
+    /// <summary>Returns the status with the counts that a waiting command needs.</summary>
+    public static ServiceStatus ProgressOf(ClusterState state, Service service)
+    {
+        var status = StatusOf(state, service);
+        (status.Serving, status.Misplaced) =
+            (ServiceCounts.Serving(state, service), ServiceCounts.Misplaced(state, service));
+        return status;
+    }
 
     private static int SlotsOfJob(ClusterState state, Service service, Func<Replica, bool> counts) => !service.Spec.IsJob() ? 0
         : state.ReplicasOf(service.Id).Slots.Values.Count(s => s.Newest is { } newest && newest.SpecRevision == service.SpecRevision && counts(newest));

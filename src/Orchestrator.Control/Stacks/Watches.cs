@@ -85,7 +85,7 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
             Revision = state.Revision,
             Exists = state.Stacks.ContainsKey(stack),
             StackRevision = state.Stacks.GetValueOrDefault(stack)?.Revision ?? 0,
-            Services = { services.Select(s => Services.StatusOf(state, s)) },
+            Services = { services.Select(s => Services.ProgressOf(state, s)) },
             Replicas = { services.SelectMany(s => state.ReplicasOf(s.Id).All) },
         };
     }

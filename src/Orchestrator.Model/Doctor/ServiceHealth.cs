@@ -12,8 +12,7 @@ public static class ServiceHealth
     public static void Judge(ClusterState state, ServiceStatus status, long nowMs)
     {
         var service = status.Service;
-        status.Serving = state.ReplicasOf(service.Id).Slots.Values
-            .Count(slot => slot.All.Any(replica => ReplicaStatuses.Serves(state, service, replica)));
+        status.Serving = ServiceCounts.Serving(state, service);
         status.Condition = ServiceConditions.Of(state, status, nowMs) switch
         {
             ConditionRunning when status.Serving >= status.Asked => ConditionRunning,

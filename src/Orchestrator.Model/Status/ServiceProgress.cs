@@ -17,6 +17,16 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
     /// <summary>True for a job. The command waits until a job is complete, and not only until it runs.</summary>
     public bool IsJob { get; init; }
 
+    /// <summary>The number of slots that serve, also with a replica that must be replaced.</summary>
+    public int Serving { get; init; }
+
+    private string State => (IsJob, Outcome) switch
+    {
+        (true, _) => "done",
+        (_, Outcome.Up) => "up",
+        _ => Serving > Good ? $"updated, {Number(Serving)} serving" : "running",
+    };
+
     /// <summary>Returns the progress of all services of a stack.</summary>
     /// <param name="stack">The state of the stack.</param>
     /// <param name="waiting">The time that the command has waited.</param>
@@ -32,7 +42,7 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
     }
 
     public string Describe(bool withDetail) =>
-        $"{Good}/{Asked} {(IsJob ? "done" : Outcome == Outcome.Up ? "up" : "running")}"
+        $"{Good}/{Asked} {State}"
         + (withDetail && Detail.Length > 0 ? $"; {Detail}" : "");
 
     private static ServiceProgress Of(
@@ -71,7 +81,7 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
             return new ServiceProgress(service.Name, 0, 0, Outcome.Up, "sleeping", null);
         var done = newest.Count(r => IsDone(r, service.Spec));
         var missing = newest.Where(r => !r.IsServing() && !IsDone(r, service.Spec)).ToList();
-        var good = Math.Min(status.Asked, status.Running + done);
+        var good = Math.Min(status.Asked, status.Running - status.Misplaced + done);
         var culprit = missing.FirstOrDefault(r => IsHopeless(r, service.Spec, waiting)) ?? missing.MaxBy(Badness);
         if (service.Rollout is { State: RolloutState.RolloutCanary } canary)
             return new ServiceProgress(service.Name, good, status.Asked, Outcome.Up,
@@ -80,14 +90,19 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
                 null);
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
             return late with { Good = good };
-        if (good >= status.Asked && !service.HasNoTraffic())
+        if (good >= status.Asked && status.Misplaced == 0 && !service.HasNoTraffic())
             return IsWatched(service)
                 ? new ServiceProgress(service.Name, good, status.Asked, Outcome.Working,
                     $"version {Number(service.Version)} is still being watched", null)
                 : new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", culprit);
         var outcome = culprit is not null && IsHopeless(culprit, service.Spec, waiting) ? Outcome.Failed
             : Outcome.Waiting;
-        return new ServiceProgress(service.Name, good, status.Asked, outcome, Words(culprit, missing.Count), culprit);
+        var detail = culprit is null && status.Misplaced > 0
+            ? "a replica still runs on a node that the constraints forbid" : Words(culprit, missing.Count);
+        return new ServiceProgress(service.Name, good, status.Asked, outcome, detail, culprit)
+        {
+            Serving = status.Serving,
+        };
     }
 
     /// <summary>Returns a failure if the cluster has rolled back the version that this change created. It names a
