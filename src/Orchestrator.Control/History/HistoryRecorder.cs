@@ -77,7 +77,9 @@ internal sealed class HistoryRecorder(
         Newest = new() { AtMs = atMs, Usage = { Sum(state, before, now) } };
         exported.Publish(Newest.Usage);
         var stored = await servers.StoreAsync(Newest);
-        _routeSteps = [.. _routeSteps.TakeLast(RouteChecks.Steps), [.. Newest.Usage.Where(RouteChecks.IsUsedRoute)]];
+        var telling = Newest.Usage.Where(RouteChecks.IsUsedRoute)
+            .Where(usage => !RouteChecks.IsExplainedByLoss(state, usage, atMs));
+        _routeSteps = [.. _routeSteps.TakeLast(RouteChecks.Steps), [.. telling]];
         var measured = Newest.Usage.Select(usage => usage.Subject).ToHashSet();
         var routes = _routeSteps.SelectMany(step => step).Where(usage => measured.Contains(usage.Subject));
         var failing = RouteChecks.Of(routes).ToList();

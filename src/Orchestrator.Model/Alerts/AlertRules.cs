@@ -12,7 +12,19 @@ public static class AlertRules
 
     /// <summary>Returns the alerts whose start or end the channel does not know yet. A warning is sent again when it
     /// has become an outage. The alerts of previews are only listed, because unfinished code often fails.</summary>
-    public static IEnumerable<Alert> DueFor(AlertChannel channel, AlertBook book, long nowMs) =>
+    public static IEnumerable<Alert> DueFor(AlertChannel channel, AlertBook book, long nowMs)
+    {
+        var untold = FindUntold(channel, book, nowMs).ToList();
+        return untold.TrueForAll(alert => CanWait(alert, channel, book)) ? [] : untold;
+    }
+
+    // One cause is one message. A warning that follows from a known loss goes out with the next other alert.
+    private static bool CanWait(Alert alert, AlertChannel channel, AlertBook book) =>
+        !alert.Finding.Outage && !alert.ToldOutage.Contains(channel.Name) && book.Alerts.Any(loss =>
+            loss.EndedMs == 0 && IsLoss(loss.Finding) && loss.Finding.Machine == alert.CausedBy
+            && loss.Told.Contains(channel.Name));
+
+    private static IEnumerable<Alert> FindUntold(AlertChannel channel, AlertBook book, long nowMs) =>
         from alert in book.Alerts
         where channel.Kind != ChannelKind.Ping && !PreviewNames.IsPreview(alert.Finding.Stack)
         where alert.EndedMs > 0 ? alert.Told.Contains(channel.Name)

@@ -10,9 +10,22 @@ public static class RouteChecks
     public const int Steps = 20;
     private const int FailedStepsLeast = 2;
     private const double ShareMost = 0.1;
+    private const long RecoveryMs = 120_000;
 
     public static bool IsUsedRoute(Usage usage) =>
         usage.Subject.StartsWith("route:", StringComparison.Ordinal) && usage.Values[(int)Metric.Requests] > 0;
+
+    /// <summary>Returns whether the route's stack suffers from a lost machine. Errors of such a time tell nothing about
+    /// the program, and the loss has its own alert.</summary>
+    public static bool IsExplainedByLoss(ClusterState state, Usage usage, long nowMs) =>
+        usage.Values[(int)Metric.Errors] > 0 && state.Services.Values
+            .Where(service => service.Stack == Subjects.StackOf(usage.Subject))
+            .Any(service => SuffersFromLoss(state, service, nowMs));
+
+    private static bool SuffersFromLoss(ClusterState state, Service service, long nowMs) =>
+        state.ReplicasOf(service.Id).All.Any(replica => state.Nodes.GetValueOrDefault(replica.NodeId) is { } node
+            && !node.Answers() && nowMs - node.AwaySinceMs() < RecoveryMs)
+        || new ServiceCheck(state, service, nowMs).FindUnserved() is { Cause.Length: > 0 };
 
     /// <summary>Returns the open alerts about routes that no request has disproved. A route without requests may still
     /// be broken.</summary>

@@ -32,7 +32,9 @@ public static class StandbyHealth
            select new Finding
            {
                Subject = "standby", About = each.Volumes[0].Name, Stack = each.Volumes[0].Stack,
-               Problem = $"volume {each.Names}: {problem}", Remedy = RemedyFor(each),
+               Problem = $"volume {each.Names}: {problem}", Remedy = RemedyFor(each, facts),
+               Cause = new[] { each.Owner, each.Standby }.FirstOrDefault(node => node?.Status == NodeStatus.NodeDown)
+                   ?.Hostname ?? "",
            },
         .. from each in StandbyGroups.Of(state)
            let problem = each.Policy is null ? null : LoneServer.ProblemOf(state, each.Specs, each.Owner, each.Standby)
@@ -48,10 +50,12 @@ public static class StandbyHealth
            select Unsent(state, report.Key, pooled.Name, snapshot),
     ];
 
-    private static string RemedyFor(StandbyGroup group)
+    private static string RemedyFor(StandbyGroup group, StandbyFacts facts)
     {
         if (group.IsOwnerReady)
             return "see docs/guides/standby.md#problems";
+        if (StandbyPlan.FailoverObstacle(group, facts) is null)
+            return "wait, because the cluster continues with the standby by itself";
         var wayOut = group.Standby is null ? "restore a backup with orc volume restore --node"
             : $"run orc volume failover {group.Volumes[0].Name}";
         return $"wait for {group.OwnerName}, or {wayOut}";

@@ -12,6 +12,7 @@ public sealed class AlertStoryTests
     private readonly AlertChannel _channel = new AlertChannel { Name = "ops" };
     private readonly AlertRounds _rounds = new AlertRounds();
     private readonly List<AlertMessage> _sent = [];
+    private readonly List<Finding> _more = [];
 
     public AlertStoryTests()
     {
@@ -57,6 +58,34 @@ public sealed class AlertStoryTests
         Assert.Matches("^2 problems have begun.\n\nWarning: a: .*\n.*\n.*\nEffect: shop/db is down: ", _sent[0].Text);
         Assert.Equal("Closed in prod: a was drained, and still does not answer", Titles.Last());
         Assert.Contains("Still open: shop/db is down", _sent[1].Text);
+    }
+
+    [Fact]
+    public void A_warning_that_follows_from_a_lost_machine_sends_no_message_of_its_own()
+    {
+        _cluster.PowerOff("a");
+        Pass(60);
+        _more.Add(new Finding { Subject = "standby", About = "data", Problem = "a is down", Cause = "a" });
+        Pass(60);
+        _more.Clear();
+        Pass(120);
+
+        Assert.Matches("^Warning in prod: a: ", Assert.Single(Titles));
+    }
+
+    [Fact]
+    public void Errors_of_a_route_are_not_blamed_on_the_program_while_its_stack_recovers_from_a_lost_machine()
+    {
+        _cluster.Apply(Specs.Service("db"));
+        var usage = new Usage { Subject = "route:shop/web example.com", Values = { Enumerable.Repeat(5f, 32) } };
+        Assert.False(RouteChecks.IsExplainedByLoss(_cluster.State, usage, _cluster.NowMs));
+
+        _cluster.PowerOff(_cluster.Live("db")[0].NodeId);
+        Pass(60);
+        Assert.True(RouteChecks.IsExplainedByLoss(_cluster.State, usage, _cluster.NowMs));
+
+        Pass(120);
+        Assert.False(RouteChecks.IsExplainedByLoss(_cluster.State, usage, _cluster.NowMs));
     }
 
     [Fact]
@@ -115,7 +144,7 @@ public sealed class AlertStoryTests
             for (var step = 0; step < 5; step++)
                 _cluster.Step();
             var (state, nowMs) = (_cluster.State, _cluster.NowMs);
-            List<Finding> findings = [.. ClusterChecks.OfLost(state, []), .. WorkloadChecks.Of(state, nowMs)];
+            List<Finding> findings = [.. ClusterChecks.OfLost(state, []), .. WorkloadChecks.Of(state, nowMs), .. _more];
             if (_rounds.Next(state, findings, [.. WorkloadChecks.Unserved(state, nowMs)], nowMs) is { } change)
                 _cluster.Do(new Operation { ChangeAlerts = change });
             if (AlertRules.DueFor(_channel, _cluster.State.Alerts, nowMs).ToList() is not [_, ..] due)
