@@ -8,6 +8,12 @@ public static class CallFailures
     /// <summary>A server sends this header when a stream has begun, which may then be silent for long.</summary>
     public const string BegunHeader = "x-orc-begun";
 
+    /// <summary>A server's message begins with these words if a change may still take effect.</summary>
+    public const string UnknownResult = "the change may or may not have been made";
+
+    public static bool HasUnknownResult(RpcException failure) =>
+        failure.Status.Detail.StartsWith(UnknownResult, StringComparison.Ordinal);
+
     public static string Describe(RpcException failure) => failure.Status.DebugException?.GetBaseException() switch
     {
         null => failure.Status.Detail,

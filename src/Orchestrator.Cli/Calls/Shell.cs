@@ -72,6 +72,10 @@ internal sealed class Shell(
         {
             return ExitCode.Interrupted;
         }
+        catch (RpcException e) when (CallFailures.HasUnknownResult(e))
+        {
+            return Say($"{e.Status.Detail}; look at the result before you repeat the command", ExitCode.Unreachable);
+        }
         catch (RpcException e) when (ServerChannel.IsServersFault(e))
         {
             return Say($"no server could be reached: {CallFailures.Describe(e)}", ExitCode.Unreachable);

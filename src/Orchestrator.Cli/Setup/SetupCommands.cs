@@ -195,7 +195,8 @@ internal sealed class SetupCommands
             advertised.Insert(0, $"{host}:{port}");
         (context with { Servers = [.. context.Servers.Union(advertised)] }).Save(session.ContextPath);
         if (info.Servers.Count % 2 == 0)
-            session.Warn([$"{info.Servers.Count} servers survive no more failures than one less; add another one"]);
+            session.Warn([$"the cluster has {info.Servers.Count} servers and stops when {info.Servers.Count / 2} of "
+                + $"them {(info.Servers.Count == 2 ? "is" : "are")} lost; add another one, so that it survives this"]);
     }
 
     private static async Task AwaitNodeAsync(

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Store;
 
@@ -174,13 +175,20 @@ public sealed partial class ReplicatedStore : IAsyncDisposable
             // The change may be committed although waiting for it has failed. If it has results, it was applied, and
             // the caller gets them.
             if (batch.Results is null)
-                throw new OutcomeUnknownException(_room.IsFull
-                    ? $"the change may or may not have been made: {_room.Reason}"
-                    : $"leadership or the majority was lost before the change was committed ({e.Message})", e);
+                throw new OutcomeUnknownException(
+                    $"{CallFailures.UnknownResult}: {ExplainUnknown(timeout.IsCancellationRequested)}", e);
         }
         if (batch.Results is null)
             throw new OutcomeUnknownException("another leader's entry replaced this one");
     }
+
+    private string ExplainUnknown(bool isLate) => (_room.IsFull, isLate) switch
+    {
+        (true, _) => _room.Reason,
+        (_, true) => $"the servers have not stored it within {_options.ProposeTimeout.TotalSeconds:0} s, "
+            + "because a disk stalls or too few servers answer",
+        _ => "the server has lost its leadership or the majority",
+    };
 
     private NotLeaderException NotLeader() => new(IsLeader ? null : LeaderRaftAddress);
 
