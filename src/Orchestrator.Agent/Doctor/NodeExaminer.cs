@@ -9,7 +9,8 @@ namespace Orchestrator.Agent.Doctor;
 /// <summary>Examines this machine and its connections to other nodes when a server asks for it.</summary>
 internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetworks networks, DiskWatch disks)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    // TCP repeats a lost SYN twice within this time, so a lossy link does not look like a firewall.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3.5);
 
     public static NodeFacts Clock() => new() { ClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
 

@@ -6,7 +6,8 @@ namespace Orchestrator.Agent.Networking;
 /// <summary>Pings another node through WireGuard. Its kernel answers, also while its agent restarts.</summary>
 internal static class TunnelPing
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    // A ping waits in the queue of a full uplink. The limit stays below the time after which a relay is given up.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2.5);
 
     /// <returns>The numbers of the nodes that have answered.</returns>
     public static async Task<HashSet<int>> AskAsync(IEnumerable<int> numbers, CancellationToken cancellation) =>

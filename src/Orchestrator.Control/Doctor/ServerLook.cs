@@ -13,7 +13,8 @@ namespace Orchestrator.Control.Doctor;
 /// <param name="identity">The identity of this server.</param>
 internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Identity identity)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    // TCP repeats a lost SYN twice within this time, so a lossy link does not look like a firewall.
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3.5);
 
     public async Task<ServerFacts> LookAsync(ExamineServerRequest request, CancellationToken cancellation)
     {
