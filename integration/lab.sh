@@ -14,6 +14,8 @@
 #   lab.sh reset DIR HOST                do the same to one host
 #   lab.sh new-servers DIR FLAGS...      make three more hosts, and start a cluster on them; the first gets the flags
 #   lab.sh cut DIR HOST | heal DIR HOST  disconnect its network, and connect it again
+#   lab.sh link DIR HOST SETTING...      give its cable faults: rtt=MS, loss=PERCENT in each direction, the rates
+#                                        up=KBIT and down=KBIT (0: any), and drop=MS, which loses all for this time
 #   lab.sh orc DIR ARGS...               run the CLI outside the hosts
 #   lab.sh run DIR HOST|laptop CMD...    run a command on a host, or as the user of the CLI
 #   lab.sh run DIR client CMD...         run a command as root in the network of the CLI, with this machine's files
@@ -279,6 +281,30 @@ power_off() {
 cut_cable() { within client ip link set "p-$1" down; }
 heal_cable() { within client ip link set "p-$1" up; }
 
+# The host's cable ends at a bridge of its own, and the program carries the frames from there to all others.
+start_link() { # HOST
+  local program=$root/integration/Orchestrator.Link/bin/Release/net10.0/Orchestrator.Link
+  [ -x "$program" ] || { echo "lab: first run: dotnet build -c Release integration/Orchestrator.Link" >&2; exit 1; }
+  mkdir "$dir/link-$1"
+  mkfifo "$dir/link-$1/settings"
+  spawn "link-$1" client nice -n -10 "$program" "n-$1" "h-$1" "$dir/link-$1/settings"
+  await "the link of $1" within client ip link show "h-$1"
+  within client ip link add "b-$1" up type bridge
+  within client ip link set "n-$1" master sw up
+  within client ip link set "h-$1" master "b-$1" up
+}
+
+set_link() { # HOST SETTING...
+  local setting
+  for setting in "${@:2}"; do
+    [[ $setting =~ ^(rtt|loss|up|down|drop)=[0-9]+(\.[0-9]+)?$ ]] ||
+      { echo "lab.sh link: unknown setting $setting; see the head of this file" >&2; exit 2; }
+  done
+  [ -d "$dir/link-$1" ] || start_link "$1"
+  within client ip link set "p-$1" master "b-$1"
+  echo "${*:2}" >"$dir/link-$1/settings"
+}
+
 clean_host() {
   local host=$1 round
   power_off "$host"
@@ -336,7 +362,7 @@ listens_at() { ss -Hltnp | awk "/pid=$1,/ { print \$4 }" | grep .; } # PID
 down() {
   [ -e "$dir/prefix" ] || { rmdir --ignore-fail-on-non-empty "$dir"; return; }
   local host
-  for host in $(hosts); do clean_host "$host"; done
+  for host in $(hosts); do clean_host "$host"; kill_orcd "link-$host" KILL; done
   kill_orcd forwarder TERM
   kill_orcd registry KILL
   kill_orcd gitea KILL
@@ -359,6 +385,7 @@ case $verb in
   forward) forward "$1" ;;
   cut) cut_cable "$1" ;;
   heal) heal_cable "$1" ;;
+  link) set_link "$@" ;;
   orc) orc "$@" ;;
   run) find_entry "$1"; exec "${entry[@]}" "${@:2}" ;;
   push) within client "$bin/orc" image import "$2" "$registry/$1" --insecure-registry "$registry" "${@:3}" ;;

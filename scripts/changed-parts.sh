@@ -25,7 +25,10 @@ parts_of() { # FILE
     src/Control/Store/* | src/Backups/*) echo store cluster release ;;
     src/Control/Backups/* | src/Http/* | src/Passwords/*) echo cluster peers ;;
     src/Model/Changes/* | src/Model/State/* | src/Model/*Changes.cs) echo search cluster release ;;
-    src/Model/* | src/Control/* | src/Transport/*) echo search cluster ;;
+    src/Transport/* | src/Model/Fencing/* | src/Control/Dispatching/* | src/Control/Nodes/* | src/Agent/Session/*)
+      echo shipped search cluster weather ;;
+    integration/Link/*) echo weather ;;
+    src/Model/* | src/Control/*) echo search cluster ;;
     src/Agent/Endpoints/* | src/Engine/Networks/* | src/Linux/Nftables.cs) echo shipped search cluster peers nftables ;;
     src/Agent/Egress/*) echo shipped cluster release nftables ;;
     src/Linux/Abi/* | src/Linux/Arm64/* | src/Oci/Runtime/Seccomp/* | */arm64-*) echo shipped peers arm ;;
@@ -38,7 +41,7 @@ parts_of() { # FILE
     *Tests.cs) marks_in "$1" ;;
     tests/Testing/*) echo shipped cluster store search data peers release ;;
     tests/*/* | integration/*/*.cs) marks_in "$(cut -d/ -f1,2 <<<"$1")" ;;
-    *) echo shipped cluster store search data peers release arm nftables ;;
+    *) echo shipped cluster store search data weather peers release arm nftables ;;
   esac
 }
 

@@ -1,7 +1,7 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
-parts=(shipped cluster store search data peers release arm nftables)
+parts=(shipped cluster store search data weather peers release arm nftables)
 declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080
-  [arm]=3600 [nftables]=600)
+  [weather]=1320 [arm]=3600 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -15,6 +15,7 @@ part_shipped() { short integration/Orchestrator.Integration; marked shipped; }
 part_cluster() { marked cluster; }
 part_store() { marked store; }
 part_data() { marked data; }
+part_weather() { marked weather; }
 part_peers() { ORC_LAUNCHES=${ORC_LAUNCHES:-300} marked peers; }
 part_release() { marked release; emulated_machines; }
 part_arm() { suite_seconds=9900 marked arm; }

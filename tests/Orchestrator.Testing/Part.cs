@@ -8,6 +8,7 @@ public enum Part
     Store,
     Search,
     Data,
+    Weather,
     Peers,
     Release,
     Arm,
