@@ -23,6 +23,7 @@ make_arm_tree() { # KERNEL
   install -m 644 "$dir/laptop/key.pub" "$tree/etc/ssh/keys"
   mkdir "$tree/etc/orchestrator"
   echo "ORCD_FLAGS=\"--insecure-registry $registry\"" >"$tree/etc/orchestrator/agent.env"
+  # An emulated machine is so slow that it often misses heartbeats.
   echo "ORCD_FLAGS=--insecure-registry $registry --node-down-after 60s" >"$tree/etc/orchestrator/server.env"
   # Nobody logs in, and each of these costs seconds.
   for unit in getty-static getty@tty1 serial-getty@ttyAMA0 systemd-logind e2scrub_reap; do

@@ -33,7 +33,7 @@ make_machine() { # NUMBER
   # The lab's registry has no certificate. The setup must keep these flags.
   mkdir "$tree/etc/orchestrator"
   echo "ORCD_FLAGS=\"--insecure-registry $registry\"" >"$tree/etc/orchestrator/agent.env"
-  echo "ORCD_FLAGS=--insecure-registry $registry --node-down-after 30s" >"$tree/etc/orchestrator/server.env"
+  echo "ORCD_FLAGS=--insecure-registry $registry" >"$tree/etc/orchestrator/server.env"
   # nspawn mounts the cgroups read-only, and offers no loop devices.
   cat >"$tree/etc/rc.local" <<'END'
 #!/bin/sh

@@ -3,7 +3,6 @@ set -euo pipefail
 
 flags_of() { # agent|server
   echo "--insecure-registry 10.99.0.254:5000"
-  [ "$1" = agent ] || echo "--node-down-after 30s --election-timeout 2s"
   [ "$1" = server ] || echo "--cgroup-parent $(cat "$LAB/prefix")-$MACHINE"
 }
 end_program() { # PID

@@ -4,7 +4,7 @@
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 dir=$1 peer=10.99.0.254 peers=()
-export ORC_LAB_OWN_FILES=1 ORC_LAB_PAUSE=0.3 ORC_LAB_SERVER_FLAGS="--metrics 10.99.0.1:9100 --node-down-after 30s"
+export ORC_LAB_OWN_FILES=1 ORC_LAB_PAUSE=0.3 ORC_LAB_SERVER_FLAGS="--metrics 10.99.0.1:9100"
 . "$root/integration/checks.sh"
 orc() { lab orc "$@"; }
 trap 'kill "${peers[@]}" || true; wait; lab down' EXIT

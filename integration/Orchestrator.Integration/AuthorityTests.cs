@@ -9,7 +9,7 @@ public sealed class AuthorityTests : IAsyncLifetime
 {
     private const int Port = 8142;
 
-    private readonly Lab _lab = new() { Timers = "--node-down-after 10s --election-timeout 2s" };
+    private readonly Lab _lab = new();
 
     public ValueTask InitializeAsync() => _lab.InitializeAsync();
 

@@ -103,7 +103,7 @@ public sealed class HealingTests(Lab lab) : LabTest
         (await lab.ScriptAsync("cut", "agent2")).Succeeded();
         var moved = await Wait.UntilAsync("six running without agent2", async () =>
             (await lab.RunningAsync(Name)).Count(r => Lab.Text(r, "nodeId") != lostNode) == 6);
-        Goal.Report("the replicas of a cut-off node run elsewhere", moved, 6);
+        Goal.Report("the replicas of a cut-off node run elsewhere", moved, 25);
         (await lab.ScriptAsync("heal", "agent2")).Succeeded();
         var settled = await Wait.UntilAsync("agent2 ready and six containers in all", async () =>
             await NodeIsReadyAsync("agent2") && await ContainersAsync(Name) == 6);

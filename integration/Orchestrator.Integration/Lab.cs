@@ -12,10 +12,6 @@ public sealed class Lab : IAsyncLifetime
 {
     public const string Registry = "10.99.0.254:5000";
 
-    /// <summary>The flags with which a busy machine causes neither a lost node nor an election.</summary>
-    public const string LongTimers = "--node-down-after 30s --election-timeout 2s";
-    public const string ShippedTimers = "";
-
     public static readonly string[] Agents = ["agent1", "agent2", "agent3"];
     public static readonly string[] Servers = ["server1", "server2", "server3"];
     private readonly Stopwatch _up = Stopwatch.StartNew();
@@ -30,8 +26,8 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>The directory of the programs that the next commands start. Null means those of this release.</summary>
     public string? Programs { get; set; }
 
-    /// <summary>The flags for the timers of the servers that start next.</summary>
-    public string Timers { get; set; } = LongTimers;
+    /// <summary>The flags for the timers of the servers that start next. A test that sets them says why.</summary>
+    public string Timers { get; set; } = "";
 
     public string Directory { get; private set; } = $"/tmp/orc-lab-{Guid.NewGuid():N}"[..21];
 

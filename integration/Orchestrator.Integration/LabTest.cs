@@ -18,9 +18,7 @@ public abstract class LabTest : IAsyncLifetime
     {
         Lab.NeedsRoot();
         _shared = new SharedLab((await TestContext.Current.GetFixture<Lab>())!);
-        var method = GetType().GetMethod(TestContext.Current.TestMethod!.MethodName)!;
-        var detectsFailures = method.IsDefined(typeof(DetectsFailuresAttribute), inherit: false);
-        await _shared.BeginTestAsync(detectsFailures ? Lab.ShippedTimers : Lab.LongTimers);
+        await _shared.BeginTestAsync();
     }
 
     public async ValueTask DisposeAsync()

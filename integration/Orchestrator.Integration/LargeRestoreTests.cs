@@ -77,7 +77,6 @@ public sealed class LargeRestoreTests : IAsyncLifetime
         var (backup, password) =
             (await _lab.CopyToAsync("server2", Backup), await _lab.CopyToAsync("server2", Password));
         // The new servers must notice the lost worker.
-        _lab.Timers = Lab.ShippedTimers;
         var clock = Stopwatch.StartNew();
         (await _lab.ScriptAsync("new-servers", "--restore", backup, "--restore-password-file", password)).Succeeded();
         Assert.Contains(

@@ -10,7 +10,7 @@ public sealed class ManyDeploysTests : IAsyncDisposable
     // Each image takes twice the size of its bundle, as a blob and unpacked.
     private const int BundleBytes = 2 << 20, DiskBytes = 30 * 2 * BundleBytes;
 
-    private readonly Lab _lab = new() { ServerCount = 1, Timers = Lab.ShippedTimers };
+    private readonly Lab _lab = new() { ServerCount = 1 };
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 

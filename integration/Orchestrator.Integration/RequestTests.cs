@@ -75,7 +75,7 @@ public sealed class RequestTests(Lab lab) : LabTest
             (await lab.OrcListAsync("node", "ls")).Count(n => Lab.Text(n!, "status") == "NODE_READY") == Lab.Agents.Length);
 
         var failed = requests.Where(r => !r.Answered).Select(r => r.AtMs - cutMs).ToList();
-        Goal.Report("a cut-off node costs the last request", TimeSpan.FromMilliseconds(failed.Max()), 5);
+        Goal.Report("a cut-off node costs the last request", TimeSpan.FromMilliseconds(failed.Max()), 4);
         await lab.RemoveStackAsync(Name);
     }
 

@@ -8,18 +8,12 @@ internal sealed class SharedLab(Lab lab)
     // The mark is a file, because a lab that stays up can outlive an interrupted run.
     private string InUse => Path.Combine(lab.Directory, "in-use");
 
-    private bool HasLongTimers => File.ReadAllText(Path.Combine(lab.Directory, "server1/command"))
-        .Replace('\0', ' ').Contains(Lab.LongTimers, StringComparison.Ordinal);
-
     /// <summary>Makes a new cluster if the last test has not left this one in order.</summary>
-    public async Task BeginTestAsync(string timers)
+    public async Task BeginTestAsync()
     {
-        lab.Timers = timers;
         if (File.Exists(InUse) || !Directory.Exists(lab.Laptop))
             await lab.CreateAsync();
         await File.WriteAllTextAsync(InUse, "");
-        if (HasLongTimers != (timers == Lab.LongTimers))
-            await RestartServersAsync();
     }
 
     public async Task EndTestAsync()
@@ -40,15 +34,7 @@ internal sealed class SharedLab(Lab lab)
         }
     }
 
-    private async Task RestartServersAsync()
-    {
-        foreach (var verb in (string[])["kill", "start"])
-            foreach (var server in Lab.Servers)
-                (await lab.ScriptAsync(verb, server)).Succeeded();
-        await AwaitHealthyAsync();
-    }
-
-    // The doctor asks each machine. A node's status would not do, because long timers keep a dead node ready.
+    // The doctor asks each machine. A node's status would not do, because a dead node stays ready for a while.
     private Task<TimeSpan> AwaitHealthyAsync() => Wait.UntilAsync("all six machines to answer", async () =>
         await lab.OrcAsync("doctor", "-o", "json") is { Output: ['{', ..] report }
         && JsonNode.Parse(report)!["examined"]!.AsArray().Count == lab.ServerCount + lab.WorkerCount);

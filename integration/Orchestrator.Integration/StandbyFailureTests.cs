@@ -6,7 +6,7 @@ namespace Orchestrator.Integration;
 [Slow(Part.Cluster)]
 public sealed class StandbyFailureTests : IAsyncLifetime
 {
-    private readonly Lab _lab = new() { ServerCount = 1, Timers = Lab.ShippedTimers };
+    private readonly Lab _lab = new() { ServerCount = 1 };
 
     public ValueTask InitializeAsync() => _lab.InitializeAsync();
 

@@ -12,7 +12,7 @@ public sealed class UpgradeTests : IAsyncDisposable
 {
     private const string FirstRelease = "90d4c25";
 
-    // The first release has no flag for the election timeout.
+    // The first release calls a node down after 3 s, which a busy machine can exceed.
     private readonly Lab _lab = new() { Timers = "--node-down-after 30s" };
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();

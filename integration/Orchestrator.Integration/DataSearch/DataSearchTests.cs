@@ -40,7 +40,7 @@ public sealed class DataSearchTests
         var (story, clock) = (Story.Of(seed), Stopwatch.StartNew());
         var logs = Directory.CreateDirectory(Path.Combine(SourceTree.Root, $"out/test-results/data-{seed}")).FullName;
         await using var trace = TextWriter.Synchronized(new StreamWriter($"{logs}/trace.txt") { AutoFlush = true });
-        await using var lab = new Lab { ServerCount = 1, WorkerCount = story.Workers, Timers = Lab.ShippedTimers };
+        await using var lab = new Lab { ServerCount = 1, WorkerCount = story.Workers };
         var run = new StoryRun(lab, story, text =>
         {
             var line = FormattableString.Invariant($"{DateTime.UtcNow:HH:mm:ss.f} {text}");
