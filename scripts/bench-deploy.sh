@@ -7,6 +7,7 @@ cd "$(dirname "$0")/.."
 [ "$(id -u)" -eq 0 ] || { echo "bench-deploy: root is needed" >&2; exit 1; }
 [ -n "${ORC_BIN:-}" ] || scripts/publish.sh
 scripts/images.sh busybox
+. scripts/swarm.sh
 
 rounds=${ROUNDS:-3}
 replicas=${REPLICAS:-60}
@@ -15,36 +16,6 @@ lab=integration/lab.sh
 registry=10.99.0.254:5000
 ms() { echo $(($(date +%s%N) / 1000000)); }
 within() { $lab run "$dir" "$@"; }
-swarm() { local n=$1; shift; docker -H "unix://$dir/swarm$n/docker.sock" "$@"; }
-
-start_swarm() {
-  local n
-  for n in 1 2 3; do
-    mkdir -p "$dir/swarm$n"
-    setsid "$lab" run "$dir" "agent$n" dockerd --data-root "$dir/swarm$n/data" --exec-root "$dir/swarm$n/exec" -H "unix://$dir/swarm$n/docker.sock" \
-      --pidfile "$dir/swarm$n/dockerd.pid" --insecure-registry "$registry" </dev/null >"$dir/swarm$n/log" 2>&1 &
-  done
-  for n in 1 2 3; do
-    until swarm "$n" info >/dev/null 2>&1; do sleep 0.1; done
-  done
-  swarm 1 swarm init --advertise-addr 10.99.0.11 >/dev/null
-  local token
-  token=$(swarm 1 swarm join-token -q manager)
-  for n in 2 3; do swarm "$n" swarm join --advertise-addr "10.99.0.1$n" --token "$token" 10.99.0.11:2377 >/dev/null; done
-  for n in 1 2 3; do swarm "$n" pull -q "$registry/busybox:1" >/dev/null; done
-}
-
-stop_swarm() {
-  local n
-  for n in 1 2 3; do
-    [ -s "$dir/swarm$n/dockerd.pid" ] || continue
-    local pid
-    pid=$(cat "$dir/swarm$n/dockerd.pid")
-    kill "$pid" 2>/dev/null || true
-    until ! kill -0 "$pid" 2>/dev/null || [ "$(awk '{print $3}' "/proc/$pid/stat" 2>/dev/null)" = Z ]; do sleep 0.1; done
-    findmnt -rno TARGET | grep -F "$dir/swarm$n/" | sort -r | xargs -rn1 umount -l 2>/dev/null || true
-  done
-}
 
 swarm_round() {
   local start
@@ -89,7 +60,7 @@ services:
     stop_grace_period: 1s
     deploy: {replicas: $replicas}
 EOF
-start_swarm
+start_swarm manager
 orc_round >/dev/null # the image is present afterwards, as it is for Swarm
 swarm_times=() orc_times=()
 for round in $(seq "$rounds"); do

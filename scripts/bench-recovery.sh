@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints how soon a cluster recovers from failures, beside the goals, and fails if a goal is missed. The tests that
-# cause these failures measure the times, but do not judge them.
+# cause these failures measure the times, but do not judge them. bench-healing.sh adds a comparison with Swarm.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 . scripts/sdk.sh
@@ -12,4 +12,5 @@ for project in tests/Orchestrator.Control.Tests integration/Orchestrator.Integra
   { dotnet build $project -c Release -v quiet -nologo && suite $project -trait Bench=recovery -showLiveOutput; } \
     >>"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
 done
+scripts/bench-healing.sh >>"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
 grep -oE 'goal (held|missed): .*' "$work/log" && ! grep -q 'goal missed' "$work/log"
