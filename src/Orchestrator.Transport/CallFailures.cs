@@ -26,7 +26,4 @@ public static class CallFailures
     /// <summary>Returns whether the server has begun a stream that has failed since.</summary>
     public static bool HadBegun(Task<Metadata> responseHeaders) =>
         responseHeaders.IsCompletedSuccessfully && responseHeaders.Result.Get(BegunHeader) is not null;
-
-    public static Task SayBegunAsync(ServerCallContext context) =>
-        context.WriteResponseHeadersAsync(new Metadata { { BegunHeader, "1" } });
 }

@@ -6,7 +6,6 @@ using Orchestrator.Control.Policies;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
-using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Replicas;
 
@@ -28,7 +27,7 @@ internal sealed class Exec(ReplicatedStore store, Leader leader)
         var replica = RunningReplicas.FindOne(await store.ReadAsync(caller, cancellation), start.Replica);
         new Confinement(caller, store.State, null).CheckShell(replica);
         using var stream = await OpenAsync(work, replica, start, stop.Token);
-        await CallFailures.SayBegunAsync(context);
+        await context.SayBegunAsync();
         try
         {
             await Together.RunAsync(

@@ -5,7 +5,6 @@ using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
-using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Replicas;
 
@@ -23,7 +22,7 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         request.Service = Lookup.TryService(state, request.Service)?.Id ?? replicas[0].Id;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
         if (request.Follow)
-            await CallFailures.SayBegunAsync(context);
+            await context.SayBegunAsync();
         try
         {
             await (request.Follow ? FollowAsync(work, request, replicas, responses, stop.Token) : DumpAsync(work, request, replicas, responses, stop.Token));

@@ -17,7 +17,7 @@ internal sealed class CallGuard(ReplicatedStore store, LoginCheck logins, AuditW
         if (Begin(context) is not { } call)
             return await continuation(request, context);
         TOut answer = null!;
-        await call.RunAsync(request, isStream: false, async () => answer = await continuation(request, context));
+        await call.RunAsync(request, MethodType.Unary, async () => answer = await continuation(request, context));
         return call.Mask(answer);
     }
 
@@ -25,7 +25,8 @@ internal sealed class CallGuard(ReplicatedStore store, LoginCheck logins, AuditW
         TIn request, IServerStreamWriter<TOut> responses, ServerCallContext context,
         ServerStreamingServerMethod<TIn, TOut> continuation) =>
         Begin(context) is not { } call ? continuation(request, responses, context) : call.RunAsync(
-            request, isStream: true, () => continuation(request, new Masking<TOut>(responses, call), context));
+            request, MethodType.ServerStreaming,
+            () => continuation(request, new Masking<TOut>(responses, call), context));
 
     public override async Task<TOut> ClientStreamingServerHandler<TIn, TOut>(
         IAsyncStreamReader<TIn> requests, ServerCallContext context,
@@ -35,7 +36,8 @@ internal sealed class CallGuard(ReplicatedStore store, LoginCheck logins, AuditW
             return await continuation(requests, context);
         var all = await PeekAsync(requests, context);
         TOut answer = null!;
-        await call.RunAsync(all.Current, isStream: true, async () => answer = await continuation(all, context));
+        await call.RunAsync(
+            all.Current, MethodType.ClientStreaming, async () => answer = await continuation(all, context));
         return call.Mask(answer);
     }
 
@@ -49,7 +51,7 @@ internal sealed class CallGuard(ReplicatedStore store, LoginCheck logins, AuditW
             return;
         }
         var (all, masked) = (await PeekAsync(requests, context), new Masking<TOut>(responses, call));
-        await call.RunAsync(all.Current, isStream: true, () => continuation(all, masked, context));
+        await call.RunAsync(all.Current, MethodType.DuplexStreaming, () => continuation(all, masked, context));
     }
 
     private GuardedCall? Begin(ServerCallContext context) =>

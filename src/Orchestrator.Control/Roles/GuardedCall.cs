@@ -20,16 +20,17 @@ internal sealed class GuardedCall(
 
     public bool HasLogin => _caller.Login is not null;
 
-    public async Task RunAsync(object request, bool isStream, Func<Task> handle)
+    public async Task RunAsync(object request, MethodType type, Func<Task> handle)
     {
+        var isStream = type != MethodType.Unary;
         using var watch = isStream ? logins.Watch(context.GetHttpContext(), _caller) : null;
         var actor = Admit((IMessage)request);
         _hasStarted = (isStream || row.RecordsFirst) && actor.Call is not null;
         if (_hasStarted)
             await RecordAsync(actor, AuditOutcome.Started);
         // A client with a token learns from the headers that a stream without messages was admitted.
-        if (watch is not null)
-            await context.WriteResponseHeadersAsync([]);
+        if (watch is not null && type != MethodType.ClientStreaming)
+            await context.SayBegunAsync();
         await HandleAsync(handle, actor, request);
         await RecordAsync(actor, AuditOutcome.Done);
     }
