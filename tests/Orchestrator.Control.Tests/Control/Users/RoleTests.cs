@@ -28,16 +28,18 @@ public sealed class RoleTests
     }
 
     [Theory]
-    [InlineData("grpc")]
-    [InlineData("http")]
-    public async Task Each_role_can_call_exactly_its_methods(string protocol)
+    [InlineData("grpc", "", null)]
+    [InlineData("grpc", "shop=", "other=owner")]
+    [InlineData("http", "", null)]
+    [InlineData("http", "shop=", "other=owner")]
+    public async Task Each_role_can_call_exactly_its_methods(string protocol, string scope, string? outsider)
     {
         await using var cluster = await TeamCluster.StartAsync();
         await cluster.EnableWebAsync();
         await DeployWithVolumeAsync(cluster);
         var wrong = new List<string>();
 
-        foreach (var role in s_roles.Concat(s_roles.Select(r => $"shop={r}")).Append("other=owner").Append(null))
+        foreach (var role in s_roles.Select(r => scope + r).Append(outsider))
         {
             await DeployAsync(cluster);
             var token = role is null ? null : await cluster.CreateTokenAsync(role);
