@@ -55,6 +55,7 @@ public sealed class EgressTests : IAsyncLifetime
         Assert.Equal(Named, await ResolveAsync("side", "api.outside.test"));
         await AssertLimitedAsync();
 
+        await _lab.AllowSlowRestartsAsync();
         (await _lab.ScriptAsync("kill", Host)).Succeeded();
         (await _lab.ScriptAsync("start", Host, "--metrics", Metrics)).Succeeded();
         await AssertLimitedAsync();

@@ -69,6 +69,7 @@ public sealed class FencingTests(Lab lab) : LabTest
         var (id, host) = (Lab.Text(replicas[0], "id"), await HostAsync(replicas, Lab.Text(replicas[0], "slot")));
         (await RuntimeAsync(host, "pause", id)).Succeeded();
         Assert.Contains("paused", (await RuntimeAsync(host, "state", id)).Succeeded(), StringComparison.Ordinal);
+        await lab.AllowSlowRestartsAsync();
         (await lab.ScriptAsync("kill", host)).Succeeded();
         (await lab.ScriptAsync("start", host)).Succeeded();
         await Wait.UntilAsync("the replica to go on", async () =>

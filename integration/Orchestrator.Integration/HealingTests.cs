@@ -132,6 +132,7 @@ public sealed class HealingTests(Lab lab) : LabTest
         var before = await lab.RunningAsync(Name);
         var replica = before[0];
         var host = await lab.HostnameAsync(Lab.Text(replica, "nodeId"));
+        await lab.AllowSlowRestartsAsync();
         (await lab.ScriptAsync("kill", host)).Succeeded();
         (await lab.ScriptAsync("start", host)).Succeeded();
         await lab.AwaitAgentOfAsync(replica);

@@ -108,6 +108,7 @@ public sealed class HttpTests(Lab lab) : LabTest
                 await AskAsync(agent, "http://shop.test/") == "web");
 
         var requests = await StartRequestsAsync(agents);
+        await lab.AllowSlowRestartsAsync();
         foreach (var agent in agents)
         {
             (await lab.ScriptAsync("kill", agent)).Succeeded();

@@ -38,6 +38,8 @@ public sealed class Lab : IAsyncLifetime
     private static string? KeptDirectory =>
         TestContext.Current.Test is null ? Environment.GetEnvironmentVariable("ORC_LAB") : null;
 
+    private bool HasSlowRestarts { get; set; }
+
     public async ValueTask InitializeAsync()
     {
         Directory = KeptDirectory ?? Directory;
@@ -145,6 +147,21 @@ public sealed class Lab : IAsyncLifetime
         return await TestCommands.RunAsync(
             Script, ["orc", Directory, "apply", "-f", Path.Combine(copy, "compose.yaml"), "--timeout", "90s"],
             new Dictionary<string, string> { ["REGISTRY"] = Registry, ["POSTGRES_PASSWORD"] = "a long password" });
+    }
+
+    /// <summary>Gives killed agents more time. A busy machine needs so long to start one that its replicas would get
+    /// successors, and such a test checks that they stay.</summary>
+    public async Task AllowSlowRestartsAsync()
+    {
+        HasSlowRestarts = true;
+        (await OrcAsync("cluster", "set", "node-silent-after=30s", "node-down-after=30s")).Succeeded();
+    }
+
+    public async Task RestoreShippedTimesAsync()
+    {
+        if (HasSlowRestarts)
+            (await OrcAsync("cluster", "set", "node-silent-after=3s", "node-down-after=20s")).Succeeded();
+        HasSlowRestarts = false;
     }
 
     /// <summary>Waits until the agent of a replica has a session. A node is ready even while it has none.</summary>

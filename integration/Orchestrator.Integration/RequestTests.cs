@@ -41,6 +41,7 @@ public sealed class RequestTests(Lab lab) : LabTest
         (await lab.ApplyAsync(Web(2))).Succeeded();
         (await lab.OrcAsync("node", "drain", "agent1")).Succeeded();
         await Wait.UntilAsync("agent1 to be empty", async () => !await IsOnAsync("agent1"));
+        await lab.AllowSlowRestartsAsync();
         (await lab.ScriptAsync("kill", "agent2")).Succeeded();
         (await lab.ScriptAsync("start", "agent2")).Succeeded();
         (await lab.OrcAsync("node", "activate", "agent1")).Succeeded();

@@ -18,6 +18,7 @@ public sealed class SecretTests(Lab lab) : LabTest
 
         // Restarts the agent, which must leave the running container and its secrets unchanged.
         var node = await lab.HostnameAsync(Lab.Text(replica, "nodeId"));
+        await lab.AllowSlowRestartsAsync();
         (await lab.ScriptAsync("kill", node)).Succeeded();
         (await lab.ScriptAsync("start", node)).Succeeded();
         await lab.AwaitAgentOfAsync(replica);

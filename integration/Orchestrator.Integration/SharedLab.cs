@@ -24,6 +24,7 @@ internal sealed class SharedLab(Lab lab)
             if (TestOutcome.HasFailed)
                 return;
             await AwaitHealthyAsync();
+            await lab.RestoreShippedTimesAsync();
             await EmptyAsync();
             File.Delete(InUse);
         }
