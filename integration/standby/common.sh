@@ -30,4 +30,4 @@ has_copy_after() { local asked; asked=$(now_ms); has_copy "$1" && [ $((asked - l
 await_copy() { await "fresh copy of $1" has_copy_after "$1" "$(now_ms)"; } # VOLUME
 
 power_on() { lab heal "$1" && lab start "$@"; } # HOST FLAG...
-all_ready() { ! mentions ' down ' orc node ls; }
+all_ready() { ! mentions ' down ' orc node ls && ! mentions ' silent ' orc node ls; }

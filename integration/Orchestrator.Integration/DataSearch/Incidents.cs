@@ -5,7 +5,7 @@ namespace Orchestrator.Integration.DataSearch;
 internal sealed class Incidents(
     World world, Step step, Excuses excuses, Operator person, IReadOnlyDictionary<DataKind, Placement> healthy)
 {
-    private const int LeaseSeconds = 12, RemovalSeconds = 20;
+    private const int LeaseSeconds = 12, RemovalSeconds = 40;
 
     private readonly Machines _machines = world.Machines;
     private readonly Client _orc = world.Orc;

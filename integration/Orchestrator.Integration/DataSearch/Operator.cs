@@ -6,9 +6,9 @@ namespace Orchestrator.Integration.DataSearch;
 internal sealed class Operator(
     World world, Step step, Excuses excuses, IReadOnlyDictionary<DataKind, Placement> healthy, long copiedMs)
 {
-    // The server needs this time to notice a silent node, and the cluster to do by itself what a message advises.
-    private const long NoticeMs = 4000;
-    private const int ReactionSeconds = 25, AfterStopSeconds = 45, AdviceSeconds = 20, RecoverySeconds = 120;
+    // The server needs this time to call a node down, and the cluster to do by itself what a message advises.
+    private const long NoticeMs = 21_000;
+    private const int ReactionSeconds = 45, AfterStopSeconds = 65, AdviceSeconds = 20, RecoverySeconds = 120;
 
     private readonly Random _dice = new(step.Dice);
 
