@@ -6,6 +6,10 @@ using Xunit;
 
 namespace Orchestrator.Tests.Linux;
 
+/// <summary>A child that runs no new program keeps all descriptors of this process. Another test that starts a program
+/// would wait for the end of such a pipe, and block all signals meanwhile. So these tests run alone.</summary>
+[Collection(nameof(ProcessesTests))]
+[CollectionDefinition(nameof(ProcessesTests), DisableParallelization = true)]
 public sealed class ProcessesTests
 {
     private const int PatienceMs = 30_000;
