@@ -43,12 +43,15 @@ public sealed class ExportTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact]
-    public async Task The_export_of_each_example_changes_nothing()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task The_export_of_each_example_changes_nothing(int third)
     {
         // Some examples order certificates, and a test must not call a public authority.
         await _cluster.Owner.AskAsync("Api/UpdateCluster", "'update':{'acmeDirectory':'https://127.0.0.1:1/dir'}");
-        foreach (var (name, (_, written)) in ExampleFiles.All)
+        foreach (var (name, (_, written)) in ExampleFiles.All.Where((_, index) => index % 3 == third))
         {
             var spec = written.Clone();
             foreach (var service in spec.Services)

@@ -13,6 +13,10 @@ public sealed class RoleTests
 {
     private static readonly string[] s_ranks = ["viewer", "operator", "deployer", "owner"];
     private static readonly string[] s_roles = [.. s_ranks, "viewer+secrets", "viewer+logs", "viewer+shell"];
+    private static readonly string?[][] s_callers =
+        [.. s_roles.Concat(s_roles.Select(r => $"shop={r}")).Append("other=owner").Append(null).Chunk(4)];
+
+    public static MatrixTheoryData<string, int> Shares => new(["grpc", "http"], Enumerable.Range(0, s_callers.Length));
 
     [Fact]
     public void Each_method_has_a_row_and_a_case_unless_only_agents_serve_it()
@@ -28,18 +32,15 @@ public sealed class RoleTests
     }
 
     [Theory]
-    [InlineData("grpc", "", null)]
-    [InlineData("grpc", "shop=", "other=owner")]
-    [InlineData("http", "", null)]
-    [InlineData("http", "shop=", "other=owner")]
-    public async Task Each_role_can_call_exactly_its_methods(string protocol, string scope, string? outsider)
+    [MemberData(nameof(Shares))]
+    public async Task Each_role_can_call_exactly_its_methods(string protocol, int share)
     {
         await using var cluster = await TeamCluster.StartAsync();
         await cluster.EnableWebAsync();
         await DeployWithVolumeAsync(cluster);
         var wrong = new List<string>();
 
-        foreach (var role in s_roles.Select(r => scope + r).Append(outsider))
+        foreach (var role in s_callers[share])
         {
             await DeployAsync(cluster);
             var token = role is null ? null : await cluster.CreateTokenAsync(role);
