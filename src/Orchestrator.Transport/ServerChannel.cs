@@ -112,12 +112,22 @@ public sealed class ServerChannel : CallInvoker, IDisposable
         InvokerOf(Current, method, request).AsyncServerStreamingCall(method, host, options, request);
 
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        InvokerOf(Current, method, null).AsyncClientStreamingCall(method, host, options);
+        Method<TRequest, TResponse> method, string? host, CallOptions options)
+    {
+        var call = InvokerOf(Current, method, null).AsyncClientStreamingCall(method, host, options);
+        return new(
+            new CallRequests<TRequest>(call.RequestStream), call.ResponseAsync, _ => call.ResponseHeadersAsync,
+            _ => call.GetStatus(), _ => call.GetTrailers(), _ => call.Dispose(), call);
+    }
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        InvokerOf(Current, method, null).AsyncDuplexStreamingCall(method, host, options);
+        Method<TRequest, TResponse> method, string? host, CallOptions options)
+    {
+        var call = InvokerOf(Current, method, null).AsyncDuplexStreamingCall(method, host, options);
+        return new(
+            new CallRequests<TRequest>(call.RequestStream), call.ResponseStream, _ => call.ResponseHeadersAsync,
+            _ => call.GetStatus(), _ => call.GetTrailers(), _ => call.Dispose(), call);
+    }
 
     public void Dispose() => Current.Dispose();
 
