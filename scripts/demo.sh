@@ -59,13 +59,13 @@ say "The machine $victim loses power (redis and its volume are on $keeps_redis)"
 lost=$(date +%s%N)
 $lab power-off "$dir" "$victim"
 # Of what lasts: the replacement may run before the next look.
-until orc node ls | grep " $victim " | grep -q ' down '; do sleep 0.05; done
+until orc node ls | grep " $victim " | grep -qE ' (silent|down) '; do sleep 0.05; done
 noticed=$(date +%s%N)
 until [ "$(orc ps hits | grep ' web\.' | grep -v " $victim " | grep -c ' running ')" -eq 3 ]; do sleep 0.05; done
 healed=$(date +%s%N)
 orc ps
 after=$(from_outside "http://10.99.0.$((10 + ${keeps_redis#agent})):8080/hits")
-say "Noticed after $(((noticed - lost) / 1000000)) ms, all replicas run again after $(((healed - lost) / 1000000)) ms; $before hits before, $after after: none forgotten"
+say "Traffic avoids it after $(((noticed - lost) / 1000000)) ms, all replicas run again after $(((healed - lost) / 1000000)) ms; $before hits before, $after after: none forgotten"
 [ "$after" -ge "$before" ] || { echo "hits were forgotten" >&2; exit 1; }
 
 say "The machine $victim returns, and a standby has a copy of the volume"
