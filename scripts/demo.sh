@@ -65,7 +65,9 @@ until [ "$(orc ps hits | grep ' web\.' | grep -v " $victim " | grep -c ' running
 healed=$(date +%s%N)
 orc ps
 after=$(from_outside "http://10.99.0.$((10 + ${keeps_redis#agent})):8080/hits")
-say "Traffic avoids it after $(((noticed - lost) / 1000000)) ms, all replicas run again after $(((healed - lost) / 1000000)) ms; $before hits before, $after after: none forgotten"
+say "Traffic avoids it after $(((noticed - lost) / 1000000)) ms," \
+  "all replicas run again after $(((healed - lost) / 1000000)) ms;" \
+  "$before hits before, $after after: none forgotten"
 [ "$after" -ge "$before" ] || { echo "hits were forgotten" >&2; exit 1; }
 
 say "The machine $victim returns, and a standby has a copy of the volume"
