@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Link;
 
-/// <summary>What the user has asked of both directions. A rate of 0 means no limit.</summary>
+/// <summary>Holds the settings of both directions of a link. A rate of 0 means no limit.</summary>
 internal sealed record Settings(
     double RoundTripMs = 0, double LossPercent = 0, double UpKbit = 0, double DownKbit = 0, double DeadUntilMs = 0)
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Integration.BadWeather;
 
-/// <summary>What a failure has interrupted goes on, and what it has crowded spreads out again.</summary>
+/// <summary>After a failure, builds and statistics go on, and crowded replicas spread out again.</summary>
 [Slow(Part.Weather)]
 public sealed class RecoveryTests
 {

@@ -1,7 +1,8 @@
 namespace Orchestrator.Integration.BadWeather;
 
 /// <summary>Disturbs a cluster from a seed. No worker is ever away for long enough to lose its replicas. Outages and
-/// loads take turns on their own, so that two things go wrong at once.</summary>
+/// loads take turns on their own, so that two things go wrong at once. Each delay here is the length of a fault or of a
+/// lull, and awaits no result.</summary>
 /// <param name="stack">Its services "web" and "flood" have a replica on each worker.</param>
 internal sealed class Weather(Lab lab, string stack, int seed)
 {

@@ -9,7 +9,7 @@ internal sealed class Witnesses(TimeProvider time)
 {
     private static readonly TimeSpan s_period = TimeSpan.FromMilliseconds(WitnessChoice.TrialMs);
 
-    // One lost packet must not undo an answer, so it lasts for more than one further question.
+    // An answer stays valid beyond the next trial, so that one lost packet does not make a node look unreachable.
     private static readonly TimeSpan s_valid = 2.5 * s_period;
 
     private readonly Lock _lock = new();

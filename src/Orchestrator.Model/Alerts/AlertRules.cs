@@ -18,7 +18,7 @@ public static class AlertRules
         return untold.TrueForAll(alert => CanWait(alert, channel, book)) ? [] : untold;
     }
 
-    // One cause is one message. A warning that follows from a known loss goes out with the next other alert.
+    // A warning waits for the next message if the channel already knows the lost machine that has caused it.
     private static bool CanWait(Alert alert, AlertChannel channel, AlertBook book) =>
         !alert.Finding.Outage && !alert.ToldOutage.Contains(channel.Name) && book.Alerts.Any(loss =>
             loss.EndedMs == 0 && IsLoss(loss.Finding) && loss.Finding.Machine == alert.CausedBy

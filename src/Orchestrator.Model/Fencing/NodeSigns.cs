@@ -1,6 +1,6 @@
 namespace Orchestrator.Model.Fencing;
 
-/// <summary>What the leader and other machines have seen of a node.</summary>
+/// <summary>Holds the signs of life that the leader and other machines have seen of a node.</summary>
 public readonly record struct NodeSigns(string NodeId, Silence Silence)
 {
     /// <summary>Only a node with a session can become ready, because it must first report its replicas.</summary>

@@ -1,6 +1,6 @@
 namespace Orchestrator.Model.Fencing;
 
-/// <summary>What other nodes say about a node that the leader does not hear.</summary>
+/// <summary>Tells whether other nodes can connect to a node that the leader does not hear.</summary>
 public enum Reach
 {
     /// <summary>None was asked, or none has answered.</summary>

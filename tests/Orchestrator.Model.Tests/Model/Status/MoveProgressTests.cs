@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Status;
 
-/// <summary>What a waiting command says while replicas that still serve are replaced.</summary>
+/// <summary>Tests the progress that a command shows while replicas that still serve are replaced.</summary>
 public sealed class MoveProgressTests
 {
     private readonly FakeCluster _cluster = new();
