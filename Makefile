@@ -7,10 +7,10 @@ PROGRAMS := out/bin/orcd out/bin/orc out/bin/orc-runtime
 .PHONY: help setup build publish package install tool test test-slow test-all test-lab test-v2 sim chaos requests lint unit docs demo bench bench-store bench-deploy bench-runtime bench-memory bench-scale bench-cluster bench-network bench-image bench-build bench-share bench-recovery clean
 
 help: ## Show this list
-	@awk -F':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 setup: ## Install what building, testing, the demo and the benchmarks need (Debian packages; as root)
-	@scripts/setup.sh build test peers demo bench
+	@scripts/setup.sh build lint test peers demo bench
 
 build: ## Compile everything, warnings are errors
 	@scripts/setup.sh build
@@ -22,11 +22,11 @@ publish: ## Make the three programs: out/bin/{orcd,orc,orc-runtime}
 
 package: ## Debian and RPM packages and an archive, in out/packages: VERSION=1.2.3 names another version
 	@scripts/publish.sh
-	@scripts/package.sh
+	@scripts/releasing/package.sh
 
 .PHONY: release
 release: ## All that is published, as a tree for a web server in out/release: SIGNING_KEY=FILE OPENPGP_KEY=FILE
-	@scripts/make-release.sh
+	@scripts/releasing/make-release.sh
 
 install: ## Install the programs and their units on this machine: PREFIX=/usr/local DESTDIR=
 	@scripts/publish.sh
@@ -45,10 +45,10 @@ test-all: ## The gate and all slow parts
 	@scripts/test.sh all
 
 test-lab: ## Integration tests against a lab that stays up: ARGS="-class *.JobTests"
-	@set -f; scripts/test-lab.sh $(ARGS)
+	@set -f; scripts/testing/test-lab.sh $(ARGS)
 
 test-v2: publish ## The runtime, a cluster and the units of systemd on cgroup version 2 alone: Debian in an emulated machine
-	@scripts/test-v2.sh
+	@scripts/testing/test-v2.sh
 
 sim: ## The control plane on virtual time, by chance: SEEDS=1000 new ones, those from FIRST=N again, or SEED=7 with its trace
 	@scripts/setup.sh build
@@ -58,28 +58,33 @@ sim: ## The control plane on virtual time, by chance: SEEDS=1000 new ones, those
 
 .PHONY: search-data
 search-data: ## Faults and commands by chance on a real cluster, which must lose no data: MINUTES=10 FIRST=N, or SEED=7
-	@ORC_DATA_MINUTES=$(MINUTES) ORC_DATA_FIRST=$(FIRST) ORC_DATA_SEED=$(SEED) scripts/search-data.sh
+	@ORC_DATA_MINUTES=$(MINUTES) ORC_DATA_FIRST=$(FIRST) ORC_DATA_SEED=$(SEED) scripts/testing/search-data.sh
 
 chaos: ## Ten minutes of random kills and cuts on six hosts under load, then everything must be as asked: SECONDS=600
-	@scripts/chaos.sh $(or $(SECONDS),600)
+	@scripts/testing/chaos.sh $(or $(SECONDS),600)
 
 requests: ## Two minutes of requests by the hundred thousand while everything is updated, moved and killed: none may fail
-	@scripts/requests.sh
+	@scripts/testing/requests.sh
 
-lint: ## Formatting, line width, function length, one type in a file: new violations fail, in seconds
+.PHONY: coverage
+coverage: ## The files, lines and branches that the gate's unit tests and simulator never enter, as root
+	@scripts/testing/coverage.sh
+
+lint: ## Formatting, names, the shared ways, function length and shell scripts: new violations fail, in seconds
+	@scripts/setup.sh lint
 	@scripts/lint.sh
 
 unit: ## Unit tests, also without root: SUBJECT=Model or ARGS="-class *SchedulerTests" builds and runs only some
-	@set -f; scripts/unit.sh $(ARGS)
+	@set -f; scripts/testing/unit.sh $(ARGS)
 
 docs: ## Write the reference pages of commands and metrics anew
-	@ORC_GOLDEN=rewrite SUBJECT=Cli scripts/unit.sh -namespace Orchestrator.Tests.Docs >/dev/null || \
-	  SUBJECT=Cli scripts/unit.sh -namespace Orchestrator.Tests.Docs
+	@ORC_GOLDEN=rewrite SUBJECT=Cli scripts/testing/unit.sh -namespace Orchestrator.Tests.Docs >/dev/null || \
+	  SUBJECT=Cli scripts/testing/unit.sh -namespace Orchestrator.Tests.Docs
 
 .PHONY: site
 site: ## The manual as a site with search, in out/site; a broken link fails it
 	@scripts/setup.sh site
-	@scripts/site.sh
+	@scripts/releasing/site.sh
 
 demo: ## A real stack on six hosts (namespaces here) that loses a machine and heals; KEEP=1 leaves it running
 	@scripts/demo.sh
@@ -88,85 +93,85 @@ bench: bench-store bench-deploy bench-runtime bench-memory bench-scale bench-clu
 
 bench-store: ## Committed changes per second, beside etcd
 	@scripts/setup.sh bench
-	@scripts/bench-store.sh
+	@bench/store.sh
 
 bench-deploy: ## 60 replicas from apply to running, beside Docker Swarm
 	@scripts/setup.sh bench
-	@scripts/bench-deploy.sh
+	@bench/deploy.sh
 
 bench-runtime: ## A container from start to exit, beside crun and runc; the levels of isolation
 	@scripts/setup.sh bench
-	@scripts/bench-runtime.sh
-	@scripts/bench-isolation.sh
+	@bench/runtime.sh
+	@bench/isolation.sh
 
 bench-memory: ## The memory of the keeper and the daemons with 100 containers, beside conmon, dockerd and containerd
 	@scripts/setup.sh bench
-	@scripts/bench-memory.sh
-	@scripts/bench-daemons.sh
-	@scripts/bench-small.sh
+	@bench/memory.sh
+	@bench/daemons.sh
+	@bench/small.sh
 
 .PHONY: bench-history
 bench: bench-history
 bench-history: ## The dashboard's first page, the size of the history, a search in logs, and the cost of collecting
 	@scripts/setup.sh test
-	@scripts/bench-history.sh
+	@bench/history.sh
 
 .PHONY: bench-git
 bench: bench-git
 bench-git: ## A pushed line until it is live, through a real Gitea; and the cost of 100 idle sources
 	@scripts/setup.sh test
-	@scripts/bench-git.sh
+	@bench/git.sh
 
 .PHONY: bench-preview
 bench: bench-preview
 bench-preview: ## Waking a service, the memory of 100 sleeping previews, and a preview of a database of 5 GB
-	@scripts/bench-preview.sh
+	@bench/preview.sh
 
 .PHONY: bench-backup
 bench: bench-backup
 bench-backup: ## Whole and incremental backups of a volume after a change of 1 %; SIZE_MB=5000
-	@scripts/bench-backup.sh
+	@bench/backup.sh
 
 .PHONY: bench-volume
 bench: bench-volume
 bench-volume: ## PostgreSQL on a volume with a standby: its speed beside a plain volume, the lag, a failover and a drain
-	@scripts/bench-volume.sh
-	@scripts/bench-pool.sh
+	@bench/volume.sh
+	@bench/pool.sh
 
 .PHONY: bench-docker
 bench: bench-docker
 bench-docker: ## docker run, docker ps and docker compose up through the Docker API, beside dockerd
 	@scripts/setup.sh bench
-	@scripts/bench-docker.sh
+	@bench/docker.sh
 
 bench-scale: ## Placements, one change, memory and a million containers on 5,000 nodes, of the model alone
-	@scripts/bench-scale.sh
+	@bench/scale.sh
 
 bench-cluster: ## 20,000 replicas on three real servers that flush every change, with 1,000 simulated agents
-	@scripts/bench-cluster.sh
+	@bench/cluster.sh
 
 bench-network: ## Traffic through virtual IPs, published ports and HTTP routes, beside HAProxy, nginx, Caddy and Docker; and what a change of backends costs
 	@scripts/setup.sh bench
-	@scripts/bench-network.sh
-	@scripts/bench-traffic.sh
-	@scripts/bench-http.sh
+	@bench/network.sh
+	@bench/traffic.sh
+	@bench/http.sh
 
 bench-share: ## A new image on six nodes, through a registry with 100 Mbit/s
 	@scripts/setup.sh bench
-	@scripts/bench-share.sh
+	@bench/share.sh
 
 bench-image: ## An image pulled from a local registry and unpacked, beside Docker and podman
 	@scripts/setup.sh bench
-	@scripts/bench-image.sh
+	@bench/image.sh
 
 bench-build: ## Images built from Dockerfiles, beside Docker and podman
 	@scripts/setup.sh bench
-	@scripts/bench-build.sh
-	@scripts/bench-build-cluster.sh
-	@scripts/bench-build-neighbour.sh
+	@bench/build.sh
+	@bench/build-cluster.sh
+	@bench/build-neighbour.sh
 
 bench-recovery: ## How soon a cluster recovers from killed containers, nodes and leaders, beside its goals
-	@scripts/bench-recovery.sh
+	@bench/recovery.sh
 
 clean: ## Remove everything that was built here (not the image cache)
 	@rm -rf out

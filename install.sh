@@ -98,8 +98,8 @@ install_from_clone() {
     programs=$PWD/out/bin
   fi
   mkdir "$work/share"
-  scripts/components.sh >"$work/share/components.txt"
-  PROGRAMS=$programs SHARED=$work/share PACKAGES=$work/packages scripts/package.sh >/dev/null
+  scripts/releasing/components.sh >"$work/share/components.txt"
+  PROGRAMS=$programs SHARED=$work/share PACKAGES=$work/packages scripts/releasing/package.sh >/dev/null
   mv "$work/packages" "$work/share/"
   put_in_place
   echo "To make a cluster of other machines, run: orc cluster init USER@HOST"

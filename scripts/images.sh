@@ -79,7 +79,7 @@ if [ "${1:-}" = packages-of ]; then
 fi
 
 make_nginx() { debian "$1" nginx-light; }
-# Not images: the disks of the emulated machines in scripts/test-v2.sh.
+# Not images: the disks of the emulated machines in scripts/testing/test-v2.sh.
 machine=systemd,iproute2,nftables,libnftables1,procps,kmod,ca-certificates,btrfs-progs
 make_guest() {
   debian "$1" "$machine,curl,docker-registry" \

@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
 # Checks the form of all source files in seconds: formatting, line width, function length, one type in a file, the
-# order of folders, shell syntax. tests/Orchestrator.Lint/known.txt lists violations from before these rules: only new
-# ones fail.
-#   --prune: removes from that list what has been mended
+# order of folders, names, the shared ways, and shell scripts. known.txt and known-scripts.txt in
+# tests/Orchestrator.Lint list what is older than these rules, so only new violations fail.
+#   --prune: removes from known.txt what has been mended
 set -uo pipefail
 cd "$(dirname "$0")/.."
 . scripts/sdk.sh
 lint=tests/Orchestrator.Lint
 failed=0
-for script in scripts/*.sh integration/{,*/}*.sh .ci/run; do bash -n "$script" || failed=1; done
+scripts=(scripts/{,*/}*.sh bench/*.sh integration/{,*/}*.sh .ci/run)
+for script in "${scripts[@]}"; do bash -n "$script" || failed=1; done
+printf '%s\n' "${scripts[@]}" | grep -vxFf $lint/known-scripts.txt |
+  xargs shellcheck --shell bash --external-sources --severity warning --format gcc || failed=1
 { scripts/npm.sh && node_modules/.bin/biome ci --error-on-warnings --colors=off; } || failed=1
 dotnet format whitespace . --folder --verify-no-changes --include src/ tests/ integration/ bench/ || failed=1
 # The linter has its own output directory, because the gate builds the solution at the same time.

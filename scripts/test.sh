@@ -8,8 +8,8 @@ cd "$(dirname "$0")/.."
 [ "$(id -u)" -eq 0 ] || { echo "test: containers need root; \`make unit\` runs the tests that need none" >&2; exit 1; }
 . scripts/sdk.sh
 rm -rf out/test-results
-. scripts/suites.sh
-. scripts/slow-parts.sh
+. scripts/testing/suites.sh
+. scripts/testing/slow-parts.sh
 # A run must not depend on the settings of an earlier experiment.
 unset ORC_GOLDEN ORC_SEARCH ORC_LAB STORE_HOST_PROGRAM
 
@@ -25,8 +25,8 @@ fetch_tools() {
     quietly scripts/conda.sh git
 }
 lint() { check scripts/lint.sh; }
-check_site() { check scripts/site.sh; }
-check_dashboard() { check scripts/check-types.sh; dashboard_suite; }
+check_site() { check scripts/releasing/site.sh; }
+check_dashboard() { check scripts/testing/check-types.sh; dashboard_suite; }
 
 # Some processes run as other users, who may not be allowed to read the clone. So the tests use a copy.
 publish_quickly() {
@@ -68,7 +68,7 @@ gate() {
     step "a cluster that fails, alone" 120 test_failures
 }
 
-scripts/setup.sh build || exit 1
+scripts/setup.sh lint || exit 1
 case ${1:-gate} in
   gate) gate ;;
   slow) run_parts "${@:2}" ;;

@@ -2,7 +2,7 @@
 # Pauses a whole machine from outside, which none of its clocks shows: what must not run twice stands still until a
 # server has confirmed it. A server and a second agent run in network namespaces here; the guest reaches them through
 # qemu's own network, from one of these namespaces. Prints "ok NAME" or "not ok NAME", and a last line with the counts.
-#   paused.sh KERNEL INITRD DISK    called by scripts/test-v2.sh
+#   paused.sh KERNEL INITRD DISK    called by scripts/testing/test-v2.sh
 # FENCE=SECONDS gives a guest on a busy machine more time to reach its server again.
 set -euo pipefail
 kernel=$1 initrd=$2 disk=$3

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Cuts the power of an emulated machine, first as the standby of PostgreSQL and then as its owner. A killed agent would
 # not show a missing flush, because the kernel keeps the pages. Prints "ok NAME" for each case, and the counts.
-#   standby.sh KERNEL INITRD DISK KERNEL-FLAGS    called by scripts/test-v2.sh
+#   standby.sh KERNEL INITRD DISK KERNEL-FLAGS    called by scripts/testing/test-v2.sh
 set -euo pipefail
 kernel=$1 initrd=$2 disk=$3 flags=$4
 dir=$(mktemp -d) machine='' passed=0 max_loss=60 patience=300 PGHOST=10.99.0.11,10.99.0.20

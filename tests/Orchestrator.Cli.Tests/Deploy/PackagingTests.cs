@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Deploy;
 
-/// <summary>Tests scripts/package.sh, and the install.sh of the archive.</summary>
+/// <summary>Tests scripts/releasing/package.sh, and the install.sh of the archive.</summary>
 public sealed class PackagingTests : IDisposable
 {
     private readonly TestMachine _machine = new();
@@ -26,7 +26,8 @@ public sealed class PackagingTests : IDisposable
     {
         _machine.AddPrograms("amd64");
         _machine.AddPrograms("arm64");
-        var result = await _machine.RunAsync($"{change}; PROGRAMS=$PWD/amd64 PACKAGES=$PWD/p $root/scripts/package.sh");
+        var result = await _machine.RunAsync(
+            $"{change}; PROGRAMS=$PWD/amd64 PACKAGES=$PWD/p $root/scripts/releasing/package.sh");
         Assert.Contains(words, result.Refused(), StringComparison.Ordinal);
     }
 
@@ -37,7 +38,7 @@ public sealed class PackagingTests : IDisposable
         (await _machine.RunAsync("""
             mkdir share; echo components >share/components.txt
             export PROGRAMS=$PWD/arm64 SHARED=$PWD/share VERSION=1.2.3-rc1 SOURCE_DATE_EPOCH=1000000000
-            for packages in one two; do PACKAGES=$PWD/$packages $root/scripts/package.sh; done
+            for packages in one two; do PACKAGES=$PWD/$packages $root/scripts/releasing/package.sh; done
             diff -r one two
             """)).Succeeded();
     }

@@ -69,7 +69,7 @@ public sealed class ReleaseTreeTests(TrialRelease release) : IDisposable
             www={release.PathOf("www")}; mkdir out
             export SIGNING_KEY=$www/../signing.pem OPENPGP_KEY=$www/../openpgp.asc RELEASE=$PWD/out/new
             export PROGRAMS=$www/../amd64 SITE=$www/manual CLIENTS=$www/../clients COMPONENTS=$www/latest
-            {setting} $root/scripts/make-release.sh
+            {setting} $root/scripts/releasing/make-release.sh
             """);
         Assert.Contains(words, result.Refused(), StringComparison.Ordinal);
         Assert.DoesNotContain("PRIVATE", result.Output + result.Error, StringComparison.Ordinal);

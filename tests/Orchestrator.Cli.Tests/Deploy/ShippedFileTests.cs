@@ -39,13 +39,13 @@ public sealed class ShippedFileTests : IDisposable
     {
         var actionlint = Path.Combine(SourceTree.Root, ".cache/actionlint/bin/actionlint");
         Assert.SkipUnless(File.Exists(actionlint), NeedsConda);
-        (await _machine.RunAsync($"{actionlint} $root/.github/workflows/release.yml")).Succeeded();
+        (await _machine.RunAsync($"{actionlint} $root/.github/workflows/*.yml")).Succeeded();
     }
 
     [Fact]
     public async Task The_components_are_those_that_ship()
     {
-        var output = (await TestCommands.RunAsync(Path.Combine(SourceTree.Root, "scripts/components.sh"), []))
+        var output = (await TestCommands.RunAsync(Path.Combine(SourceTree.Root, "scripts/releasing/components.sh"), []))
             .Succeeded();
         string[] shipped = [".NET runtime", "SQLite", "zlib", "glibc", "YamlDotNet", "MimeKit", "preact"];
         string[] tools = ["Grpc.Tools", "xunit.v3", "esbuild"];
