@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Registry.Users;
 
@@ -35,17 +36,9 @@ public static class UserFile
     // A registry may read the file at any time, so it is replaced in one step.
     private static void Replace(string path, string text)
     {
-        var temporary = path + ".new";
-        var mode = File.Exists(path) ? File.GetUnixFileMode(path) : UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        File.Delete(temporary);
-        using (var file = new FileStream(temporary, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode,
-        }))
-        {
-            file.Write(Encoding.UTF8.GetBytes(text));
-            file.Flush(flushToDisk: true);
-        }
-        File.Move(temporary, path, overwrite: true);
+        using var file = new AtomicFile(
+            path, File.Exists(path) ? (uint)File.GetUnixFileMode(path) : AtomicFile.OwnerOnly);
+        file.Content.Write(Encoding.UTF8.GetBytes(text));
+        file.Commit();
     }
 }

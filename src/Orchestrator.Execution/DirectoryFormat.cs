@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Orchestrator.Linux;
+namespace Orchestrator.Execution;
 
 /// <summary>
 /// Reads and writes the file <c>format</c> of a data directory. It contains the format number of the other files, so
@@ -33,7 +33,7 @@ public static class DirectoryFormat
     {
         try
         {
-            DurableFile.Write(path, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{format}\n")));
+            AtomicFile.Write(path, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{format}\n")));
         }
         catch (IOException)
         {

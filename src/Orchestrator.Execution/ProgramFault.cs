@@ -1,0 +1,9 @@
+namespace Orchestrator.Execution;
+
+public enum ProgramFault
+{
+    NotStarted,
+    Late,
+    TooMuchOutput,
+    Failed,
+}
