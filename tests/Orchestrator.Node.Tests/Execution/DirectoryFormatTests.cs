@@ -1,7 +1,7 @@
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Xunit;
 
-namespace Orchestrator.Tests.Linux;
+namespace Orchestrator.Tests.Execution;
 
 public sealed class DirectoryFormatTests : IDisposable
 {
