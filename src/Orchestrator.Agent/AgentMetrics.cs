@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent;
@@ -37,7 +38,7 @@ internal sealed class AgentMetrics : IAsyncDisposable
             context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
             await context.Response.Body.WriteAsync((await text()).Memory, context.RequestAborted);
         });
-        _ = StartAsync(_server, address, logger);
+        StartAsync(_server, address, logger).Detach();
     }
 
     public async ValueTask DisposeAsync()

@@ -22,6 +22,7 @@ using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Local;
@@ -45,6 +46,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(1);
 
     private readonly ImageCleaning _cleaning = new(loggers.CreateLogger<AgentNode>());
+    private readonly AgentLoops _loops = new AgentLoops(options.Time, loggers.CreateLogger<AgentNode>());
     private SurroundingsLook _surroundings = null!;
     private StandbyNode _standby = null!;
     private SleepWatch _sleep = null!;
@@ -128,18 +130,27 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
         WatchSleep(new UseSearch(http, table, dataPlane, replicas, around, options.Time), http, reports, logger);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
-        var ended = await Task.WhenAny(
-            around.Events.RunAsync(local.Around.Events, listed.WithContainers, cancellationToken),
-            _cleaning.RunAsync(Cleaner(local, replicas, kept, builder), cancellationToken),
-            ImageRepair.RunAsync(images, options.Time, logger, cancellationToken), logs.RunAsync(cancellationToken),
-            ServeAsync(
-                membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
-                reports, lease, around.Paths, kept, machine, logger, cancellationToken));
+        var node = BackgroundLoop.Vital("node", stop => ServeAsync(
+            membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
+            reports, lease, around.Paths, kept, machine, logger, stop));
+        var events = new BackgroundLoop(
+            "events", stop => around.Events.RunAsync(local.Around.Events, listed.WithContainers, stop));
+        var ofDisk = LoopsOfDisk(Cleaner(local, replicas, kept, builder), images, logs, logger);
+        var ended = await Task.WhenAny(_loops.RunAsync([events, .. ofDisk, node], cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
 
+    private BackgroundLoop[] LoopsOfDisk(ImageCleaner cleaner, ImageStore images, LogArchive logs, ILogger logger) =>
+    [
+        new BackgroundLoop("cleaning of images", stop => _cleaning.RunAsync(cleaner, stop)),
+        new BackgroundLoop("repair of images", stop => ImageRepair.RunAsync(images, options.Time, logger, stop)),
+        new BackgroundLoop("archive of logs", logs.RunAsync),
+    ];
+
     private AgentMetrics MetricsOf(Ingress http, DataPlane dataPlane, ILogger logger) => new AgentMetrics(
-        options.Metrics, async () => await dataPlane.Egress.Refusals.AddMetricsAsync(await http.MetricsAsync()),
+        options.Metrics,
+        async () => await _loops.AddMetricsAsync(
+            await dataPlane.Egress.Refusals.AddMetricsAsync(await http.MetricsAsync())),
         logger);
 
     private void WatchSleep(UseSearch use, Ingress http, ObservedReports reports, ILogger logger)
@@ -198,7 +209,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private FileDeliveries DeliveriesOf(ContainerEngine engine, RegistryNode registry) => new(
         Path.Combine(options.RunDirectory, "project-files"),
         new DeliveredPaths(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths),
-        new SentDirectories(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes.Paths),
+        new SentDirectories(Path.Combine(options.DataDirectory, "delivered"), engine.Volumes),
         registry.ReadAsync);
 
     private ReplicaSurroundings SurroundingsOf(
@@ -248,7 +259,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         MachineUseCases machine, ILogger logger, CancellationToken cancellationToken)
     {
         _surroundings.Bridges = dataPlane.Bridges;
-        var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas, logger);
+        var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas);
         var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks);
         using var upgrade = UpgradeOf(engine, servers);
         using var relay = new EngineRelay(Path.Combine(options.RunDirectory, EngineSocket.FileName));
@@ -268,7 +279,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Engine = engine,
             Paths = paths,
             Standby = _standby,
-            Data = data, Sleepers = _sleep,
+            Data = data, Sleepers = _sleep, Loops = _loops.Supervisor,
             Process = new AgentProcess(membership.Directory),
             Surroundings = _surroundings, Relays = new RelayWatch(dataPlane, options.Time, logger),
             Peers = new PeerWatch(dataPlane, options.Time, logger),
@@ -279,21 +290,36 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new Dispatcher.DispatcherClient(servers), node, replicas, pulls, reports, lease, options.Time,
             Random.Shared, logger);
         _orderlyStop = OrderlyStopOf(node.Process, servers, replicas, lease, logger);
-        var renewal = new CertificateRenewal(membership.Identity, servers, options.Time);
         await _trials.AwaitFirstAsync();
-        await await Task.WhenAny(
-            session.RunAsync(cancellationToken), _trials.RunAsync(),
-            new Fencing(replicas, lease, options.Time).RunAsync(cancellationToken),
-            new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger).RunAsync(cancellationToken),
-            Mending.RunAsync(dataPlane, logger, cancellationToken), node.Relays.RunAsync(cancellationToken),
-            node.Peers.RunAsync(cancellationToken), _sleep.RunAsync(cancellationToken),
-            disks.RunAsync(cancellationToken), data.RunAsync(cancellationToken),
-            _standby.RunAsync(
-                Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket), SharingProcess.User, cancellationToken),
-            _surroundings.RunAsync(cancellationToken),
-            registry.RunAsync(cancellationToken),
-            renewal.RunAsync(e => logger.LogInformation("certificate renewal: {Outcome}", e?.Message ?? "done"), cancellationToken));
+        var tunnel = Path.Combine(RegistryDirectory, PeerPaths.TunnelSocket);
+        var doubtful = new DoubtfulReplicas(replicas, lease.Pauses, engine, options.Time, logger);
+        // The session fails only if the cluster refuses this node. The other three keep replicas from running twice.
+        BackgroundLoop[] vital =
+        [
+            BackgroundLoop.Vital("session", session.RunAsync),
+            BackgroundLoop.Vital("fencing", new Fencing(replicas, lease, options.Time).RunAsync),
+            BackgroundLoop.Vital("pauses of the machine", doubtful.RunAsync),
+            BackgroundLoop.Vital("standbys", stop => _standby.RunAsync(tunnel, SharingProcess.User, stop)),
+        ];
+        var renewal = new CertificateRenewal(membership.Identity, servers, options.Time);
+        await _loops.RunAsync([.. vital, .. LoopsOf(node, dataPlane, disks, renewal, logger)], cancellationToken);
     }
+
+    private BackgroundLoop[] LoopsOf(
+        SessionNode node, DataPlane dataPlane, DiskWatch disks, CertificateRenewal renewal, ILogger logger) =>
+    [
+        new BackgroundLoop("trials of isolation", _trials.RunAsync),
+        new BackgroundLoop("mending of networks", stop => Mending.RunAsync(dataPlane, logger, stop)),
+        new BackgroundLoop("relays", node.Relays.RunAsync),
+        new BackgroundLoop("peers", node.Peers.RunAsync),
+        new BackgroundLoop("sleep", _sleep.RunAsync),
+        new BackgroundLoop("disks", disks.RunAsync),
+        new BackgroundLoop("data of volumes", node.Data.RunAsync),
+        new BackgroundLoop("surroundings", _surroundings.RunAsync),
+        new BackgroundLoop("registry", node.Registry.RunAsync),
+        new BackgroundLoop("own certificate", stop => renewal.RunAsync(
+            error => logger.LogInformation("certificate renewal: {Outcome}", error?.Message ?? "done"), stop)),
+    ];
 
     // Without an announcement, the servers would replace the replicas of a node whose agent restarts slowly.
     private async Task EndAsync(Task ended, Dispatcher.DispatcherClient servers, CancellationToken stop)

@@ -54,6 +54,7 @@ internal static class ApiHost
         app.Lifetime.ApplicationStopped.Register(calls.Dispose);
         var forwarder = app.Services.GetRequiredService<IHttpForwarder>();
         app.Use(ProtocolCheck.InvokeAsync);
+        app.Use((context, next) => Drills.MarkAsync(store, context, next));
         app.Use(authorization.InvokeAsync);
         app.Use(new LeaderForwarding(store, clients, calls, forwarder, loggers.CreateLogger("forwarding")).InvokeAsync);
         app.Use(app.Services.GetRequiredService<LoginCheck>().InvokeAsync);

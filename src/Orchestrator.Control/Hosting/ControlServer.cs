@@ -32,6 +32,7 @@ using Orchestrator.Control.Upgrading;
 using Orchestrator.Control.Users;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Control.Web;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci.Registry;
@@ -49,8 +50,8 @@ public sealed class ControlServer : IAsyncDisposable
 {
     private static readonly Action<LeaderWork>[] s_leading =
     [
-        ReplicaMethods.Lead, NodeMethods.Lead, StackMethods.Lead, ImageMethods.Lead, BackupMethods.Lead,
-        RouteMethods.Lead, VolumeMethods.Lead, ForgeMethods.Lead, PreviewCopyLoop.Lead,
+        ReplicaMethods.Lead, NodeMethods.Lead, StackMethods.Lead, ImageMethods.Lead, RouteMethods.Lead,
+        VolumeMethods.Lead, ForgeMethods.Lead, PreviewCopyLoop.Lead,
     ];
 
     private readonly ServerDirectory _directory;
@@ -58,6 +59,7 @@ public sealed class ControlServer : IAsyncDisposable
     private readonly Identity _identity;
     private readonly ReplicatedStore _store;
     private readonly Proposals _proposals;
+    private readonly Supervisor _supervisor;
     private readonly Leader _leader;
     private readonly ServerList _servers;
     private readonly Upkeep _upkeep;
@@ -89,10 +91,12 @@ public sealed class ControlServer : IAsyncDisposable
         _proposals = new Proposals(store, time, metrics, loggers.CreateLogger("changes"));
         DataKey Key() => directory.DataKey.For(store.State.Cluster);
         DataKey? FindKey() => directory.DataKey.Find(store.State.Cluster);
+        _supervisor = SupervisorOf(options, metrics, time);
         _leader = new Leader(
-            new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers),
+            new LeaderSettings(store, _proposals, options.Heartbeat, time, metrics, FindKey, loggers, _supervisor),
             [.. s_leading, work => _sources!.Lead(work), work => UpdateMethods.Lead(work, _lookups!),
-                work => PreviewMethods.Lead(work, Parts.Leader)]);
+                work => PreviewMethods.Lead(work, Parts.Leader), work => BackupMethods.Lead(work, Parts.Leader),
+                work => _monitoring!.Lead(work)]);
         _servers = new ServerList(store, _proposals, identity, loggers.CreateLogger("membership"));
         _upkeep = new Upkeep(directory, settings, identity, store, time, _logger);
         var calls = new OpenCalls(time);
@@ -118,7 +122,7 @@ public sealed class ControlServer : IAsyncDisposable
         // During the trial of an upgrade, this server may still return to its earlier release. So it must not accept a
         // format level that the earlier release cannot read.
         int Level() => _upgrade.IsInTrial ? Math.Min(store.State.FormatLevel, FormatLevel.Newest) : FormatLevel.Newest;
-        var look = new ServerLook(options.DataDirectory, Level, identity);
+        var look = new ServerLook(options.DataDirectory, Level, identity, _supervisor);
         var levels = new ServerLevels(identity, Level);
         var info = new ClusterInfo(store, _proposals, levels, identity);
         _levelUpkeep = new LevelUpkeep(_servers, levels, store, _proposals, _logger);
@@ -223,7 +227,7 @@ public sealed class ControlServer : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _background.ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-        using (var limit = new CancellationTokenSource(TimeSpan.FromSeconds(2)))
+        using (var limit = new TimeLimit(TimeSpan.FromSeconds(2)))
             await _api.StopAsync(limit.Token);
         await _api.DisposeAsync();
         if (_metrics is not null)
@@ -260,8 +264,7 @@ public sealed class ControlServer : IAsyncDisposable
             return await enrolment.GetIdentityAsync(options.Join, options.Token, cancellation);
         var now = TimeProvider.System.GetUtcNow();
         var cluster = directory.Founding ??= options.Restore is { } backup
-            ? await Restoring.PrepareAsync(
-                directory, settings, await RestoredBackup.ReadAsync(backup, cancellation), backup.File, cancellation)
+            ? await Restoring.PrepareAsync(directory, settings, backup, cancellation)
             : Founding.Create(settings, (directory.DataKey.Current ?? directory.DataKey.Make()).Id, now);
         var authority = CertificateAuthority.Of(cluster, Role.Server);
         return directory.SaveIdentity(authority.Issue(Role.Server, cluster.Servers[0].Id, now));
@@ -332,17 +335,43 @@ public sealed class ControlServer : IAsyncDisposable
             Rejoin = directory.ContinuesAlone ? null : new Rejoining(directory, settings, identity).Steps,
         };
 
+    private Supervisor SupervisorOf(ServerOptions options, ControlMetrics metrics, TimeProvider time)
+    {
+        void Report(BackgroundLoop loop, Exception error)
+        {
+            _logger.LogError(error, "loop {Loop} has failed, and begins again", loop.Title);
+            metrics.LoopFailed(loop.Name);
+        }
+        return new Supervisor(time, Report)
+        {
+            AnnouncesStop = error => error is OperationCanceledException or NotLeaderException,
+            Start = options.StartLoop,
+        };
+    }
+
+    // A server must end if its store has failed, if it is no member any more, or if it would miss a revocation.
+    private BackgroundLoop[] Loops() =>
+    [
+        BackgroundLoop.Vital("leadership", _leader.RunAsync),
+        BackgroundLoop.Vital("store", stop => _store.Completion.WaitAsync(stop)),
+        BackgroundLoop.Vital(
+            "membership", stop => new Standing(_directory, _settings, _identity).RunAsync(_store, stop)),
+        BackgroundLoop.Vital("revocations", _revocationWatch.RunAsync),
+        new BackgroundLoop("own certificate", _upkeep.RunAsync),
+        new BackgroundLoop("data key", _keyUpkeep.RunAsync),
+        new BackgroundLoop("format level", _levelUpkeep.RunAsync),
+        new BackgroundLoop("audit trail", _audit.RunAsync),
+        new BackgroundLoop("HTTP API", _web.RunAsync),
+        new BackgroundLoop("admission", _admission.RunAsync),
+        new BackgroundLoop("own address", stop => AddressWatch.RunAsync(_settings, _logger, stop)),
+        new BackgroundLoop("own record", stop => Moving.KeepRecordAsync(_store, _settings, _identity, _logger, stop)),
+    ];
+
     private async Task BeginAsync(Enrolment enrolment, CancellationToken cancellation)
     {
         await _api.StartAsync(cancellation);
         _metrics?.Start();
-        _background = Together.RunAsync(
-            _stop.Token, _leader.RunAsync, _upkeep.RunAsync, _keyUpkeep.RunAsync, _levelUpkeep.RunAsync,
-            _audit.RunAsync, _web.RunAsync, _monitoring.RunAsync,
-            _revocationWatch.RunAsync, _admission.RunAsync, stop => _store.Completion.WaitAsync(stop),
-            stop => new Standing(_directory, _settings, _identity).RunAsync(_store, stop),
-            stop => AddressWatch.RunAsync(_settings, _logger, stop),
-            stop => Moving.KeepRecordAsync(_store, _settings, _identity, _logger, stop));
+        _background = _supervisor.RunAsync(Loops(), _stop.Token);
         if (_directory.Founding is { } cluster)
         {
             await Founding.CommitAsync(_store, _proposals, cluster, cancellation);
@@ -374,8 +403,13 @@ public sealed class ControlServer : IAsyncDisposable
     private string[] RestoredLines(Cluster cluster) =>
     [
         $"Cluster {cluster.Id} is restored, and continues with this server at {ApiAddress}.",
-        "If its workers do not know this address, stop their agents, and start each one with:",
-        $"  orcd agent --join {ApiAddress}",
+        .. _store.State.Cluster is { IsDrill: true } or { WaitingStacks.Count: > 0 }
+            ? ["Add its machines, and bring the data back with `orc cluster restore`."]
+            : new[]
+            {
+                "If its workers do not know this address, stop their agents, and start each one with:",
+                $"  orcd agent --join {ApiAddress}",
+            },
     ];
 
     private string[] JoinLines(Cluster cluster) =>

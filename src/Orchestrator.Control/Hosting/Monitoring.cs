@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Alerts;
 using Orchestrator.Control.Calls;
@@ -7,7 +6,6 @@ using Orchestrator.Control.History;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Relaying;
-using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 
@@ -16,20 +14,17 @@ namespace Orchestrator.Control.Hosting;
 /// <summary>Connects the history and the alerts of a server, and runs them while it leads.</summary>
 internal sealed class Monitoring : IAsyncDisposable
 {
-    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(10);
-
     private readonly ServerParts _parts;
     private readonly HistoryStore _history;
     private readonly HistoryServers _servers;
     private readonly HistoryRecorder _recorder;
     private readonly HistoryQueries _queries;
     private readonly AlertLoop _alerts;
-    private readonly ILogger _logger;
 
     public Monitoring(ServerParts parts, string directory, ControlMetrics metrics, ILogger logger)
     {
         var relay = new NodeRelay(parts.Store, parts.Leader);
-        (_parts, _logger, _history) = (parts, logger, new(directory, logger));
+        (_parts, _history) = (parts, new HistoryStore(directory, logger));
         _servers = new(parts.Store, _history, parts.Identity);
         _recorder = new(parts.Store, relay, _servers, new(metrics), parts.Time);
         _queries = new(parts.Store, _servers, _recorder, relay, parts.Time);
@@ -52,22 +47,11 @@ internal sealed class Monitoring : IAsyncDisposable
         Bind(api, new(_parts.Store, _parts.Proposals, _alerts, _parts.Key));
     }
 
-    public async Task RunAsync(CancellationToken cancellation)
+    public void Lead(LeaderWork work)
     {
-        while (true)
-            try
-            {
-                await _parts.Store.WaitForLeadershipAsync(cancellation);
-                await LeadAsync(await _parts.Leader.CurrentAsync(cancellation), cancellation);
-            }
-            catch (Exception e) when (!cancellation.IsCancellationRequested)
-            {
-                // No fault of the history may stop the server.
-                if (e is OperationCanceledException or NotLeaderException or RpcException)
-                    continue;
-                _logger.LogError(e, "the history and the alerts have failed, and start again");
-                await Task.Delay(s_retry, cancellation);
-            }
+        work.AddLoop("history of events", _recorder.RecordEventsAsync);
+        work.AddLoop("history of metrics", _recorder.RecordMetricsAsync);
+        work.AddLoop("alerts", stop => _alerts.RunAsync(work, () => FindForAlerts(work), stop));
     }
 
     public ValueTask DisposeAsync()
@@ -75,11 +59,6 @@ internal sealed class Monitoring : IAsyncDisposable
         _servers.Dispose();
         return _history.DisposeAsync();
     }
-
-    private Task LeadAsync(LeaderWork work, CancellationToken cancellation) => Together.RunAsync(
-        cancellation, _recorder.RecordEventsAsync, _recorder.RecordMetricsAsync,
-        stop => _alerts.RunAsync(work, () => FindForAlerts(work), stop),
-        stop => Task.Delay(Timeout.Infinite, work.Lost).WaitAsync(stop));
 
     // Alerts use the checks of `orc doctor` that need no test packets between all machines.
     private IEnumerable<Finding> FindForAlerts(LeaderWork work)
@@ -90,11 +69,15 @@ internal sealed class Monitoring : IAsyncDisposable
         [
             .. ClusterChecks.OfLost(
                 state, state.Cluster.Servers.IntersectBy(unreachable, server => server.RaftAddress)),
-            .. disks, .. Find(), .. ClusterChecks.OfMembers(state.Cluster),
+            .. LoopFindings.Of(OwnHostname(state.Cluster), work.Supervisor.Troubles), .. disks, .. Find(),
+            .. ClusterChecks.OfMembers(state.Cluster),
             .. Examination.FindKnown(state, work)
             .Where(f => f.Subject != "node" || disks.All(d => d.Machine != f.Machine)),
         ];
     }
+
+    private string OwnHostname(Cluster cluster) =>
+        cluster.Servers.FirstOrDefault(server => server.Id == _parts.Identity.Current.Id)?.Hostname ?? "";
 
     private static void Bind(MethodBinder api, AlertSettings settings)
     {

@@ -53,7 +53,7 @@ internal sealed class Leader(LeaderSettings settings, IReadOnlyList<Action<Leade
             {
                 _logger.LogError(
                     e,
-                    "this server leads the cluster, and one of its tasks failed (term {Term}); all of them start again",
+                    "this server leads the cluster, and a vital loop failed (term {Term}); all loops start again",
                     leadership.Term);
             }
             await Task.Delay(s_pauseAfterFailure, settings.Time, cancellation);

@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Leading;
 
@@ -10,7 +11,8 @@ namespace Orchestrator.Control.Leading;
 /// </summary>
 internal sealed class LeaderWork
 {
-    private readonly List<Func<CancellationToken, Task>> _firstSteps = [], _loops = [];
+    private readonly List<Func<CancellationToken, Task>> _firstSteps = [];
+    private readonly List<BackgroundLoop> _loops = [];
     private readonly Dictionary<Type, object> _parts = [];
 
     public LeaderWork(LeaderSettings settings, Leadership leadership, CancellationToken lost)
@@ -26,9 +28,10 @@ internal sealed class LeaderWork
             Returned = returns.Over,
         };
         Streams = new AgentStreams(Sessions);
-        Returns = returns;
-        AddLoop(new ClockSteps(Store, Proposals, Clock, Logger).RunAsync);
-        AddLoop(Sessions.RunAsync);
+        // All decisions need a steady clock, and the agents must register anew if their messages were not handled.
+        _loops.Add(BackgroundLoop.Vital("clock", new ClockSteps(Store, Proposals, Clock, Logger).RunAsync));
+        _loops.Add(BackgroundLoop.Vital("sessions", Sessions.RunAsync));
+        AddLoop("return of nodes", returns.RunAsync);
     }
 
     public LeaderSettings Settings { get; }
@@ -38,18 +41,26 @@ internal sealed class LeaderWork
     public AgentStreams Streams { get; }
     public ReplicaUses Uses { get; }
     public Heartbeats Heartbeats { get; }
-    public ReturnWait Returns { get; }
     public CancellationToken Lost { get; }
     public ulong Term { get; }
 
     public ReplicatedStore Store => Settings.Store;
     public LeaderClock Clock => Settings.Proposals.Clock;
     public Func<DataKey?> Key => Settings.Key;
+    public Supervisor Supervisor => Settings.Supervisor;
 
     /// <summary>Adds a step that ends before any loop begins.</summary>
     public void AddFirstStep(Func<CancellationToken, Task> step) => _firstSteps.Add(step);
 
-    public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(loop);
+    /// <summary>Adds a loop that begins again after a failure, while the others go on.</summary>
+    public void AddLoop(string name, Func<CancellationToken, Task> run) => _loops.Add(new BackgroundLoop(name, run));
+
+    /// <summary>Adds a loop that acts on the outside or on a schedule, and so must not run in a drill.</summary>
+    public void AddLoopUnlessDrill(string name, Func<CancellationToken, Task> run)
+    {
+        if (Store.State.Cluster is not { IsDrill: true })
+            AddLoop(name, run);
+    }
 
     /// <summary>Keeps an object of a subject for this leadership, so that the subject's calls can find it.</summary>
     public T Keep<T>(T part)
@@ -65,6 +76,6 @@ internal sealed class LeaderWork
     {
         foreach (var step in _firstSteps)
             await step(cancellation);
-        await Together.RunAsync(cancellation, [.. _loops]);
+        await Supervisor.RunAsync(_loops, cancellation);
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -31,11 +32,10 @@ internal sealed class ReturnWait(ReplicatedStore store, TimeProvider time, ILogg
             logger.LogInformation(
                 "the cluster was restored from a backup; it waits for its {Count} nodes to return", _expected.Count);
             await UntilAsync(s => s.Nodes.Values.Any(n => !Returns.IsDue(s, n.Id)), cancellation);
-            using var limit = new CancellationTokenSource(Longest, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+            using var limit = new TimeLimit(Longest, time, cancellation);
             try
             {
-                await UntilAsync(s => Missing(s).Count == 0, either.Token);
+                await UntilAsync(s => Missing(s).Count == 0, limit.Token);
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {

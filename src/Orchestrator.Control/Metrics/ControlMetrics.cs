@@ -10,7 +10,7 @@ public sealed class ControlMetrics
 {
     private static readonly double[] s_seconds = Histogram.ExponentialBuckets(0.0005, 2, 14);
 
-    private readonly Counter _reconciliations, _operations, _proposals, _refusals;
+    private readonly Counter _reconciliations, _operations, _proposals, _refusals, _loopFailures;
     private readonly Histogram _reconcileSeconds, _commitSeconds;
 
     public ControlMetrics()
@@ -22,6 +22,7 @@ public sealed class ControlMetrics
         _proposals = Factory.CreateCounter("orchestrator_proposals_total", "Changes proposed by this server.");
         _refusals = Factory.CreateCounter("orchestrator_refused_proposals_total", "Changes that were committed and refused.");
         _commitSeconds = Factory.CreateHistogram("orchestrator_commit_seconds", "From proposing a change to its being applied.", Buckets());
+        _loopFailures = Factory.CreateCounter("orchestrator_loop_failures_total", "Failures of a loop.", "loop");
     }
 
     public CollectorRegistry Registry { get; } = Prometheus.Metrics.NewCustomRegistry();
@@ -52,6 +53,8 @@ public sealed class ControlMetrics
         if (refused)
             _refusals.Inc();
     }
+
+    public void LoopFailed(string name) => _loopFailures.WithLabels(name).Inc();
 
     private static HistogramConfiguration Buckets() => new() { Buckets = s_seconds };
 }
