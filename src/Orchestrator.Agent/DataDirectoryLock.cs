@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Transport;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Transport;
 
@@ -57,7 +58,7 @@ public sealed record AdminContext(IReadOnlyList<string> Servers, string Ca, stri
         new(servers, credentials.AuthorityPem, credentials.CertificatePem, credentials.KeyPem);
 
     public void Save(string path) =>
-        UserFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, AdminContextJson.Default.AdminContext));
+        AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, AdminContextJson.Default.AdminContext));
 
     public Credentials ToCredentials() => Token is null ? Credentials.FromPem(Ca, Certificate, Key)
         : throw new InvalidDataException("this needs a context with a certificate, and not that of a login");

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Transport;
@@ -77,7 +78,7 @@ public sealed class Credentials
         if (Exist(directory))
             Array.Reverse(files);
         foreach (var (name, text) in files)
-            UserFile.Write(Path.Combine(directory, name), Encoding.UTF8.GetBytes(text + "\n"));
+            AtomicFile.Write(Path.Combine(directory, name), Encoding.UTF8.GetBytes(text + "\n"));
     }
 
     public string AuthorityPem => Trusted.ToPem();

@@ -11,6 +11,11 @@ namespace Orchestrator.Transport;
 /// </summary>
 public sealed class ProtocolHandler(HttpMessageHandler inner, string? token = null) : DelegatingHandler(inner)
 {
+    /// <summary>The servers of a drill send this header with each answer.</summary>
+    public const string DrillHeader = "x-orc-drill";
+
+    public Action? OnDrill { private get; init; }
+
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -19,6 +24,8 @@ public sealed class ProtocolHandler(HttpMessageHandler inner, string? token = nu
         if (token is not null)
             request.Headers.Authorization = new("Bearer", token);
         var response = await base.SendAsync(request, cancellationToken);
+        if (response.Headers.Contains(DrillHeader))
+            OnDrill?.Invoke();
         var server = response.Headers.TryGetValues(ProtocolRange.Header, out var values) ? values.First() : null;
         if (ProtocolRange.Refusal(ProtocolRange.Own, ProtocolRange.Parse(server)) is not { } refusal)
             return response;

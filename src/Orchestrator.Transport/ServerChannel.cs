@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Transport;
 
@@ -77,6 +78,9 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             }
         }
     }
+
+    /// <summary>True if a server has said that its cluster is a drill.</summary>
+    public bool IsDrill { get; private set; }
 
     /// <summary>A number that rises whenever bytes arrive on the connection of an agent's session.</summary>
     public long SessionReads => Volatile.Read(ref _sessionReads);
@@ -188,7 +192,10 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             KeepAlivePingDelay = pings.After,
             KeepAlivePingTimeout = pings.Limit,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        }, _token),
+        }, _token)
+        {
+            OnDrill = () => IsDrill = true,
+        },
     });
 
     private void BeginEarlyConnection()
@@ -255,13 +262,12 @@ public sealed class ServerChannel : CallInvoker, IDisposable
             if (options.Deadline is not { } deadline || deadline == DateTime.MaxValue)
                 return await RepeatAsync(_disposed.Token);
             var left = deadline.ToUniversalTime() - DateTime.UtcNow + s_afterDeadline;
-            using var late = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
-            late.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
+            using var late = new TimeLimit(left > TimeSpan.Zero ? left : TimeSpan.Zero, _disposed.Token);
             try
             {
                 return await RepeatAsync(late.Token);
             }
-            catch (Exception e) when (late.IsCancellationRequested && !_disposed.IsCancellationRequested && IsCancelled(e))
+            catch (Exception e) when (late.IsExpired && IsCancelled(e))
             {
                 throw new RpcException(new Status(StatusCode.DeadlineExceeded, "no answer in time", e));
             }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Transport;
@@ -11,8 +12,7 @@ public static class TcpTrial
 
     private static async Task<string> ErrorAsync(string address, TimeSpan patience, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        using var limit = new TimeLimit(patience, cancellation);
         try
         {
             using var socket = await ServerAddress.ConnectAsync(address, limit.Token);

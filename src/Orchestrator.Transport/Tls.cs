@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Transport;
 
@@ -66,14 +67,13 @@ public static class Tls
     public static async Task<Stream> ConnectAsync(
         string address, SslClientAuthenticationOptions options, TimeSpan timeout, CancellationToken cancellation, TimeSpan? busy = null)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(timeout);
+        using var limit = new TimeLimit(timeout, cancellation);
         Socket? socket = null;
         try
         {
             socket = await ServerAddress.ConnectAsync(address, limit.Token);
             if (busy is { } longer)
-                limit.CancelAfter(longer);
+                limit.Restart(longer);
             return await HandshakeAsync(socket, options, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

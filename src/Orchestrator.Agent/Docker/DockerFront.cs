@@ -5,6 +5,7 @@ using Orchestrator.DockerApi.BuildKit;
 using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Engine.Building;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -31,7 +32,7 @@ internal sealed class DockerFront(
     public async Task StartAsync(MachineUseCases machine, ImageBuilder builder)
     {
         _watch = new(_token.Connect, _token.MoveOn, machine.Events);
-        _ = _watch.EnsureAsync();
+        _watch.EnsureAsync().Detach();
         var swarm = new SwarmAccess(membership.Identity.Current.Id, TokenFileOf(options), _token.Connect, _watch);
         var facts = new HostFacts(options.Hostname, options.DataDirectory, options.Time);
         _buildKit = new BuildKitServer(machine, builder);

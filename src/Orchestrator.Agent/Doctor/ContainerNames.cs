@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -31,8 +32,7 @@ internal sealed class ContainerNames(string dataDirectory, NodeNetworks networks
     {
         if (ServerOf(container) is not { } server)
             return null;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(s_patience);
+        using var patience = new TimeLimit(s_patience, cancellationToken);
         try
         {
             using var socket = await Task.Run(() => Open(container.NetnsPath), cancellationToken);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
@@ -11,7 +10,7 @@ namespace Orchestrator.Agent.Doctor;
 
 /// <summary>Watches the free space of the file systems to which this node's containers write. These are that of the
 /// agent's data directory, those of volumes, and those of bind mounts.</summary>
-internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, ReplicaTable replicas, ILogger logger)
+internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, ReplicaTable replicas)
 {
     private const int TroublesMost = 12;
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(5);
@@ -35,16 +34,7 @@ internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, Repli
     {
         while (true)
         {
-            try
-            {
-                await LookAsync();
-            }
-#pragma warning disable CA1031 // Try again after any failure, because a disk may be readable again in a moment.
-            catch (Exception e)
-#pragma warning restore CA1031
-            {
-                logger.LogError(e, "the free disk space could not be checked");
-            }
+            await LookAsync();
             await Task.Delay(s_period, cancellationToken);
         }
     }

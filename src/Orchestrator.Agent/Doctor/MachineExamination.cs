@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Linux.Netlink;
@@ -22,6 +23,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
     private const string ResolvConf = "/etc/resolv.conf";
     private static readonly string[] s_controllers = ["cpu", "memory", "pids"];
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(5);
 
     // This DNS query asks for the name servers of the root zone. Every working name server answers it, at least by a
     // refusal.
@@ -151,12 +153,11 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
             return [];
         try
         {
-            using var program = System.Diagnostics.Process.Start(new System.Diagnostics.ProcessStartInfo("iptables-legacy", "-S") { RedirectStandardOutput = true })!;
-            return Model.Doctor.LegacyRules.Drops(program.StandardOutput.ReadToEnd());
+            return Model.Doctor.LegacyRules.Drops(new OutsideProgram("iptables-legacy", "-S").Run(ListTimeout));
         }
-        catch (System.ComponentModel.Win32Exception)
+        catch (ProgramException)
         {
-            // Rules exist, but the program that could list them was removed, so their content is unknown.
+            // Rules exist, but the program that lists them is missing or fails, so their content is unknown.
             return [];
         }
     }
@@ -166,8 +167,7 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
     private static async Task<NameServerFacts> AskAsync(IPAddress server, CancellationToken cancellationToken)
     {
         var facts = new NameServerFacts { Address = server.ToString() };
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(s_patience);
+        using var patience = new TimeLimit(s_patience, cancellationToken);
         using var socket = new Socket(server.AddressFamily, SocketType.Dgram, System.Net.Sockets.ProtocolType.Udp);
         try
         {

@@ -9,9 +9,6 @@ namespace Orchestrator.Agent.Doctor;
 /// <summary>Examines this machine and its connections to other nodes when a server asks for it.</summary>
 internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetworks networks, DiskWatch disks)
 {
-    // TCP repeats a lost SYN twice within this time, so a lossy link does not look like a firewall.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3.5);
-
     public static NodeFacts Clock() => new() { ClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
 
     /// <summary>Gathers the facts that a server has requested. <paramref name="nameOf"/> returns the name of a
@@ -20,7 +17,8 @@ internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetw
         NodeExamination examination, Func<string, string> nameOf, CancellationToken cancellationToken)
     {
         var heard = HearAsync(examination, cancellationToken);
-        var tried = Task.WhenAll(examination.ServerAddresses.Select(a => TcpTrial.TryAsync(a, s_patience, cancellationToken)));
+        var tried = Task.WhenAll(examination.ServerAddresses.Select(
+            a => TcpTrial.TryAsync(a, NodeTimeouts.Examination.Work, cancellationToken)));
         var nameless = new ContainerNames(options.DataDirectory, networks, nameOf).FindNamelessAsync(cancellationToken);
         var machine = new MachineExamination(options.DataDirectory, networks.Networks.Count > 0).GatherAsync(cancellationToken);
         var facts = await machine;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Agent.Endpoints;
 
@@ -77,7 +78,8 @@ internal sealed class DnsListener(
     {
         var buffer = new byte[LongestUdp];
         var received = await _udp!.ReceiveFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0), _closing.Token);
-        _ = Guarded(() => AnswerPacketAsync(buffer[..received.ReceivedBytes], (IPEndPoint)received.RemoteEndPoint));
+        Guarded(() => AnswerPacketAsync(buffer[..received.ReceivedBytes], (IPEndPoint)received.RemoteEndPoint))
+            .Detach();
     }
 
     private async Task AnswerPacketAsync(byte[] packet, IPEndPoint asker)
@@ -99,7 +101,7 @@ internal sealed class DnsListener(
             _connections.Release();
             throw;
         }
-        _ = Guarded(() => AnswerConnectionAsync(connection));
+        Guarded(() => AnswerConnectionAsync(connection)).Detach();
     }
 
     private async Task AnswerConnectionAsync(Socket connection)
@@ -121,8 +123,7 @@ internal sealed class DnsListener(
 
     private async Task<bool> AnswerNextAsync(NetworkStream stream, IPAddress asker)
     {
-        using var idle = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        idle.CancelAfter(s_idle);
+        using var idle = new TimeLimit(s_idle, _closing.Token);
         if (await DnsStream.ReadAsync(stream, idle.Token) is not { } packet || await answer(asker, packet, true, idle.Token) is not { } message)
             return false;
         await DnsStream.WriteAsync(stream, message, idle.Token);

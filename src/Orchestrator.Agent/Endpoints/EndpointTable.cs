@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
@@ -75,7 +76,7 @@ public sealed class EndpointTable(NodeNetworks networks, NetnsThread host) : IDi
         Take(change);
         Commit();
         if (_uneven.Count > 0 && !_evening)
-            _ = EvenOutAsync();
+            EvenOutAsync().Detach();
     });
 
     /// <summary>

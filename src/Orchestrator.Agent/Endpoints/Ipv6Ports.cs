@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 
@@ -118,7 +119,7 @@ internal sealed class Ipv6Ports(NetnsThread host, Func<IPAddress, bool> isContai
         {
             try
             {
-                _ = PassOnAsync(await listener.AcceptAsync(_closing.Token));
+                PassOnAsync(await listener.AcceptAsync(_closing.Token)).Detach();
             }
             catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException || (e is SocketException { SocketErrorCode: SocketError.OperationAborted }))
             {

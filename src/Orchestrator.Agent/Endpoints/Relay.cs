@@ -3,7 +3,8 @@ using System.Net.Sockets;
 
 namespace Orchestrator.Agent.Endpoints;
 
-/// <summary>Connects two sockets with each other.</summary>
+/// <summary>Connects two sockets with each other. Unlike <c>StreamRelay</c>, it passes on a half close and a reset,
+/// because it carries the protocols of users.</summary>
 internal static class Relay
 {
     private const int Most = 64 * 1024;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Agent.Endpoints;
@@ -71,8 +72,7 @@ internal sealed class Upstreams(string resolvConf, NetnsThread host, Func<IPAddr
         byte[]? failure = null;
         foreach (var server in servers)
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            patience.CancelAfter(s_patience);
+            using var patience = new TimeLimit(s_patience, cancellationToken);
             try
             {
                 var answer = await (tcp ? AskTcpAsync(server, packet, patience.Token) : AskUdpAsync(server, packet, patience.Token));

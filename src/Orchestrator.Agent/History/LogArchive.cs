@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Logs;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.History;
@@ -103,7 +104,7 @@ public sealed class LogArchive(string directory, TimeSpan kept, long bytesMost, 
             using (var file = part.Open())
             using (var block = new LogBlock())
                 foreach (var offset in block.ReadBackwards(file))
-                    DurableFile.Write(part.PathOfSegment(offset, block), block.Compress());
+                    AtomicFile.Write(part.PathOfSegment(offset, block), block.Compress());
             _files.EnterWriteLock();
             Try(part.File.Delete);
             _files.ExitWriteLock();

@@ -4,7 +4,9 @@ using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Stats;
+using Orchestrator.Execution;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.History;
 
@@ -14,7 +16,6 @@ internal sealed class NodeHistoryEndpoint(
     : NodeHistory.NodeHistoryBase
 {
     private const int SearchesMost = 8;
-    private static readonly TimeSpan s_search = TimeSpan.FromSeconds(15);
 
     private readonly MachineCounters _machine = new($"{options.DataAddress ?? options.Address}");
     private readonly DiskLook _disks = new();
@@ -43,8 +44,7 @@ internal sealed class NodeHistoryEndpoint(
 
     public override async Task<FoundLines> SearchLogs(SearchLogsRequest request, ServerCallContext context)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        limit.CancelAfter(s_search);
+        using var limit = new TimeLimit(NodeTimeouts.LogSearch.Work, context.CancellationToken);
         var present = Containers.Select(c => ReplicaLog.Of(c.Replica, Path.GetDirectoryName(c.Container.LogPath)!));
         try
         {

@@ -1,20 +1,21 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Images;
 
 /// <summary>Finds and repairs images with missing or damaged files, for example after a power failure.</summary>
 internal static class ImageRepair
 {
-    private static readonly TimeSpan s_interval = TimeSpan.FromMinutes(10), s_longest = TimeSpan.FromDays(1);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMinutes(10), TimeSpan.FromDays(1));
 
     /// <returns>A task that checks the images regularly until it is cancelled.</returns>
     public static async Task RunAsync(
         ImageStore images, TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
         var reported = new HashSet<Digest>();
-        for (var pause = s_interval; ;)
+        for (var pause = Pauses.First; ;)
         {
             var hasFailed = false;
             foreach (var image in images.Images.Where(i => i.IsDamaged))
@@ -28,7 +29,7 @@ internal static class ImageRepair
             }
             await Task.Delay(pause, time, cancellationToken);
             // Each attempt reads all blobs of the image. If no other machine has the image, it stays damaged.
-            pause = !hasFailed ? s_interval : pause * 2 < s_longest ? pause * 2 : s_longest;
+            pause = hasFailed ? Pauses.Next(pause) : Pauses.First;
         }
     }
 

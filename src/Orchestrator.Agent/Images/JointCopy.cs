@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Net;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Chunks;
@@ -79,21 +80,20 @@ internal sealed class JointCopy(Descriptor blob, ArrivingBlobStream file, TimePr
     /// the node works, and may be asked again.</returns>
     private async Task<string?> TryReceiveAsync(PeerConnection peer, TakenPart taken, CancellationToken stop)
     {
-        using var stalled = new CancellationTokenSource(s_stall, time);
-        using var any = CancellationTokenSource.CreateLinkedTokenSource(stalled.Token, taken.Released.Token, stop);
+        using var stalled = new TimeLimit(s_stall, time, stop, taken.Released.Token);
         try
         {
-            using var response = await peer.GetAsync(taken.Part.Next!.Value.Offset, taken.Part.End, any.Token);
-            await using var body = new PeerBody(await response.Content.ReadAsStreamAsync(any.Token))
+            using var response = await peer.GetAsync(taken.Part.Next!.Value.Offset, taken.Part.End, stalled.Token);
+            await using var body = new PeerBody(await response.Content.ReadAsStreamAsync(stalled.Token))
             {
-                Received = () => stalled.CancelAfter(s_stall),
+                Received = stalled.Restart,
             };
-            await ReceiveAsync(body, taken.Part, any.Token);
+            await ReceiveAsync(body, taken.Part, stalled.Token);
             return null;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return stalled.IsCancellationRequested ? "it sent nothing for too long" : "";
+            return stalled.IsExpired ? $"it sent nothing for {stalled}" : "";
         }
         catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.Unauthorized)
         {

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Digest = Orchestrator.Oci.Digest;
 
@@ -120,7 +120,7 @@ internal sealed class KeptManifests
             if (IsKnown && next.Count == _all.Count
                 && next.All(m => _all.TryGetValue(m.Key, out var known) && known.Revision == m.Value.Revision))
                 return false;
-            DurableFile.Write(_path, new KeptManifestFile { Manifests = { manifests } }.ToByteArray());
+            AtomicFile.Write(_path, new KeptManifestFile { Manifests = { manifests } }.ToByteArray());
             _complete.Remove(removed);
             (_all, IsKnown) = (next, true);
             _onDisk = FindOnDisk();

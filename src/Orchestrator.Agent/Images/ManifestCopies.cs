@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
+using Orchestrator.Units;
 using Digest = Orchestrator.Oci.Digest;
 
 namespace Orchestrator.Agent.Images;
@@ -14,7 +16,7 @@ internal sealed class ManifestCopies(
 {
     private const int ManifestsAtOnce = 3, BlobsAtOnce = 3;
 
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1), s_longestPause = TimeSpan.FromMinutes(1);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     private readonly Lock _lock = new();
     private readonly SemaphoreSlim _arrived = new(0);
@@ -117,7 +119,7 @@ internal sealed class ManifestCopies(
             lock (_lock)
                 if (complete.Contains(digest) || !_running.Add(digest))
                     continue;
-            _ = CopyAsync(digest, manifest, stop);
+            CopyAsync(digest, manifest, stop).Detach();
         }
     }
 
@@ -125,7 +127,7 @@ internal sealed class ManifestCopies(
     private async Task CopyAsync(Digest digest, KeptManifest manifest, CancellationToken stop)
     {
         await Task.Yield();
-        for (var pause = s_firstPause; manifests.Has(digest) && !stop.IsCancellationRequested; pause *= 2)
+        for (var failures = 1; manifests.Has(digest) && !stop.IsCancellationRequested; failures++)
         {
             if (await TryCopyAsync(manifest, stop) is not { } error)
                 break;
@@ -133,8 +135,7 @@ internal sealed class ManifestCopies(
                 "image {Digest} of the cluster's registry cannot be copied; the agent will try again: {Reason}",
                 digest, error);
             report(ReportOf(manifest, error));
-            pause = pause < s_longestPause ? pause : s_longestPause;
-            await Task.Delay(pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Pauses.After(failures), time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         lock (_lock)
             _running.Remove(digest);

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Oci;
@@ -73,7 +74,7 @@ internal sealed class PeerBlobs(
         }
         finally
         {
-            _ = ReportAsync(request.Digest, has);
+            ReportAsync(request.Digest, has).Detach();
         }
     }
 
@@ -165,12 +166,11 @@ internal sealed class PeerBlobs(
     private async Task<IReadOnlyList<BlobChunk>?> GetChunksAsync(
         Descriptor blob, BlobPeer peer, CancellationToken cancellation)
     {
-        using var late = new CancellationTokenSource(s_listPatience, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
+        using var late = new TimeLimit(s_listPatience, time, cancellation);
         try
         {
             using var connection = new PeerConnection(peer, blob);
-            return await connection.GetChunksAsync(stop.Token);
+            return await connection.GetChunksAsync(late.Token);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException
             && !cancellation.IsCancellationRequested)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Security.Cryptography;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Content;
@@ -38,15 +39,14 @@ internal sealed class PeerCopy(Descriptor blob, Stream destination, IProgress<lo
     /// only the ticket has expired.</returns>
     public async Task<string?> TryContinueAsync(BlobPeer peer, CancellationToken cancellation)
     {
-        using var stalled = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stalled.Token, cancellation);
+        using var stalled = new TimeLimit(peer.Arriving ? s_stallOfArriving : s_stall, time, cancellation);
         try
         {
-            await ContinueAsync(peer, stalled, stop.Token);
+            await ContinueAsync(peer, stalled.Restart, stalled.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return "it sent nothing for too long";
+            return $"it sent nothing for {stalled}";
         }
         catch (HttpRequestException e)
         {
@@ -127,19 +127,17 @@ internal sealed class PeerCopy(Descriptor blob, Stream destination, IProgress<lo
         progress.Report(Received);
     }
 
-    private async Task ContinueAsync(BlobPeer peer, CancellationTokenSource stalled, CancellationToken stop)
+    private async Task ContinueAsync(BlobPeer peer, Action received, CancellationToken stop)
     {
         if (Received == blob.Size)
             return;
-        var patience = peer.Arriving ? s_stallOfArriving : s_stall;
-        stalled.CancelAfter(patience);
         using var connection = new PeerConnection(peer, blob);
         using var response = await connection.GetAsync(Received, null, stop);
         if (Received > 0 && response.StatusCode != HttpStatusCode.PartialContent)
             StartOver();
         await using var body = new PeerBody(await response.Content.ReadAsStreamAsync(stop))
         {
-            Received = () => stalled.CancelAfter(patience),
+            Received = received,
         };
         await ReceiveAsync(body, stop);
     }

@@ -27,7 +27,7 @@ internal sealed class RegistryNode : IAsyncDisposable
     private readonly DurableContent _content;
     private readonly ManifestCopies _copies;
     private readonly ClusterRegistry.ClusterRegistryClient _servers;
-    private RegistrySocket? _socket;
+    private GrpcSocket? _socket;
 
     private RegistryNode(RegistryNodeOptions options, ILogger logger)
     {
@@ -114,6 +114,14 @@ internal sealed class RegistryNode : IAsyncDisposable
         using var hold = _options.Content.Hold([blob.Digest]);
         await _content.EnsureAsync(blob, _stop.Token);
         return await File.ReadAllBytesAsync(_options.Content.PathOf(blob.Digest), _stop.Token);
+    }
+
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<Stream> OpenAsync(Descriptor blob, CancellationToken cancellation)
+    {
+        using var hold = _options.Content.Hold([blob.Digest]);
+        await _content.EnsureAsync(blob, cancellation);
+        return File.OpenRead(_options.Content.PathOf(blob.Digest));
     }
 
     /// <summary>Deletes the content that no client has used for a day and no manifest needs.</summary>

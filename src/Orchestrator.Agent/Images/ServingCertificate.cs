@@ -4,10 +4,10 @@ using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
-using OpenFlags = Orchestrator.Linux.OpenFlags;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Images;
 
@@ -17,13 +17,13 @@ internal sealed class ServingCertificate(
     RegistryNodeOptions options, ClusterRegistry.ClusterRegistryClient servers, ILogger logger)
 {
     private const double ShareOfLife = 0.6;
-    private const uint OwnerReads = 0x100;
 
     private static readonly TimeSpan s_period = TimeSpan.FromMinutes(1), s_patience = TimeSpan.FromSeconds(15);
 
     // Do not log failures until the pause between attempts exceeds s_quiet. A new node is not in the cluster at first,
     // so its first requests fail.
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(200), s_quiet = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(5);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMilliseconds(400), s_period);
 
     private string CertificatePath => Path.Combine(options.CredentialDirectory, "certificate.pem");
 
@@ -33,7 +33,7 @@ internal sealed class ServingCertificate(
     /// have changed.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        var pause = s_firstPause;
+        var pause = TimeSpan.Zero;
         for (var isDue = true; ; isDue = isDue || IsDue())
         {
             try
@@ -42,10 +42,10 @@ internal sealed class ServingCertificate(
                     await RenewAsync(stop);
                 (isDue, pause) = (false, s_period);
             }
-            catch (Exception e) when (e is RpcException or IOException or CryptographicException)
+            catch (Exception e) when (e is RpcException or IOException or CryptographicException or TimeLimitException)
             {
                 stop.ThrowIfCancellationRequested();
-                pause = pause < s_period / 2 ? pause * 2 : s_period;
+                pause = Pauses.Next(pause);
                 if (pause > s_quiet)
                     logger.LogWarning(
                         "the certificate of this node's registry cannot be renewed; trying again: {Message}",
@@ -61,11 +61,10 @@ internal sealed class ServingCertificate(
         options.PrepareCredentials();
         using var key = LoadKey();
         var request = new CertificateRequest("CN=orchestrator images", key, HashAlgorithmName.SHA256);
-        using var late = new CancellationTokenSource(s_patience, options.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
-        var signed = await servers.SignRegistryCertificateAsync(
+        using var limit = new TimeLimit(s_patience, options.Time, cancellation);
+        var signed = await limit.RunAsync("the call", token => servers.SignRegistryCertificateAsync(
             new() { SigningRequest = ByteString.CopyFrom(request.CreateSigningRequest()) },
-            cancellationToken: either.Token);
+            cancellationToken: token).ResponseAsync);
         Write(CertificatePath, signed.Certificate);
     }
 
@@ -94,16 +93,6 @@ internal sealed class ServingCertificate(
         return key;
     }
 
-    private void Write(string path, string text)
-    {
-        var temporary = path + ".new";
-        FileSystem.Remove(temporary);
-        using (var file = FileSystem.Open(
-            temporary, OpenFlags.WriteOnly | OpenFlags.Create | OpenFlags.Exclusive, OwnerReads))
-        {
-            FileDescriptors.Write(file.Number(), Encoding.ASCII.GetBytes(text));
-            FileSystem.ChangeOwner(file, options.User, options.User);
-        }
-        FileSystem.Rename(temporary, path);
-    }
+    private void Write(string path, string text) =>
+        AtomicFile.WriteUnflushed(path, Encoding.ASCII.GetBytes(text), AtomicFile.OwnerReads, options.User);
 }

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Agent.Images;
@@ -9,7 +11,7 @@ namespace Orchestrator.Agent.Images;
 /// issuer.</summary>
 internal sealed class SharingCredentials(string directory, uint user, TimeProvider time)
 {
-    private const uint OwnerReads = 0x100, OwnerEnters = 0x1C0;
+    private const uint OwnerEnters = 0x1C0;
 
     private static readonly TimeSpan s_life = TimeSpan.FromDays(3650);
 
@@ -55,15 +57,6 @@ internal sealed class SharingCredentials(string directory, uint user, TimeProvid
         Write("certificate.pem", certificate.ExportCertificatePem());
     }
 
-    private void Write(string name, string content)
-    {
-        var path = Path.Combine(directory, name);
-        var temporary = path + ".new";
-        File.Delete(temporary);
-        using (File.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write))
-            FileSystem.ChangeMode(temporary, OwnerReads);
-        FileSystem.WriteText(temporary, content);
-        FileSystem.ChangeOwner(temporary, user, user);
-        File.Move(temporary, path, overwrite: true);
-    }
+    private void Write(string name, string content) => AtomicFile.WriteUnflushed(
+        Path.Combine(directory, name), Encoding.UTF8.GetBytes(content), AtomicFile.OwnerReads, user);
 }

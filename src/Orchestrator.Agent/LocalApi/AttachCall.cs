@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -22,7 +23,7 @@ internal sealed class AttachCall(
         if (start.Size is { } size)
             await container.Session.ResizeAsync((int)size.Columns, (int)size.Rows, stop);
         using var left = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        _ = PassInputAsync(container, left);
+        PassInputAsync(container, left).Detach();
         while (await NextAsync(container.Session, left.Token, stop) is { } piece)
             await responses.WriteAsync(Output(piece), stop);
         if (!left.IsCancellationRequested)

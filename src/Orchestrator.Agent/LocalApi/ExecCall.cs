@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -23,7 +24,7 @@ internal sealed class ExecCall(
         await using var session = commands.Start(start.Replica, ExecRelay.OptionsOf(start));
         using var relay = new ExecRelay(session, o => responses.WriteAsync(o, stop), stop);
         relay.Begin(start);
-        _ = PassInputAsync(relay, stop);
+        PassInputAsync(relay, stop).Detach();
         await relay.RunAsync();
     }
 

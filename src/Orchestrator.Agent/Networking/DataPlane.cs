@@ -3,6 +3,7 @@ using Orchestrator.Agent.Egress;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
@@ -119,6 +120,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     /// <returns>Whether the assignments contain networks or endpoints.</returns>
     public async Task<bool> ApplyAsync(IReadOnlyList<Assignments> all, CancellationToken cancellationToken)
     {
+        await Egress.ChangeListsAsync(all);
         var plan = all.Any(AssignedNetworks.ChangesPlan);
         string[] services = [.. all.SelectMany(AssignedNetworks.NamedIn).Distinct(StringComparer.Ordinal)];
         if (!plan && services.Length == 0)
@@ -285,7 +287,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         await _dns.LeaveAsync(id);
         await Egress.ReleaseAsync(id);
         await Networks.DetachAsync(id);
-        _ = Drainer.ResetSoonAsync(addresses);
+        Drainer.ResetSoonAsync(addresses).Detach();
     }
 
     /// <summary>Returns the name of a container of `orc run`, or the service of a replica.</summary>

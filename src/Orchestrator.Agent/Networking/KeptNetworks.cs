@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Networking;
@@ -70,6 +70,6 @@ internal sealed class KeptNetworks(string path)
         new Registered { NodeNumber = number }.WriteDelimitedTo(content);
         assigned.ToWhole().WriteDelimitedTo(content);
         (_whole, _number) = (content.Length, number);
-        DurableFile.Write(path, content.GetBuffer().AsSpan(0, (int)content.Length));
+        AtomicFile.Write(path, content.GetBuffer().AsSpan(0, (int)content.Length));
     }
 }

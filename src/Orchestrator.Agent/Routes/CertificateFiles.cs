@@ -1,4 +1,4 @@
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Routes;
@@ -9,8 +9,6 @@ namespace Orchestrator.Agent.Routes;
 /// </summary>
 internal sealed class CertificateFiles(string directory, Dispatcher.DispatcherClient servers)
 {
-    private const uint OwnerOnly = 0x180;
-
     /// <returns>The certificate with this version, or null if no route uses it any more.</returns>
     /// <exception cref="Grpc.Core.RpcException">No server answers.</exception>
     public async Task<byte[]?> GetAsync(string version, CancellationToken cancellation)
@@ -22,9 +20,7 @@ internal sealed class CertificateFiles(string directory, Dispatcher.DispatcherCl
         if (answer.Secrets.FirstOrDefault()?.Content.ToByteArray() is not { } content)
             return null;
         MemoryDirectory.Ensure(directory);
-        FileSystem.WriteAll(path + ".new", content);
-        FileSystem.ChangeMode(path + ".new", OwnerOnly);
-        File.Move(path + ".new", path, overwrite: true);
+        AtomicFile.WriteUnflushed(path, content, AtomicFile.OwnerOnly);
         return content;
     }
 

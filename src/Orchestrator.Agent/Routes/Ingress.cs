@@ -1,11 +1,13 @@
 using System.Globalization;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Routes;
 
@@ -15,7 +17,7 @@ namespace Orchestrator.Agent.Routes;
 internal sealed class Ingress : IAsyncDisposable
 {
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(2), s_check = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100), s_longestPause = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10));
 
     private readonly string _directory;
     private readonly IngressLauncher _launcher;
@@ -33,7 +35,7 @@ internal sealed class Ingress : IAsyncDisposable
     private List<IngressClient> _processes = [];
     private IngressSetup? _setup;
     private TaskCompletionSource _nextStep = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TimeSpan _pause = s_shortestPause;
+    private TimeSpan _pause = Pauses.First;
     private long _startedMs, _checkedMs;
     private volatile string? _trouble;
 
@@ -265,7 +267,8 @@ internal sealed class Ingress : IAsyncDisposable
     {
         // Back off: double the pause if the last process ended soon after its start, because the next one may fail in
         // the same way.
-        _pause = BootClock.NowMs - _startedMs > 2 * s_longestPause.TotalMilliseconds ? s_shortestPause : _pause * 2 < s_longestPause ? _pause * 2 : s_longestPause;
+        var hasLasted = BootClock.NowMs - _startedMs > 2 * Pauses.Longest.TotalMilliseconds;
+        _pause = hasLasted ? Pauses.First : Pauses.Next(_pause);
         _startedMs = BootClock.NowMs;
         var next = await Task.Run(Start);
         next.Send(new IngressMessage { Ports = _ports.Message }, _ports.Sockets);
@@ -293,7 +296,7 @@ internal sealed class Ingress : IAsyncDisposable
         process.Wanted = service => Wanted(service);
         lock (_lock)
             _processes = [.. _processes, process];
-        _ = RemoveAsync(process);
+        RemoveAsync(process).Detach();
     }
 
     private async Task RemoveAsync(IngressClient process)

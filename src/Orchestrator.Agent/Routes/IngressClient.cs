@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Execution;
 using Orchestrator.Http.Serving;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Tapes;
@@ -138,7 +139,7 @@ internal sealed class IngressClient : IDisposable
     private void Take(IngressMessage message)
     {
         if (message.KindCase == IngressMessage.KindOneofCase.Challenge)
-            _ = AnswerAsync(message.Challenge);
+            AnswerAsync(message.Challenge).Detach();
         if (message.KindCase == IngressMessage.KindOneofCase.Wanted)
             Wanted?.Invoke(message.Wanted);
         if (message.Use is { } use)

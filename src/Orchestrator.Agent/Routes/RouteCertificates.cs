@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Routes;
@@ -30,7 +31,7 @@ internal sealed class RouteCertificates(
         foreach (var version in _all.Keys.Where(v => !versions.Contains(v)))
             _all.TryRemove(version, out _);
         foreach (var version in versions.Where(v => _all.TryAdd(v, s_missing)))
-            _ = LoadAsync(version);
+            LoadAsync(version).Detach();
         return true;
     }
 

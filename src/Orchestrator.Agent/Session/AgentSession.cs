@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -111,7 +112,7 @@ internal sealed class AgentSession(
             else if (message.Ping is { } ping)
                 Answer(ping);
             else if (message.TryPeer is { } trial)
-                _ = TryAsync(trial, cancellationToken);
+                TryAsync(trial, cancellationToken).Detach();
             else if (message.Ignored is { } ignored)
                 logger.LogWarning(
                     "the servers do not accept parts of what this node reports: {Reasons}",

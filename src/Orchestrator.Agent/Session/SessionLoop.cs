@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Model;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Session;
 
@@ -12,8 +13,7 @@ internal sealed class SessionLoop(
     Dispatcher.DispatcherClient client, ISessionNode node, ReplicaTable replicas, ImagePulls pulls,
     ObservedReports reports, NodeLease lease, TimeProvider time, Random random, ILogger logger)
 {
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
 
     // Collect the changes of endpoints for this time before they are sent to the kernel. While a service starts, each
     // new replica changes them, and each update of the kernel is slow.
@@ -30,7 +30,7 @@ internal sealed class SessionLoop(
 
     private async Task ConnectAsync(ChannelWriter<Assignments> assignments, CancellationToken cancellationToken)
     {
-        var pause = s_shortestPause;
+        var pause = Pauses.First;
         while (true)
         {
             AgentSession? session = null;
@@ -46,8 +46,7 @@ internal sealed class SessionLoop(
                 logger.LogWarning("session: {Message}", e is RpcException rpc ? rpc.Status.Detail : e.Message);
                 await node.MoveOnAsync(e, cancellationToken);
             }
-            pause = session is { IsRegistered: true } ? s_shortestPause
-                : pause * 2 < s_longestPause ? pause * 2 : s_longestPause;
+            pause = session is { IsRegistered: true } ? Pauses.First : Pauses.Next(pause);
             await Task.Delay(pause * (0.5 + random.NextDouble()), time, cancellationToken);
         }
     }

@@ -8,6 +8,7 @@ using Orchestrator.Agent.Standbys;
 using Orchestrator.Agent.Trust;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
@@ -46,6 +47,8 @@ internal sealed class SessionNode(
 
     public required SleepWatch Sleepers { get; init; }
 
+    public required Supervisor Loops { get; init; }
+
     public long SessionReads => servers.SessionReads;
 
     public string TunnelKey => dataPlane.Networks.TunnelKey ?? "";
@@ -53,7 +56,7 @@ internal sealed class SessionNode(
     public IEnumerable<string> Troubles =>
     [
         .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles, .. Relays.Troubles,
-        .. Peers.Troubles,
+        .. Peers.Troubles, .. Loops.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];
@@ -75,7 +78,7 @@ internal sealed class SessionNode(
         register.Description.KeepsStandbys = register.Description.StandbyObstacle.Length == 0;
         register.Description.ExtendsLeases = true;
         register.Description.WakesServices = true;
-        register.Description.LimitsEgress = true;
+        (register.Description.LimitsEgress, register.Description.ChangesEgress) = (true, true);
         (register.Description.ImagePort, register.Description.TriesPeers) = (options.ImagePort, true);
         Process.Introduce(register);
         _formerIds ??= StoredVolumes.RecordId(Engine.Volumes, register.NodeId);

@@ -7,6 +7,7 @@ using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Logs;
+using Orchestrator.Execution;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Upgrading;
@@ -29,7 +30,7 @@ internal sealed class StreamServer(
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    public void Serve(OpenStream open) => _ = Task.Run(() => ServeAsync(open));
+    public void Serve(OpenStream open) => Task.Run(() => ServeAsync(open)).Detach();
 
     private async Task ServeAsync(OpenStream open)
     {

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -57,7 +58,7 @@ internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposa
     /// <summary>Ends the stream with the reason why it is not complete.</summary>
     public async Task FailStreamAsync(string error, CancellationToken stop)
     {
-        using var limit = Limit(s_silence, stop);
+        using var limit = new TimeLimit(s_silence, stop);
         await stream.WriteAsync(BitConverter.GetBytes(FailureMark), limit.Token);
         await WriteAsync(new CopyAnswer { Error = error }, stop);
     }
@@ -85,7 +86,7 @@ internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposa
         Stream tunnel, Credentials mine, Func<SslStream, CancellationToken, Task> shake, CancellationToken stop)
     {
         var tls = new SslStream(tunnel);
-        using var limit = Limit(s_handshake, stop);
+        using var limit = new TimeLimit(s_handshake, stop);
         try
         {
             await shake(tls, limit.Token);
@@ -100,14 +101,14 @@ internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposa
 
     private async Task WriteFrameAsync(Memory<byte> frame, CancellationToken stop)
     {
-        using var limit = Limit(s_silence, stop);
+        using var limit = new TimeLimit(s_silence, stop);
         BinaryPrimitives.WriteInt32LittleEndian(frame.Span, frame.Length - HeadBytes);
         await stream.WriteAsync(frame, limit.Token);
     }
 
     private async Task<ReadOnlyMemory<byte>> ReadFrameAsync(CancellationToken stop)
     {
-        using var limit = Limit(s_silence, stop);
+        using var limit = new TimeLimit(s_silence, stop);
         var length = await ReadLengthAsync(limit.Token);
         if (length != FailureMark)
             return await ReadBodyAsync(length, limit.Token);
@@ -131,11 +132,4 @@ internal sealed class CopyConnection(SslStream stream, string peerId) : IDisposa
 
     private Memory<byte> Buffer(int length) =>
         (_buffer.Length < length ? _buffer = new byte[length] : _buffer).AsMemory(0, length);
-
-    private static CancellationTokenSource Limit(TimeSpan time, CancellationToken stop)
-    {
-        var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(time);
-        return limit;
-    }
 }

@@ -11,16 +11,9 @@ namespace Orchestrator.Agent.Standbys;
 /// checked their tickets.</summary>
 internal sealed class CopyServer(StandbyParts parts, Func<IEnumerable<OwnedGroup>> owned)
 {
-    private const uint OwnerOnly = 0x180;
-
     public async Task RunAsync(string path, uint user, CancellationToken stop)
     {
-        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        File.Delete(path);
-        listener.Bind(new UnixDomainSocketEndPoint(path));
-        FileSystem.ChangeMode(path, OwnerOnly);
-        FileSystem.ChangeOwner(path, user, user);
-        listener.Listen();
+        using var listener = UnixListener.Open(path, owner: (user, user));
         var serving = new List<Task>();
         while (true)
         {

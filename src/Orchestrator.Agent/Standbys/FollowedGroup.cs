@@ -1,9 +1,11 @@
 using Orchestrator.Agent.Images;
 using Orchestrator.Engine.Volumes.Pool;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Standbys;
 
@@ -11,9 +13,10 @@ namespace Orchestrator.Agent.Standbys;
 /// can send it one.</summary>
 internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Action changed) : GroupWorker(parts, order)
 {
-    private const long RetryMs = 200, RetryMsMax = 5000, WastedMsMax = 600_000, PullMs = 30_000, SaveMs = 60_000;
+    private const long WastedMsMax = 600_000, PullMs = 30_000, SaveMs = 60_000;
     private const long StuckMs = 300_000;
     private const int FailuresMost = 3, PositionMost = 1000;
+    private static readonly Backoff Retries = new Backoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
 
     private readonly CopyRoom _room = new(parts.Volumes);
     private CopyConnection? _owner;
@@ -72,7 +75,7 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
         Interlocked.Exchange(ref _owner, null)?.Dispose();
         // A large copy that fails again and again must not keep the owner's disk busy.
         var wastedMs = bytes == _bytes ? 0 : (Parts.Time.NowMs() - beganMs) * Math.Min(_failures, 10);
-        return Math.Min(RetryMsMax, RetryMs << Math.Min(_failures - 1, 10)) + Math.Min(wastedMs, WastedMsMax);
+        return Retries.MsAfter(_failures) + Math.Min(wastedMs, WastedMsMax);
     }
 
     private async Task CopyAsync(StandbyOrder order)
@@ -100,11 +103,10 @@ internal sealed class FollowedGroup(StandbyParts parts, StandbyOrder order, Acti
 
     private async Task<CopyConnection> ConnectAsync(StandbyOrder order, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(TimeSpan.FromMilliseconds(PullMs));
+        using var limit = new TimeLimit(TimeSpan.FromMilliseconds(PullMs), Parts.Time, stop);
         var peer = order.Owner ?? throw new IOException("the owner is not connected, or its image port is closed");
-        return await CopyConnection.ConnectAsync(
-            await PeerConnection.OpenTunnelAsync(peer, limit.Token), Parts.Identity(), order.PeerId, limit.Token);
+        return await limit.RunAsync("connecting to the owner", async token => await CopyConnection.ConnectAsync(
+            await PeerConnection.OpenTunnelAsync(peer, token), Parts.Identity(), order.PeerId, token));
     }
 
     // If btrfs rejects the changes repeatedly, only a whole copy helps. It arrives beside the last good one.

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Agent.Standbys;
 
@@ -27,6 +27,6 @@ internal sealed class GrantRecord(string path)
     public void Save(long clusterMs)
     {
         lock (_lock)
-            DurableFile.Write(path, Encoding.UTF8.GetBytes(clusterMs.ToString(CultureInfo.InvariantCulture)));
+            AtomicFile.Write(path, Encoding.UTF8.GetBytes(clusterMs.ToString(CultureInfo.InvariantCulture)));
     }
 }

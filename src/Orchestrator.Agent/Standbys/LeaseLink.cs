@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -32,8 +33,8 @@ internal sealed class LeaseLink(
 
     private async Task OfferAsync(StandbyOrder order, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(_owner is null || !parts.Grants.IsCutOff ? s_idlePatience : s_patience);
+        using var limit = new TimeLimit(
+            _owner is null || !parts.Grants.IsCutOff ? s_idlePatience : s_patience, parts.Time, stop);
         var offer = new LeaseOffer { Extends = _owner is not null && parts.Grants.TryGrant(order) };
         var volumes = order.Volumes.Select(volume => new KnownSnapshots { Name = volume.Name, Epoch = volume.Epoch });
         var owner = _owner ??= await connect(order, limit.Token);

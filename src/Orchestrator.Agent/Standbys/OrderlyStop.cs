@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -62,8 +63,8 @@ internal sealed class OrderlyStop(
 
     private async Task<bool> TryAnnounceAsync(PlannedStop stop)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(AnnounceMs), time);
-        while (!limit.IsCancellationRequested)
+        using var limit = new TimeLimit(TimeSpan.FromMilliseconds(AnnounceMs), time);
+        while (!limit.IsExpired)
             try
             {
                 await announce(stop, limit.Token);

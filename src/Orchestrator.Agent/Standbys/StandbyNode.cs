@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Snapshots;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Engine.Volumes.Pool;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
 
@@ -124,8 +125,7 @@ internal sealed class StandbyNode(StandbyParts parts, Action reportChanged)
             else
                 _troubles.TryRemove(name, out _);
             hadFailed = problem is not null;
-            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            pause.CancelAfter(periodMs);
+            using var pause = new TimeLimit(TimeSpan.FromMilliseconds(periodMs), parts.Time, stop);
             await (signal?.Reader.ReadAsync(pause.Token).AsTask()
                 ?? Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, pause.Token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.Trust;
@@ -27,13 +28,12 @@ internal sealed class AuthorityFollower(
 
     private async Task RenewAsync()
     {
-        using var late = new CancellationTokenSource(s_patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopping);
+        using var late = new TimeLimit(s_patience, time, stopping);
         try
         {
             // The node's own certificate comes last, because its step tells the servers that both are renewed.
-            await renewServing(either.Token);
-            await new CertificateRenewal(identity, servers, time).RenewAsync(either.Token);
+            await late.RunAsync("the renewal", renewServing);
+            await late.RunAsync("the renewal", new CertificateRenewal(identity, servers, time).RenewAsync);
         }
         catch (Exception e) when (!stopping.IsCancellationRequested
             && e is RpcException or IOException or CryptographicException or OperationCanceledException)

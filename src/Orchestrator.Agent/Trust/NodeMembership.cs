@@ -1,14 +1,15 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Transport;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Trust;
 
 /// <summary>Stores a node's membership in a cluster: its credentials and the last known servers.</summary>
 public sealed class NodeMembership
 {
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(5);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     private readonly string _serversPath;
     private bool _isSaved = true;
@@ -51,7 +52,7 @@ public sealed class NodeMembership
         Servers = servers;
         try
         {
-            DurableFile.Write(_serversPath, Encoding.UTF8.GetBytes(string.Concat(servers.Select(s => s + "\n"))));
+            AtomicFile.Write(_serversPath, Encoding.UTF8.GetBytes(string.Concat(servers.Select(s => s + "\n"))));
             _isSaved = true;
         }
         catch (IOException)
@@ -84,7 +85,7 @@ public sealed class NodeMembership
                 "this machine has not joined a cluster yet; start the agent with --join HOST:PORT and --token (`orc "
                 + "cluster info --tokens` on a server prints both)",
                 isFinal: true);
-        for (var pause = TimeSpan.FromMilliseconds(100); ; pause = pause * 2 < s_longestPause ? pause * 2 : s_longestPause)
+        for (var failures = 1; ; failures++)
         {
             try
             {
@@ -96,7 +97,7 @@ public sealed class NodeMembership
             catch (JoinException e) when (!e.IsFinal)
             {
                 logger.LogWarning("this machine could not join the cluster; trying again: {Message}", e.Message);
-                await Task.Delay(pause, options.Time, cancellationToken);
+                await Task.Delay(Pauses.After(failures), options.Time, cancellationToken);
             }
         }
     }
