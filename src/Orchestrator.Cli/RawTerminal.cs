@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli;
@@ -9,6 +9,9 @@ namespace Orchestrator.Cli;
 /// Unix, it calls the program <c>stty</c> to change the terminal.</summary>
 internal sealed class RawTerminal(Action restore) : IDisposable
 {
+    // The system stops the stty of a job in the background, until the user brings the job to the front.
+    private static readonly TimeSpan SttyTimeout = TimeSpan.FromDays(1);
+
     public static RawTerminal Open() =>
         new(OperatingSystem.IsWindows() ? WindowsConsole.MakeRaw() : Change("raw", "-echo"));
 
@@ -55,11 +58,8 @@ internal sealed class RawTerminal(Action restore) : IDisposable
         return () => Stty(saved);
     }
 
-    private static string Stty(params string[] arguments)
-    {
-        using var stty = Process.Start(new ProcessStartInfo("stty", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var output = stty.StandardOutput.ReadToEnd();
-        stty.WaitForExit();
-        return stty.ExitCode == 0 ? output.Trim() : throw new IOException($"stty {string.Join(' ', arguments)} ended with {stty.ExitCode}");
-    }
+    // stty changes the terminal that is its input, so it must inherit that.
+    private static string Stty(params string[] arguments) =>
+        new OutsideProgram("stty", arguments) { Pipes = ProgramPipes.Output | ProgramPipes.Errors }
+            .Run(SttyTimeout).Trim();
 }

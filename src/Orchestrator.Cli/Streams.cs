@@ -23,12 +23,18 @@ internal sealed record Streams(Stream In, Stream RawOut, Stream RawError, bool T
     /// </summary>
     public Action<string> Failed { get; init; } = _ => { };
 
+    /// <summary>True if a person sees the error stream and can type an answer.</summary>
+    public bool CanAsk { get; init; }
+
     public static Streams OfProcess() => new(
         OperatingSystem.IsWindows() ? WindowsConsole.OpenInput() : Descriptor(0, FileAccess.Read),
         Output(1, Console.OpenStandardOutput),
         Output(2, Console.OpenStandardError),
         !Console.IsOutputRedirected,
-        RawTerminal.Width);
+        RawTerminal.Width)
+    {
+        CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected,
+    };
 
     // Opens a standard stream without the class Console. Console would read input through its own line editor, and
     // would change the keypad mode of the terminal.

@@ -28,6 +28,8 @@ internal static class ChangeText
         Operation.KindOneofCase.PutStack => $"apply stack {operation.PutStack.Spec?.Name}",
         Operation.KindOneofCase.UpdateImage => $"update the image of service {operation.UpdateImage.ServiceId}",
         Operation.KindOneofCase.RemoveStack => $"remove stack {operation.RemoveStack.Name}",
+        Operation.KindOneofCase.RenameStack => $"rename stack {operation.RenameStack.Name}",
+        Operation.KindOneofCase.RenameVolume => $"rename volume {operation.RenameVolume.Name}",
         Operation.KindOneofCase.ExpirePreview => $"end preview {operation.ExpirePreview.Stack}",
         Operation.KindOneofCase.ForgetPreview => $"forget preview {operation.ForgetPreview.Stack}",
         Operation.KindOneofCase.NotePreviewData =>
@@ -75,6 +77,7 @@ internal static class ChangeText
         Operation.KindOneofCase.ChangeAccess => Of(operation.ChangeAccess),
         Operation.KindOneofCase.UpdateCluster => "change the cluster's settings",
         Operation.KindOneofCase.ReportBackup => "back up the cluster",
+        Operation.KindOneofCase.EndRestoreWait => "let restored stacks start",
         Operation.KindOneofCase.SetBackupPlan => "change the schedule of backups",
         Operation.KindOneofCase.PutVolumeSchedule =>
             $"change the schedule of backups of volume {operation.PutVolumeSchedule.Volume}",

@@ -32,6 +32,7 @@ public static class FormatLevel
 
     /// <summary>
     /// The fifth level. It adds silent nodes with their settings, the absences of nodes, and replicas with one attempt.
+    /// It also records which data each mount has last written, the homes of stacks, and renamed volumes and stacks.
     /// </summary>
     public const int Fifth = 5;
 

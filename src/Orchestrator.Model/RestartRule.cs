@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Units;
 
 namespace Orchestrator.Model;
 
@@ -57,9 +58,8 @@ internal static class RestartRule
     {
         if (failures <= 1)
             return policy.DelayMs;
-        var first = policy.DelayMs > 0 ? policy.DelayMs * 2 : FirstStepMs;
-        var doublings = Math.Min(failures - 2, 20);
-        return Math.Min(first << doublings, Math.Max(DelayMsMax, policy.DelayMs));
+        var first = policy.DelayMs > 0 ? policy.DelayMs : FirstStepMs / 2;
+        return Backoff.OfMs(first, Math.Max(DelayMsMax, policy.DelayMs)).MsAfter(failures);
     }
 
     private static bool IsLost(Replica replica) => replica.IsLive() || replica.State() == ReplicaState.Orphaned;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 
@@ -77,8 +78,7 @@ internal sealed record BuildPlace(string? Node, string Progress)
     {
         if (request.Wishes.Count == 0 || !session.HasContext)
             return new ChooseBuilderResponse();
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        patience.CancelAfter(needsCluster ? Timeout.InfiniteTimeSpan : s_patience);
+        using var patience = new TimeLimit(needsCluster ? Timeout.InfiniteTimeSpan : s_patience, cancellation);
         try
         {
             return await new Builders.BuildersClient(session.Servers)

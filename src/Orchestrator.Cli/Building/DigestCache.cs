@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Runtime.Versioning;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Building;
@@ -60,31 +61,29 @@ internal sealed class DigestCache
     }
 
     /// <summary>Saves the digests. Those of other files stay up to a limit, because other steps and builds may need
-    /// them. A failure is ignored, because the next build can compute them again.</summary>
+    /// them.</summary>
     public void Save()
     {
         if (_path is null || !_isChanged)
             return;
         _isChanged = false;
         var others = _known.Where(entry => !_used.ContainsKey(entry.Key)).Select(entry => entry.Value).Take(OthersMax);
-        var unfinished = $"{_path}.{Environment.ProcessId}";
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-            using (var file = File.Create(unfinished, 1 << 16))
-            {
-                file.Write(Header);
-                foreach (var entry in _used.Values.Concat(others))
-                    file.Write(entry);
-                // After a crash, a part of the file could be zeros. These would be wrong digests, with which no build
-                // succeeds.
-                file.Flush(flushToDisk: true);
-            }
-            File.Move(unfinished, _path, overwrite: true);
+            using var file = new AtomicFile(_path, AtomicFile.Usual, $"{_path}.{Environment.ProcessId}");
+            var buffered = new BufferedStream(file.Content, 1 << 16);
+            buffered.Write(Header);
+            foreach (var entry in _used.Values.Concat(others))
+                buffered.Write(entry);
+            buffered.Flush();
+            // After a crash, a part of an unflushed file could be zeros. These would be wrong digests, with which no
+            // build succeeds.
+            file.Commit();
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            Remove(unfinished);
+            // The next build computes the digests again.
         }
     }
 
@@ -96,18 +95,6 @@ internal sealed class DigestCache
         foreach (var value in Encoding.UTF8.GetBytes(context))
             hash = unchecked((hash ^ value) * prime);
         return hash.ToString("x32", CultureInfo.InvariantCulture);
-    }
-
-    private static void Remove(string unfinished)
-    {
-        try
-        {
-            File.Delete(unfinished);
-        }
-        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
-        {
-            return;
-        }
     }
 
     private void Load()

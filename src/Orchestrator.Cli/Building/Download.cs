@@ -1,4 +1,5 @@
 using Orchestrator.Dockerfiles;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Outside;
 
@@ -14,8 +15,7 @@ internal static class Download
     public static async Task<Stream> OpenAsync(string url, CancellationToken cancellation)
     {
         var shown = RemoteSource.Shown(url);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, 1 << 16,
             FileOptions.DeleteOnClose);
         try

@@ -1,10 +1,10 @@
-using System.Diagnostics;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.BuildContexts;
 using Orchestrator.Dockerfiles;
 using Orchestrator.Dockerfiles.Ignoring;
 using Orchestrator.Dockerfiles.Matching;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Building;
@@ -108,8 +108,7 @@ internal sealed class GitClone : IDisposable
 
     private static async Task FetchAsync(string directory, string url, string reference, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         try
         {
             await RunAsync(directory, limit.Token, "init", "--quiet");
@@ -171,49 +170,28 @@ internal sealed class GitClone : IDisposable
     private static async Task<(int ExitCode, string Output)> StartAsync(
         string directory, CancellationToken cancellation, params string[] arguments)
     {
-        using var git = Start(directory, arguments);
-        try
-        {
-            var errors = git.StandardError.ReadToEndAsync(cancellation);
-            var output = await git.StandardOutput.ReadToEndAsync(cancellation) + await errors;
-            await git.WaitForExitAsync(cancellation);
-            return (git.ExitCode, output.Length > OutputCharsMax ? output[^OutputCharsMax..] : output);
-        }
-        finally
-        {
-            if (!git.HasExited)
-            {
-                git.Kill(entireProcessTree: true);
-                // The caller deletes the directory, which fails while git still writes there.
-                git.WaitForExit();
-            }
-        }
-    }
-
-    private static Process Start(string directory, string[] arguments)
-    {
-        var start = new ProcessStartInfo(
+        var git = new OutsideProgram(
             "git", ["-c", "core.hooksPath=/dev/null", "-c", "core.fsmonitor=false", .. arguments])
         {
             WorkingDirectory = directory,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            Variables = new Dictionary<string, string?>
+            {
+                ["GIT_TERMINAL_PROMPT"] = "0",
+                ["GIT_ALLOW_PROTOCOL"] = "git:http:https:ssh",
+                ["GIT_SSH_COMMAND"] = Environment.GetEnvironmentVariable("GIT_SSH_COMMAND") ?? "ssh -oBatchMode=yes",
+                ["GIT_DIR"] = null, ["GIT_WORK_TREE"] = null, ["GIT_INDEX_FILE"] = null,
+            },
         };
-        start.Environment["GIT_TERMINAL_PROMPT"] = "0";
-        start.Environment["GIT_ALLOW_PROTOCOL"] = "git:http:https:ssh";
-        start.Environment.TryAdd("GIT_SSH_COMMAND", "ssh -oBatchMode=yes");
-        foreach (var name in new[] { "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE" })
-            start.Environment.Remove(name);
         try
         {
-            var git = Process.Start(start)!;
-            git.StandardInput.Close();
-            return git;
+            var result = await git.TryRunAsync(s_patience, cancellation);
+            var output = result.Text + result.Errors;
+            return (result.ExitCode, output.Length > OutputCharsMax ? output[^OutputCharsMax..] : output);
         }
-        catch (System.ComponentModel.Win32Exception)
+        catch (ProgramException e)
         {
-            throw new RefusedException("a context from git needs the program git, which is not installed");
+            throw new RefusedException(e.Fault == ProgramFault.NotStarted
+                ? "a context from git needs the program git, which is not installed" : e.Message);
         }
     }
 }

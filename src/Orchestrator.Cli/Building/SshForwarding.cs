@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Building;
@@ -44,7 +45,7 @@ internal sealed class SshForwarding(IReadOnlyDictionary<string, string> sockets,
         var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         _connections[message.Number] = connection;
         await connection.ConnectAsync(new UnixDomainSocketEndPoint(sockets[message.SshId]), cancellation);
-        _ = AnswerAsync(connection, message.SshId, message.Number, cancellation);
+        AnswerAsync(connection, message.SshId, message.Number, cancellation).Detach();
         return connection;
     }
 

@@ -56,6 +56,8 @@ internal sealed class Session(
     /// <summary>The addresses at which this command reaches the servers, beginning with the one in use.</summary>
     public IReadOnlyList<string> ServerAddresses => (Servers as ServerChannel)?.Addresses ?? [];
 
+    public bool IsDrill => _invoker is ServerChannel { IsDrill: true };
+
     public Api.ApiClient Api => new(Servers);
 
     public Alerting.AlertingClient Alerting => new(Servers);

@@ -47,7 +47,10 @@ internal sealed class Shell(
         {
             var json = parse.GetValue(Output) == "json" || asksForJson?.Invoke(parse) == true;
             using var session = OpenSession(parse.GetValue(Context), json);
-            return await GuardedAsync(() => run(session, parse, cancellation), cancellation);
+            var exitCode = await GuardedAsync(() => run(session, parse, cancellation), cancellation);
+            if (session.IsDrill)
+                streams.Error.WriteLine("note: this cluster is a drill");
+            return exitCode;
         });
         return command;
     }

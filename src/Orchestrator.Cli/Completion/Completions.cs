@@ -2,6 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Contexts;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Completion;
 
@@ -37,7 +38,7 @@ internal sealed class Completions(Session session)
     /// <param name="kind">The name of the value in the help, such as "NODE" or "table|json".</param>
     private async Task<IEnumerable<string>> ValuesAsync(string? kind)
     {
-        using var late = new CancellationTokenSource(s_patience);
+        using var late = new TimeLimit(s_patience);
         try
         {
             return await ValuesAsync(kind?.Split('|', ' ') ?? [], late.Token);

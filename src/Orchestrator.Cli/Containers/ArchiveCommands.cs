@@ -2,8 +2,8 @@ using System.CommandLine;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
+using Orchestrator.Execution;
 using Orchestrator.Model;
-using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Containers;
 
@@ -74,20 +74,9 @@ internal static class ArchiveCommands
     private static async Task ReceiveAsync(
         IAsyncStreamReader<CopyChunk> chunks, string path, CancellationToken cancellation)
     {
-        var unfinished = path + ".part";
-        try
-        {
-            await using (var file = File.Create(unfinished))
-            {
-                await CopyAsync(chunks, file, cancellation);
-                file.Flush(flushToDisk: true);
-            }
-            UserFile.Rename(unfinished, path);
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
+        using var file = new AtomicFile(path, AtomicFile.Usual, path + ".part");
+        await CopyAsync(chunks, file.Content, cancellation);
+        file.Commit();
     }
 
     public static async Task CopyAsync(

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Containers;
@@ -33,7 +34,7 @@ internal sealed class AttachStream(Session session, AttachStart start, DetachKey
         var sending = SendAsync(call.RequestStream, ended.Token);
         var left = new TaskCompletionSource();
         if (start.Stdin)
-            _ = ReadInputAsync(left, ended.Token);
+            ReadInputAsync(left, ended.Token).Detach();
         try
         {
             var receiving = ReceiveAsync(call.ResponseStream);
@@ -127,7 +128,7 @@ internal sealed class AttachStream(Session session, AttachStart start, DetachKey
             }
             await _input.Writer.WriteAsync(new AttachInput { StdinClosed = true }, ended);
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (e is OperationCanceledException or ChannelClosedException)
         {
             return;
         }

@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Contexts;
@@ -8,6 +10,10 @@ internal sealed class SavedContexts(string directory)
 {
     /// <summary>The name of the context file that a server writes for its own machine.</summary>
     public const string Default = "default";
+
+    /// <summary>The usual name for a drill, which has the CA of the real cluster and must not replace its context.
+    /// </summary>
+    public const string Drill = "drill";
 
     private const int NameMost = 64;
     private const string Extension = ".json";
@@ -64,14 +70,18 @@ internal sealed class SavedContexts(string directory)
     }
 
     /// <summary>Returns the name of a saved context of the same cluster, or null.</summary>
-    public string? FindSameCluster(AdminContext context) => Names.FirstOrDefault(n => IsOfSameCluster(n, context));
+    public string? FindSameCluster(AdminContext context)
+    {
+        var names = Names.Where(name => IsOfSameCluster(name, context)).ToList();
+        return names.Find(name => AdminContext.Load(PathOf(name)).Servers.Intersect(context.Servers).Any())
+            ?? names.Find(name => name != Drill);
+    }
 
     public void Use(string name)
     {
         Need(name);
         Directory.CreateDirectory(directory);
-        File.WriteAllText($"{CurrentPath}.new", $"{name}\n");
-        File.Move($"{CurrentPath}.new", CurrentPath, overwrite: true);
+        AtomicFile.WriteUnflushed(CurrentPath, Encoding.UTF8.GetBytes($"{name}\n"));
     }
 
     public void Remove(string name)

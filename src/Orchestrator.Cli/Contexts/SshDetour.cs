@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Authentication;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Contexts;
 
@@ -26,8 +27,7 @@ internal sealed class SshDetour
     {
         if (_failures.TryGetValue(server, out var last) && Environment.TickCount64 < last.UntilMs)
             throw new IOException(last.Reason);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_limit);
+        using var limit = new TimeLimit(s_limit, stop);
         var tunnel = new SshStream(server);
         var stream = new SslStream(tunnel);
         try
@@ -40,7 +40,7 @@ internal sealed class SshDetour
             var said = await tunnel.FindReasonAsync();
             await stream.DisposeAsync();
             stop.ThrowIfCancellationRequested();
-            var other = limit.IsCancellationRequested ? $"no answer within {s_limit.TotalSeconds} s" : e.Message;
+            var other = limit.IsExpired ? $"no answer within {s_limit.TotalSeconds} s" : e.Message;
             throw Remember(server, $"{server}: {(said.Length > 0 ? said : other)}");
         }
     }

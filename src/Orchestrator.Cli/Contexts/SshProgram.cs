@@ -1,5 +1,5 @@
-using System.ComponentModel;
 using System.Diagnostics;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Contexts;
 
@@ -23,12 +23,9 @@ internal static class SshProgram
     {
         try
         {
-            return Process.Start(new ProcessStartInfo(program, arguments)
-            {
-                RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-            })!;
+            return new OutsideProgram(program, arguments).Start();
         }
-        catch (Win32Exception)
+        catch (ProgramException)
         {
             throw new RefusedException("this command needs the program ssh; install OpenSSH's client");
         }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -60,7 +61,7 @@ internal sealed class PortForwarder(Session session, string name)
     private async Task AcceptAsync(TcpListener listener, int port, CancellationToken cancellation)
     {
         while (true)
-            _ = ServeAsync(await listener.AcceptSocketAsync(cancellation), port, cancellation);
+            ServeAsync(await listener.AcceptSocketAsync(cancellation), port, cancellation).Detach();
     }
 
     private async Task ServeAsync(Socket client, int port, CancellationToken cancellation)
@@ -72,8 +73,9 @@ internal sealed class PortForwarder(Session session, string name)
             else
                 _errors.WriteLine($"orc: a connection is closed, because {ConnectionsMost} are open");
         }
-        catch (RpcException e) when (!cancellation.IsCancellationRequested)
+        catch (RpcException e)
         {
+            cancellation.ThrowIfCancellationRequested();
             _errors.WriteLine($"orc: a connection to port {port} has failed: {Text.OneLine(e.Status.Detail)}");
             if (ServerChannel.IsServersFault(e))
                 session.MoveOn();
@@ -91,14 +93,21 @@ internal sealed class PortForwarder(Session session, string name)
         using var call = session.Containers.ForwardPort(cancellationToken: cancellation);
         await call.RequestStream.WriteAsync(new() { Name = name, Port = port }, cancellation);
         await call.ResponseStream.MoveNext(cancellation);
-        _ = SendAsync(client, call.RequestStream, cancellation);
+        SendAsync(client, call.RequestStream, cancellation).Detach();
         await PortStreams.ToSocketAsync(call.ResponseStream, client, cancellation);
     }
 
     private static async Task SendAsync(
         Socket client, IClientStreamWriter<PortData> stream, CancellationToken cancellation)
     {
-        await PortStreams.FromSocketAsync(client, stream, cancellation);
-        await stream.CompleteAsync();
+        try
+        {
+            await PortStreams.FromSocketAsync(client, stream, cancellation);
+            await stream.CompleteAsync();
+        }
+        catch (Exception e) when (e is RpcException or InvalidOperationException or IOException)
+        {
+            // The call has ended, and its receiving side reports the reason.
+        }
     }
 }

@@ -61,7 +61,9 @@ internal static class UpdateCommands
     {
         if (answer.Revision == 0)
             return $"service {answer.Service} has the newest digest {Shorten(answer.Digest)} already";
-        return $"service {answer.Service} is updated to {Shorten(answer.Digest)}" + (answer.Snapshots.Count == 0 ? ""
+        var together = answer.Together.Count == 0 ? "" : $", together with {string.Join(", ", answer.Together)}";
+        return $"service {answer.Service} is updated to {Shorten(answer.Digest)}{together}"
+            + (answer.Snapshots.Count == 0 ? ""
             : $"\n{UpdateSnapshots.Describe(answer.Snapshots)} brings back the data from before");
     }
 

@@ -3,8 +3,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
+using Orchestrator.Execution;
 using Orchestrator.Model;
-using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Migrating;
 
@@ -67,7 +67,7 @@ internal sealed class MigrationDirectory : IDisposable
     {
         var path = PathOf(stack, name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        UserFile.Write(path, file.Content);
+        AtomicFile.Write(path, file.Content);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(path, (UnixFileMode)(file.Mode & Permissions));
     }
@@ -97,7 +97,7 @@ internal sealed class MigrationDirectory : IDisposable
     public MoveProgress ReadProgress() => Path.Combine(Root, ProgressFile) is var path && File.Exists(path)
         ? Read(path, MigrationJson.Default.MoveProgress) : new MoveProgress();
 
-    public void Save(MoveProgress progress) => UserFile.Write(
+    public void Save(MoveProgress progress) => AtomicFile.Write(
         Path.Combine(Root, ProgressFile),
         JsonSerializer.SerializeToUtf8Bytes(progress, MigrationJson.Default.MoveProgress));
 

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Logins;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Setup;
+using Orchestrator.Cli.Volumes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Operating;
@@ -17,7 +18,8 @@ internal static class ClusterCommands
     {
         SetupCommands.Init(shell), Info(shell), ClusterSettings.Create(shell),
         LockCommands.Lock(shell), LockCommands.Unlock(shell), LockCommands.RotateKey(shell),
-        BackupCommand.Create(shell), TokenCommands.Create(shell), ContextCommands.Create(shell),
+        BackupCommand.Create(shell), new ClusterRestoreCommand().Create(shell),
+        TokenCommands.Create(shell), ContextCommands.Create(shell),
         RevokeCommands.Revoke(shell), RevokeCommands.List(shell), AuthorityCommands.Create(shell),
     };
 
@@ -67,6 +69,10 @@ internal static class ClusterCommands
                     " stopped answering at the same time, probably because the network between them and the servers "
                     + "failed; their ")
                 .Append(info.ReplicasCutOff).Append(" replicas are replaced slowly, in case the nodes come back\n");
+        if (info.IsDrill)
+            text.Append("drill     it makes no backups, sends no alerts and runs no schedules\n");
+        if (info.StacksWaiting > 0)
+            text.Append("stacks    ").Append(info.StacksWaiting).Append(" waiting for `orc cluster restore`\n");
         if (info.Locked)
             text.Append("secrets   ").Append(LockCommands.Waiting(info.Servers.Where(s => s.Locked).Select(s => s.Hostname).Order(StringComparer.Ordinal)) ?? "locked again when a server starts").Append('\n');
         if (Older(info) is { } older)

@@ -1,11 +1,11 @@
 using System.CommandLine;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
 using Grpc.Core;
+using Orchestrator.Cli.Backups;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Transport;
@@ -16,6 +16,8 @@ namespace Orchestrator.Cli.Operating;
 /// cluster.</summary>
 internal static class DoctorCommand
 {
+    private static readonly TimeSpan ExamineTimeout = TimeSpan.FromMinutes(2);
+
     public static Command Create(Shell shell)
     {
         var alone = Flag.Switch("--machine", "examine only this machine, even if it is in a cluster");
@@ -24,7 +26,8 @@ internal static class DoctorCommand
             async (session, parse, cancellation) =>
         {
             var response = parse.GetValue(alone) ? await MachineAsync(cancellation) : await ClusterAsync(session, cancellation) ?? await MachineAsync(cancellation);
-            session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(response)) : Describe(response));
+            session.Out.Write(
+                session.Json ? JsonOutput.Text(JsonOutput.Of(response)) : Describe(response, session.Time));
             return response.Findings.Count == 0 ? ExitCode.Done : ExitCode.Failed;
         });
     }
@@ -67,14 +70,15 @@ internal static class DoctorCommand
         var beside = Path.Combine(AppContext.BaseDirectory, "orcd");
         try
         {
-            using var daemon = Process.Start(new ProcessStartInfo(File.Exists(beside) ? beside : "orcd", ["examine"]) { RedirectStandardOutput = true })!;
-            using var facts = new MemoryStream();
-            await daemon.StandardOutput.BaseStream.CopyToAsync(facts, cancellation);
-            await daemon.WaitForExitAsync(cancellation);
-            return daemon.ExitCode == 0 ? facts.ToArray() : throw new RefusedException(
-                $"this machine could not be examined: `orcd examine` failed with exit code {daemon.ExitCode}");
+            var daemon = new OutsideProgram(File.Exists(beside) ? beside : "orcd", "examine")
+            {
+                Pipes = ProgramPipes.Output,
+            };
+            var facts = await daemon.TryRunAsync(ExamineTimeout, cancellation);
+            return facts.ExitCode == 0 ? facts.Output : throw new RefusedException(
+                $"this machine could not be examined: `orcd examine` failed with exit code {facts.ExitCode}");
         }
-        catch (Win32Exception)
+        catch (ProgramException e) when (e.Fault == ProgramFault.NotStarted)
         {
             throw new RefusedException(
                 "this machine cannot be examined, because the program orcd is neither in the directory of orc nor in "
@@ -82,9 +86,12 @@ internal static class DoctorCommand
         }
     }
 
-    private static string Describe(ExamineResponse response)
+    private static string Describe(ExamineResponse response, TimeProvider time)
     {
         var text = new StringBuilder();
+        // A cluster without data or backups has nothing to list.
+        if (response.Backups.Any(data => data.Kind != SavedKind.Cluster || data.NewestMs > 0))
+            text.Append(DataBackupTable.Of(response.Backups, time).Render(0)).Append('\n');
         // If several machines have the same problem, show it only once, with the names of all these machines.
         var findings = response.Findings.GroupBy(f => (f.Subject, f.Problem, f.Remedy)).ToList();
         foreach (var same in findings)

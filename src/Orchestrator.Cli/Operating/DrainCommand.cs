@@ -18,9 +18,10 @@ internal static class DrainCommand
         var deadline = OptionParsing.Duration(
             "--deadline", Timeout.InfiniteTimeSpan,
             "stop the remaining replicas after this time, even without a replacement [none]");
+        var risks = new RiskOption();
         var command = new Command(
             "drain", "Move all replicas away from nodes: each one starts elsewhere before it stops here")
-            { names, wait, deadline };
+            { names, wait, deadline, risks.Option };
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var nodes = parse.GetRequiredValue(names);
@@ -30,7 +31,10 @@ internal static class DrainCommand
                 var request = new UpdateNodeRequest { Node = name, Availability = Availability.Drain };
                 if (limit >= TimeSpan.Zero)
                     request.DrainDeadlineMs = (long)limit.TotalMilliseconds;
-                await session.Api.UpdateNodeAsync(request, cancellationToken: cancellation);
+                await risks.CallAsync(
+                    session, parse, request.Accept,
+                    () => session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync,
+                    cancellation);
                 session.Out.WriteLine($"node {name} is drained: its replicas are being replaced elsewhere"
                     + (limit >= TimeSpan.Zero
                         ? $"; those still there after {Amount.Seconds((long)limit.TotalMilliseconds)} will be stopped"

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Setup;
 using Orchestrator.Model;
@@ -71,7 +72,12 @@ internal static class NodeCommands
             foreach (var token in result.Tokens.Where(t => t.Value.IndexOf('=', StringComparison.Ordinal) is 0 or -1 && (!t.Value.EndsWith('-') || t.Value.Length == 1)))
                 result.AddError($"got \"{token.Value}\"; expected NAME=VALUE to set a label, or NAME- to remove it");
         });
-        return shell.On(new Command("label", "Set and remove labels of a node, for placement constraints") { name, labels }, async (session, parse, cancellation) =>
+        var risks = new RiskOption();
+        var command = new Command("label", "Set and remove labels of a node, for placement constraints")
+        {
+            name, labels, risks.Option,
+        };
+        return shell.On(command, async (session, parse, cancellation) =>
         {
             var request = new UpdateNodeRequest { Node = parse.GetRequiredValue(name) };
             foreach (var label in parse.GetRequiredValue(labels))
@@ -81,7 +87,9 @@ internal static class NodeCommands
                 else
                     request.RemoveLabels.Add(label[..^1]);
             }
-            var node = (await session.Api.UpdateNodeAsync(request, cancellationToken: cancellation)).Node;
+            Task<UpdateNodeResponse> UpdateAsync() =>
+                session.Api.UpdateNodeAsync(request, cancellationToken: cancellation).ResponseAsync;
+            var node = (await risks.CallAsync(session, parse, request.Accept, UpdateAsync, cancellation)).Node;
             session.Out.WriteLine($"node {node.Hostname}: {Labels(node)}");
             return ExitCode.Done;
         });
@@ -118,8 +126,8 @@ internal static class NodeCommands
             : $"volume {v.Name} was on the removed node, and the services that use it wait for it; "
             + (v.Standby is null ? "" : $"if a node has a copy, `orc volume failover {v.Name}` finds it; otherwise ")
             + "restore a backup with "
-            + $"`orc volume restore {v.Name} FILE --node NODE`, or let them begin with an empty volume by `orc volume "
-            + $"rm --force {v.Name}`"));
+            + (v.RestoreAdvice.Length > 0 ? v.RestoreAdvice : $"`orc volume restore {v.Name} FILE --node NODE`")
+            + $", or let them begin with an empty volume by `orc volume rm --force {v.Name}`"));
     }
 
     private static Table Table(IEnumerable<Node> nodes)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Cli.Contexts;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Operating;
 
@@ -23,7 +24,7 @@ internal sealed class SshForwarder : IDisposable
         while (true)
         {
             await _places.WaitAsync(cancellation);
-            _ = CarryAsync(await _listener.AcceptSocketAsync(cancellation), to, warn, cancellation);
+            CarryAsync(await _listener.AcceptSocketAsync(cancellation), to, warn, cancellation).Detach();
         }
     }
 
@@ -39,9 +40,8 @@ internal sealed class SshForwarder : IDisposable
         {
             await using var near = new NetworkStream(client, ownsSocket: true);
             await using var far = new SshStream(to);
-            var answers = far.CopyToAsync(near, cancellation);
-            var first = await Task.WhenAny(near.CopyToAsync(far, cancellation), answers);
-            if (first == answers && !cancellation.IsCancellationRequested
+            if (await StreamRelay.RunAsync(near, far, TimeSpan.Zero, cancellation)
+                && !cancellation.IsCancellationRequested
                 && await far.FindReasonAsync() is { Length: > 0 } reason)
                 warn(reason);
         }

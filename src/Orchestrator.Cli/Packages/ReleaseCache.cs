@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Packages;
 
@@ -31,21 +32,14 @@ internal sealed class ReleaseCache(string directory)
         string path, string digest, Func<Stream, Task> download, CancellationToken cancellation)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var unfinished = $"{path}.{Guid.NewGuid():N}.part";
-        try
-        {
-            await using (var file = File.Create(unfinished))
-                await download(file);
-            if (!await HasDigestAsync(unfinished, digest, cancellation))
-                throw new RefusedException(
-                    $"{Path.GetFileName(path)} does not have its signed checksum, so it was cut or changed on its way; "
-                    + "nothing was installed");
-            File.Move(unfinished, path, overwrite: true);
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
+        using var file = new AtomicFile(path, AtomicFile.Usual, $"{path}.{Guid.NewGuid():N}.part");
+        await using (file.Content)
+            await download(file.Content);
+        if (!await HasDigestAsync(file.Draft, digest, cancellation))
+            throw new RefusedException(
+                $"{Path.GetFileName(path)} does not have its signed checksum, so it was cut or changed on its way; "
+                + "nothing was installed");
+        file.CommitUnflushed();
     }
 
     private static async Task<bool> HasDigestAsync(string path, string digest, CancellationToken cancellation)

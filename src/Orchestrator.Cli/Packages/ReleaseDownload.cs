@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Outside;
 
@@ -29,10 +30,8 @@ internal sealed record ReleaseDownload(Uri Address)
     public async Task<bool> CopyAsync(string path, Stream target, long bytesMost, CancellationToken cancellation)
     {
         var address = AddressOf(path);
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var silent = CancellationTokenSource.CreateLinkedTokenSource(late.Token);
-        late.CancelAfter(Limit);
-        silent.CancelAfter(Silence);
+        using var late = new TimeLimit(Limit, cancellation);
+        using var silent = new TimeLimit(Silence, late.Token);
         try
         {
             using var client = DownloadClient.Create(Silence / 2);
@@ -51,14 +50,14 @@ internal sealed record ReleaseDownload(Uri Address)
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new RefusedException(late.IsCancellationRequested
+            throw new RefusedException(late.IsExpired
                 ? $"the download of {address} took over {Amount.Time((long)Limit.TotalMilliseconds)}"
                 : $"{address}: the server has sent nothing for {Amount.Time((long)Silence.TotalMilliseconds)}");
         }
     }
 
-    private async Task CopyAsync(
-        Uri address, HttpContent content, Stream target, long bytesMost, CancellationTokenSource silent)
+    private static async Task CopyAsync(
+        Uri address, HttpContent content, Stream target, long bytesMost, TimeLimit silent)
     {
         var (body, buffer) = (await content.ReadAsStreamAsync(silent.Token), new byte[1 << 16]);
         var bytes = 0L;
@@ -68,7 +67,7 @@ internal sealed record ReleaseDownload(Uri Address)
             if (Math.Max(bytes, content.Headers.ContentLength ?? 0) > bytesMost)
                 throw new RefusedException($"{address} has more than {Amount.Bytes(bytesMost)}, the limit for it");
             await target.WriteAsync(buffer.AsMemory(0, read), silent.Token);
-            silent.CancelAfter(Silence);
+            silent.Restart();
         }
     }
 

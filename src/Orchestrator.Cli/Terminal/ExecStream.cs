@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -28,11 +29,12 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
         using var terminal = OpenTerminal();
         start.Size = terminal is null ? null : RawTerminal.Size();
         using var ended = new CancellationTokenSource();
-        using var call = open(ended.Token);
+        using var lastWords = new TimeLimit(Timeout.InfiniteTimeSpan, ended.Token);
+        using var call = open(lastWords.Token);
         await call.RequestStream.WriteAsync(new ExecInput { Start = start }, cancellation);
         using var resized = terminal is null ? null
             : RawTerminal.WatchSize(size => _input.Writer.TryWrite(new ExecInput { Resize = size }));
-        using var interrupted = cancellation.Register(() => InterruptThenGiveUp(ended));
+        using var interrupted = cancellation.Register(() => InterruptThenGiveUp(lastWords));
         var headers = call.ResponseHeadersAsync;
         var sending = SendAsync(call.RequestStream, ended.Token);
         var reading = start.Interactive ? ReadInputAsync(ended.Token) : Task.CompletedTask;
@@ -55,7 +57,7 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
             await sending;
             // Do not await this task. It reads from the terminal, and would end only when the user presses the next
             // key.
-            _ = reading;
+            reading.Detach();
         }
     }
 
@@ -68,10 +70,10 @@ internal sealed class ExecStream(Session session, ExecStart start, Func<Cancella
         return RawTerminal.Open();
     }
 
-    private void InterruptThenGiveUp(CancellationTokenSource ended)
+    private void InterruptThenGiveUp(TimeLimit lastWords)
     {
         _input.Writer.TryWrite(new ExecInput { Signal = Interrupt });
-        ended.CancelAfter(s_lastWords);
+        lastWords.Restart(s_lastWords);
     }
 
     private async Task<int> ReceiveAsync(IAsyncStreamReader<ExecOutput> output)

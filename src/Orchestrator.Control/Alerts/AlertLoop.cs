@@ -48,6 +48,9 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
             var (state, nowMs) = (store.State, proposals.NowMs);
             if (rounds.Next(state, [.. find()], [.. WorkloadChecks.Unserved(state, nowMs)], nowMs) is { } change)
                 await CommitAsync(change, work, cancellation);
+            // A ping of a drill would also hide that the real cluster has stopped.
+            if (state.Cluster is { IsDrill: true })
+                continue;
             // Each channel has its own task, so that a dead mail server delays no other one.
             sending = store.State.Alerts.Channels.ToDictionary(channel => channel, channel =>
                 sending.GetValueOrDefault(channel) is { IsCompleted: false } busy ? busy

@@ -2,6 +2,7 @@ using System.Text;
 using MailKit.Security;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Secrets;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.State;
@@ -22,8 +23,7 @@ internal sealed class AlertSender(AlertChannel channel, string secret)
 
     public async Task<Sending> TrySendAsync(AlertMessage message, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         try
         {
             if (channel.Kind == ChannelKind.Email)
@@ -35,7 +35,7 @@ internal sealed class AlertSender(AlertChannel channel, string secret)
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {
             return new Sending(
-                false, Tell(limit.IsCancellationRequested ? $"no answer within {s_patience.TotalSeconds} s" : Why(e)));
+                false, Tell(limit.IsExpired ? $"no answer within {s_patience.TotalSeconds} s" : Why(e)));
         }
     }
 

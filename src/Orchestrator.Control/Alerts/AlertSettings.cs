@@ -96,6 +96,7 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
 
     private async Task<Nothing> TestAsync(AlertChannel channel, AlertSender sender, CancellationToken cancellation)
     {
+        Drills.Refuse(store.State, "sends no alerts");
         if (await sender.TrySendAsync(AlertMessage.Test(store.State), cancellation) is { Problem: { } problem })
             throw Refusals.Precondition($"channel {channel.Name}: the test message has failed: {problem}");
         loop.NoteResult(channel, new Sending(true, null));

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -102,11 +103,12 @@ internal sealed class AuditWriter(
 
     private async Task<bool> TrySendAsync(AuditRecord[] records)
     {
-        using var limit = new CancellationTokenSource(s_attempt);
+        using var limit = new TimeLimit(s_attempt);
         var batch = new AuditRecords { Records = { records } };
         try
         {
-            await (store.IsLeader ? CommitAsync(batch, limit.Token) : ForwardAsync(batch, limit.Token));
+            await limit.RunAsync(
+                "the commit", token => store.IsLeader ? CommitAsync(batch, token) : ForwardAsync(batch, token));
             return true;
         }
         catch (Exception e) when (e is RpcException or NotLeaderException or NoRoomException or OutcomeUnknownException

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Grpc.Core;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Dispatching;
@@ -90,8 +91,7 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     public async Task<bool> AnswersAsync(TimeSpan patience, CancellationToken cancellation)
     {
         var (number, answer) = (Interlocked.Increment(ref _lastAsked), new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        using var limit = new TimeLimit(patience, cancellation);
         _asked[number] = answer;
         try
         {

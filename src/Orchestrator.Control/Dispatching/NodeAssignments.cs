@@ -18,7 +18,7 @@ namespace Orchestrator.Control.Dispatching;
 public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running = null)
 {
     private readonly HashSet<string> _running = new(running ?? [], StringComparer.Ordinal);
-    private readonly Dictionary<string, (DesiredState Desired, bool ServiceRemoved, bool GivenUp)> _replicas = [];
+    private readonly Dictionary<string, SentReplica> _replicas = [];
     private readonly Dictionary<string, ServiceEndpoint> _endpoints = [];
     private readonly HashSet<string> _unclaimed = new(StringComparer.Ordinal);
     private ulong _revision;
@@ -97,7 +97,9 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
             && RunsHere(r.Id)).ToList();
         foreach (var replica in replicas.All.Values.Concat(goingOn))
         {
-            var now = (DesiredOf(replica), IsRemoved(state, replica), IsGivenUp(replica));
+            var now = new SentReplica(
+                DesiredOf(replica), IsRemoved(state, replica), IsGivenUp(replica), replica.Spec.Egress,
+                replica.Spec.DemandedEgress);
             if (_replicas.TryGetValue(replica.Id, out var told) && told == now)
                 continue;
             _replicas[replica.Id] = now;
@@ -163,6 +165,10 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         PullPolicy = replica.Spec.Container.PullPolicy,
         Revision = replica.Preparation.Revision,
         ImageIsMade = MadeImages.Has(state, replica.Spec.Container.ImageDigest),
+        Isolation = replica.Spec.Container.Isolation,
+        User = replica.Spec.Container.User,
+        GroupAdd = { replica.Spec.Container.GroupAdd },
+        HostPaths = { replica.Spec.Container.HostPaths() },
     };
 
     private void CollectNetworks(Assignments difference, IReadOnlyList<Network> networks, bool takesChanges)
@@ -291,4 +297,8 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private static TemplateValues ValuesOf(ClusterState state, Replica replica) =>
         new(replica.Stack, replica.Service, replica.Spec, replica.Slot, replica.Id,
             state.Nodes.GetValueOrDefault(replica.NodeId));
+
+    /// <summary>The parts of an assignment that can change.</summary>
+    private readonly record struct SentReplica(
+        DesiredState Desired, bool ServiceRemoved, bool GivenUp, EgressList? Egress, EgressList? DemandedEgress);
 }

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -35,9 +36,9 @@ internal static class Returns
         await responses.WriteAsync(new ServerMessage { TellHoldings = new() }, cancellation);
         for (var messages = 0; messages < MessagesMost; messages++)
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            limit.CancelAfter(s_patience);
-            if (!await requests.MoveNext(limit.Token) || requests.Current.Holdings is not { } told)
+            using var limit = new TimeLimit(s_patience, cancellation);
+            if (!await limit.RunAsync("the agent's list of its replicas", requests.MoveNext)
+                || requests.Current.Holdings is not { } told)
                 break;
             all.MergeFrom(told);
             if (!told.More && all.Replicas.Count <= ReplicasMost && all.Volumes.Count <= VolumesMost)

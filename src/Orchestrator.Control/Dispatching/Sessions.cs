@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Sleeping;
@@ -262,9 +263,9 @@ internal sealed class Sessions(
 
     private static async Task<Register> ReadRegisterAsync(string nodeId, IAsyncStreamReader<AgentMessage> requests, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_registerTimeout);
-        if (!await requests.MoveNext(limit.Token) || requests.Current.Register is not { } register)
+        using var limit = new TimeLimit(s_registerTimeout, cancellation);
+        if (!await limit.RunAsync("the registration of the node", requests.MoveNext)
+            || requests.Current.Register is not { } register)
             throw new RpcException(
                 new Status(StatusCode.InvalidArgument, "the first message of a session must be register"));
         if (register.NodeId != nodeId)

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Backups;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Doctor;
@@ -13,11 +14,12 @@ internal static class BackupLook
         ClusterState state, DataKey? key, CancellationToken cancellation)
     {
         var cluster = state.Cluster!;
-        var schedules = cluster.VolumeSchedules
+        var saved = new SavedData(state);
+        var schedules = cluster.VolumeSchedules.Where(s => !saved.Rests(s))
             .Select(s => new Schedule(
                 s.Record, BackupNames.OfVolume(s, cluster), () => BackupSecrets.Of(s, key), s.Doubtful))
             .Append(new(cluster.Backups, BackupNames.OfCluster, () => BackupSecrets.Of(state, key)))
-            .Where(s => s.Record is { Plan: not null, Done.Name.Length: > 0, Failed: null });
+            .Where(s => !cluster.IsDrill && s.Record is { Plan: not null, Done.Name.Length: > 0, Failed: null });
         var problems = new List<string?>();
         foreach (var some in schedules.Chunk(ParallelMost).TakeWhile(_ => !cancellation.IsCancellationRequested))
             problems.AddRange(await Task.WhenAll(some.Select(s => ProblemAsync(s, cancellation))));

@@ -6,7 +6,9 @@ using Orchestrator.Control.Routes;
 using Orchestrator.Control.Sources;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Updates;
+using Orchestrator.Execution;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Reporting;
 using Orchestrator.Model.Restoring;
@@ -25,10 +27,6 @@ namespace Orchestrator.Control.Doctor;
 internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLook own, Identity identity)
 {
     private const int EthernetMtu = 1500;
-
-    // The time to wait for a machine's answer. Agents need two seconds, because they wait for test packets of each
-    // other. A machine that has not answered after this time is reported as a problem.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(8);
 
     public required Func<IEnumerable<Finding>> FindMonitored { private get; init; }
 
@@ -51,8 +49,7 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
         var (state, run) = (store.State, Guid.NewGuid().ToString("N"));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(NodeTimeouts.Examination.Wait, cancellation, work.Lost);
         var servers = Task.WhenAll(state.Cluster!.Servers.OrderBy(s => s.Hostname, StringComparer.Ordinal).Select(s => ExamineAsync(state.Cluster, s, limit.Token)));
         var backups = BackupLook.FindingsAsync(state, work.Key(), limit.Token);
         var nodes = await Task.WhenAll(
@@ -66,7 +63,9 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
             {
                 ClusterChecks.Of(nodes, await servers), FindKnown(state, work), await backups, FindMonitored(),
                 BackupChecks.OfServers(state.Cluster, await servers),
+                (await servers).SelectMany(each => LoopFindings.Of(each.Member.Hostname, each.Facts?.Troubles ?? [])),
             },
+            Backups = { DataBackups.Of(state) },
             Examined = { examined.Distinct().Order(StringComparer.Ordinal) },
         };
     }
@@ -78,8 +77,9 @@ internal sealed class Examination(ReplicatedStore store, Leader leader, ServerLo
         {
             Machine = state.Nodes.GetValueOrDefault(trouble.NodeId)?.Hostname ?? trouble.NodeId, Subject = "node",
             Problem = trouble.Message, Remedy = "the log of the agent on this machine tells more",
-            // The first words name the port or the volume, and later ones may change.
-            Part = string.Join(' ', trouble.Message.Split(' ').Take(2)),
+            // The first words name the port, the volume or the loop, and later ones may change.
+            Part = trouble.Message.StartsWith("loop ", StringComparison.Ordinal) ? LoopFindings.PartOf(trouble.Message)
+                : string.Join(' ', trouble.Message.Split(' ').Take(2)),
         };
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Orchestrator.Control.Backups;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -11,15 +12,14 @@ namespace Orchestrator.Control.Doctor;
 /// <param name="dataDirectory">The data directory of this server.</param>
 /// <param name="knownLevel">Returns the highest format level of the Raft log that this server accepts.</param>
 /// <param name="identity">The identity of this server.</param>
-internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Identity identity)
+internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Identity identity, Supervisor supervisor)
 {
-    // TCP repeats a lost SYN twice within this time, so a lossy link does not look like a firewall.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3.5);
-
     public async Task<ServerFacts> LookAsync(ExamineServerRequest request, CancellationToken cancellation)
     {
         var (began, clock) = (Stopwatch.GetTimestamp(), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-        var tried = await Task.WhenAll(request.Addresses.Select(a => TcpTrial.TryAsync(a, s_patience, cancellation)));
+        var tried = await Task.WhenAll(
+            request.Addresses.Select(a => TcpTrial.TryAsync(a, NodeTimeouts.Examination.Work, cancellation)));
+        var outdated = await ResticVersion.FindOutdatedAsync("restic", cancellation);
         var disk = new DriveInfo(dataDirectory);
         return new ServerFacts
         {
@@ -28,7 +28,9 @@ internal sealed class ServerLook(string dataDirectory, Func<int> knownLevel, Ide
             Tried = { tried },
             KnownLevel = knownLevel(),
             AuthorityStep = identity.Current.Trusted.Step,
+            Troubles = { supervisor.Troubles },
             LacksRestic = !ResticSettings.IsInstalled,
+            OutdatedRestic = outdated ?? "",
             TookMs = (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds,
         };
     }

@@ -5,6 +5,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.History;
 using Orchestrator.Model.State;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.History;
 
@@ -14,7 +15,6 @@ internal sealed class HistoryQueries(
 {
     private const int PointsMost = 2000, UsualEvents = 200, EventsMost = 1000, TextMost = 1000;
     private const long HourMs = 3_600_000, LatestMs = long.MaxValue / 2_000_000;
-    private static readonly TimeSpan s_search = TimeSpan.FromSeconds(20);
 
     public Task<MetricSeries> ReadMetricsAsync(ReadMetricsRequest request, Caller _, CancellationToken __)
     {
@@ -60,7 +60,7 @@ internal sealed class HistoryQueries(
         await store.ReadBarrierAsync(cancellation);
         var (newest, found) = (new NewestLines(request.Limit), new FoundLines());
         found.Missed.Add(await relay.AskEachAsync<FoundLines>(
-            store.State.Nodes.Values, ("SearchLogs", request, s_search), Take, cancellation));
+            store.State.Nodes.Values, ("SearchLogs", request, NodeTimeouts.LogSearch.Wait), Take, cancellation));
         return new(newest.ToMessage()) { Missed = { found.Missed } };
 
         void Take(Node node, FoundLines part)

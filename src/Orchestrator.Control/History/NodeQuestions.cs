@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.History;
@@ -23,8 +24,7 @@ internal static class NodeQuestions
         var options = new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellation };
         await Parallel.ForEachAsync(nodes, options, async (node, stop) =>
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            limit.CancelAfter(question.Patience);
+            using var limit = new TimeLimit(question.Patience, stop);
             try
             {
                 var answer = await relay.AskAsync<T>(node, method, NodeRelay.Only(question.Request), limit.Token);

@@ -1,4 +1,5 @@
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
 
@@ -14,12 +15,11 @@ internal sealed class CopyWait(ReplicatedStore store, TimeProvider time)
 
     public async Task WaitAsync(string repository, string digest, CancellationToken cancellation)
     {
-        using var limit = new CancellationTokenSource(s_longest, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        using var limit = new TimeLimit(s_longest, time, cancellation);
         try
         {
             for (var state = store.State; IsLacking(state, repository, digest);)
-                state = await store.WaitForRevisionAfterAsync(state.Revision, either.Token);
+                state = await store.WaitForRevisionAfterAsync(state.Revision, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

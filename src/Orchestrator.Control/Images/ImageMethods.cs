@@ -19,7 +19,8 @@ internal static class ImageMethods
     }
 
     public static void Lead(LeaderWork work) =>
-        work.AddLoop(new RegistryLoop(work.Store, work.Proposals, work.Sessions.Images, work.Clock).RunAsync);
+        work.AddLoop(
+            "registry", new RegistryLoop(work.Store, work.Proposals, work.Sessions.Images, work.Clock).RunAsync);
 
     private static void BindUsers(MethodBinder api, RegistryAccounts users)
     {

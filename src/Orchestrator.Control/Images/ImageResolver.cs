@@ -52,10 +52,22 @@ internal sealed class ImageResolver(RegistryClient registry)
         var pulled = spec.Services.Where(s => s.Container.PullPolicy != "never").ToList();
         var questions = new ImageQuestions(registry, Fetched, SpecPlatforms.Of(state.Nodes.Values), cancellation);
         var nodes = new ImagesOfNodes(Nodes() ?? new Dictionary<string, SharingNode>(), state);
-        var answers = await Task.WhenAll(
-            pulled.Select(s => AnswerAsync(
-                s, Known(state, spec.Name, s), isRun ? null : UpdateRecords.FindHolder(state, spec, s), nodes,
-                questions, hints ?? ImageHints.None, cancellation)));
+        hints ??= ImageHints.None;
+        Task<ImageAnswer> FindAsync(ServiceSpec service, Service? holder) =>
+            AnswerAsync(service, Known(state, spec.Name, service), holder, nodes, questions, hints, cancellation);
+        async Task<ImageAnswer> AvoidRejectedAsync(ServiceSpec service)
+        {
+            var answer = await FindAsync(service, UpdateRecords.FindHolder(state, spec, service));
+            if (hints.Built.Contains(answer.Digest)
+                || UpdateRecords.FindSubstitute(state, spec.Name, service, answer.Digest) is not { } holder)
+                return answer;
+            return await FindAsync(service, holder) with
+            {
+                Warning = "keeps its digest, because the new one was rolled back; `orc image update --retry "
+                    + $"{holder.Id}` tries it again",
+            };
+        }
+        var answers = await Task.WhenAll(pulled.Select(s => isRun ? FindAsync(s, null) : AvoidRejectedAsync(s)));
         var warnings = new List<string>();
         foreach (var (service, answer) in pulled.Zip(answers).Where(a => a.Second.Error is null))
         {

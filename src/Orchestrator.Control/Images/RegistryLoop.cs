@@ -1,5 +1,6 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
@@ -52,8 +53,7 @@ internal sealed class RegistryLoop(
 
     private async Task WaitForChangeAsync(ClusterState seen, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_look);
+        using var limit = new TimeLimit(s_look, time, cancellation);
         try
         {
             var state = seen;

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
@@ -93,6 +94,9 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
             FormatLevel = state.FormatLevel,
             KnownLevel = FormatLevel.Newest,
             AuthorityStep = cluster.AuthorityStep,
+            IsRestored = cluster.RestoreId.Length > 0,
+            IsDrill = cluster.IsDrill,
+            StacksWaiting = cluster.WaitingStacks.Count(state.Stacks.ContainsKey),
             AbandonedServers = { cluster.AbandonedServers },
             OlderServers = { state.FormatLevel < FormatLevel.Newest ? levels.Older.Select(s => s.Id) : [] },
         };
@@ -119,8 +123,7 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
 
     private async Task WaitForRevisionAsync(ulong revision, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_attempt);
+        using var limit = new TimeLimit(s_attempt, cancellation);
         try
         {
             await store.WaitForRevisionAfterAsync(Math.Max(revision, 1) - 1, limit.Token);

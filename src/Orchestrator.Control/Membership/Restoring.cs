@@ -1,5 +1,6 @@
+using Orchestrator.Control.Backups;
 using Orchestrator.Control.Store.Members;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Sources;
@@ -14,25 +15,30 @@ namespace Orchestrator.Control.Membership;
 /// </summary>
 internal static class Restoring
 {
+    private const int AncestorLimit = 16;
+
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
 
     /// <summary>Checks the backup, and writes its content into the directory of this server.</summary>
     /// <returns>The record of the cluster, with this server as the only one.</returns>
     /// <exception cref="ServerStartException">The backup cannot be used. Nothing was changed.</exception>
     public static async Task<Cluster> PrepareAsync(
-        ServerDirectory directory, ServerSettings settings, Backup backup, string file, CancellationToken cancellation)
+        ServerDirectory directory, ServerSettings settings, RestoreOptions options, CancellationToken cancellation)
     {
+        var restored = await RestoredBackup.ReadAsync(options, cancellation);
+        var (backup, nowMs) = (restored.Backup, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         if (BackupCheck.Obstacle(backup) is { } obstacle)
-            throw new ServerStartException($"{file}: {obstacle}");
+            throw new ServerStartException($"{options.File}: {obstacle}");
         var cluster = backup.State.Cluster!.Clone();
-        await RefuseIfOneRunsAsync(cluster, settings, cancellation);
-        var state = Begin(backup.State);
-        using (var output = new FileStream(directory.RestoredSnapshot + ".new", FileMode.Create))
+        await RefuseIfOneRunsAsync(cluster, settings, options.Kind, cancellation);
+        var state = Begin(backup.State, nowMs);
+        if (options.Kind != RestoreKind.Servers)
+            state = new RecoveryStart(restored, options, nowMs).From(state);
+        using (var output = new AtomicFile(directory.RestoredSnapshot))
         {
-            SnapshotFormat.Write(output, state, (long)state.Revision, (long)state.Term);
-            output.Flush(flushToDisk: true);
+            SnapshotFormat.Write(output.Content, state, (long)state.Revision, (long)state.Term);
+            output.Commit();
         }
-        DurableFile.Rename(directory.RestoredSnapshot + ".new", directory.RestoredSnapshot);
         if (!backup.Head.DataKey.IsEmpty)
             directory.DataKey.Restore(new DataKey(backup.Head.DataKey.ToByteArray()));
         cluster.Servers.Clear();
@@ -59,7 +65,7 @@ internal static class Restoring
     /// it. Nodes that were down become ready, because they may have returned after the backup. The leader marks them as
     /// down again if they stay silent.
     /// </summary>
-    internal static ClusterState Begin(ClusterState backup)
+    internal static ClusterState Begin(ClusterState backup, long nowMs)
     {
         var raise = new Operation { RaiseFormatLevel = new() { Level = FormatLevel.Newest } };
         var expected = backup.Nodes.Values.Where(n => n.Status == NodeStatus.NodeDown).Select(
@@ -67,8 +73,7 @@ internal static class Restoring
         var change = new Change { Operations = { raise, expected } };
         var (raised, _) = backup.Apply(change, backup.Revision, backup.Term);
         var snapshot = raised.ToSnapshot();
-        snapshot.Cluster = raised.Cluster!.Clone();
-        snapshot.Cluster.RestoreId = JoiningEndpoint.NewId();
+        snapshot.Cluster = SuccessorOf(raised.Cluster!, nowMs);
         // A replica that waited for a node may have run since, and its node would never start this id again.
         foreach (var waiting in snapshot.Replicas.Where(r => r.IsLive() && !r.IsPlaced()).ToList())
             snapshot.Replicas.Remove(waiting);
@@ -77,13 +82,23 @@ internal static class Restoring
         return ClusterState.FromSnapshot(snapshot);
     }
 
+    private static Cluster SuccessorOf(Cluster cluster, long nowMs)
+    {
+        var next = new Cluster(cluster) { RestoreId = JoiningEndpoint.NewId(), IsDrill = false };
+        next.Ancestors.Add(new Ancestor { Id = BackupNames.IdOf(cluster), UntilMs = nowMs });
+        if (next.Ancestors.Count > AncestorLimit)
+            next.Ancestors.RemoveAt(0);
+        return next;
+    }
+
     // Refuses to restore a cluster whose other servers still run, if this server has an address from the backup.
     // Running servers ask each missing server whether the cluster has continued without them. This server would confirm
-    // that, and they would stop, although their data is newer.
+    // that, and they would stop, although their data is newer. A user who says that all machines are lost is wrong
+    // then, whatever the address is.
     private static async Task RefuseIfOneRunsAsync(
-        Cluster cluster, ServerSettings settings, CancellationToken cancellation)
+        Cluster cluster, ServerSettings settings, RestoreKind kind, CancellationToken cancellation)
     {
-        if (cluster.Servers.All(s => s.ApiAddress != settings.ApiAddress))
+        if (kind != RestoreKind.Everything && cluster.Servers.All(s => s.ApiAddress != settings.ApiAddress))
             return;
         var trials = await Task.WhenAll(
             from server in cluster.Servers
@@ -92,6 +107,6 @@ internal static class Restoring
         if (trials.FirstOrDefault(t => t.Error.Length == 0) is { } running)
             throw new ServerStartException(
                 $"the backup was not restored, because the server at {running.Address} still runs and has newer data; "
-                + "let this server join it with --join, or stop all old servers first");
+                + "let this server join it with --join, stop all old servers, or make a drill at another address");
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -161,6 +162,6 @@ internal sealed class ServerDirectory : IDisposable
         if (content is null)
             DurableFile.Delete(path);
         else
-            DurableFile.Write(path, content);
+            AtomicFile.Write(path, content);
     }
 }

@@ -2,6 +2,7 @@ using Orchestrator.Control.Backups;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Web;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci.Registry;
 
@@ -48,6 +49,9 @@ public sealed record ServerOptions
     /// <summary>The time for which a registry's answer is fresh, and for which a changed stack gets no update.
     /// </summary>
     public TimeSpan UpdatePause { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>Runs one attempt of a loop. Tests replace this to plant faults.</summary>
+    public Func<BackgroundLoop, CancellationToken, Task> StartLoop { get; init; } = (loop, stop) => loop.Run(stop);
 
     public HeartbeatRule Heartbeat { get; init; } = HeartbeatRule.Default;
     public TimeSpan ElectionTimeout { get; init; } = StoreOptions.DefaultElectionTimeout;

@@ -62,7 +62,7 @@ internal sealed class LivenessLoop(LeaderWork work)
         foreach (var change in changes)
             Announce(state.Nodes[change.NodeId], change);
         // After a restore from a backup, the nodes first get time to connect again.
-        var givenUp = work.Returns.Over.IsCompleted ? _givingUp.Next(state, work.Heartbeats.SilenceOf) : [];
+        var givenUp = Sessions.Returned.IsCompleted ? _givingUp.Next(state, work.Heartbeats.SilenceOf) : [];
         IReadOnlyList<Operation> operations = [.. changes.Select(c => new Operation { SetNodeStatus = c }), .. givenUp];
         // If the disk is full, the change fails. The loop must continue, because agents must still learn that there is
         // a leader.

@@ -29,8 +29,8 @@ internal sealed class NodeCalls(ReplicatedStore store, Proposals proposals, Lead
             update.Availability = request.Availability;
         if (request.HasDrainDeadlineMs)
             update.DrainDeadlineMs = request.DrainDeadlineMs;
-        var result = await proposals.ProposeAsync(
-            new Operation { UpdateNode = update }, "", caller.Actor, cancellation);
+        var change = new Change { Operations = { new Operation { UpdateNode = update } } };
+        var result = await proposals.ProposeAsync(change, caller.Actor, new Consent(request.Accept), cancellation);
         return result.Refusal is null ? new UpdateNodeResponse { Node = store.State.Nodes[node.Id] } : throw Refusals.Of(result.Refusal);
     }
 

@@ -18,5 +18,5 @@ internal static class NodeMethods
         new DispatcherEndpoint(parts.Leader, new ReplicaSecrets(parts.Store, parts.Key), logins, others).Bind(api);
     }
 
-    public static void Lead(LeaderWork work) => work.AddLoop(new LivenessLoop(work).RunAsync);
+    public static void Lead(LeaderWork work) => work.AddLoop("liveness", new LivenessLoop(work).RunAsync);
 }

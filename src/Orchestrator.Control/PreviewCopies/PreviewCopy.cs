@@ -3,8 +3,10 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Units;
 
 namespace Orchestrator.Control.PreviewCopies;
 
@@ -15,14 +17,15 @@ internal sealed class PreviewCopy(LeaderWork work, string stack, ulong madeRevis
     // Each attempt reads all files of the parent, and may pause it. So only lost connections get further attempts.
     private const int AttemptsMost = 6;
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1), s_patience = TimeSpan.FromHours(6);
+    private static readonly TimeSpan s_patience = TimeSpan.FromHours(6);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
     private int _attempts;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (!await TryAsync(cancellation))
-            await Task.Delay(s_pause * (1 << _attempts), work.Settings.Time, cancellation);
+            await Task.Delay(Pauses.After(_attempts + 1), work.Settings.Time, cancellation);
     }
 
     /// <returns>False if it must be tried again.</returns>
@@ -35,14 +38,13 @@ internal sealed class PreviewCopy(LeaderWork work, string stack, ulong madeRevis
         var plan = CopyPlan.Create(state, preview);
         if (plan.Obstacle is { } obstacle)
             return await (plan.IsHopeless ? FailAsync(obstacle) : DelayAsync(obstacle));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, work.Settings.Time, cancellation);
         try
         {
             await DelayAsync("");
             return await CopyAsync(plan, limit.Token);
         }
-        catch (Exception) when (limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        catch (Exception) when (limit.IsExpired)
         {
             return await FailAsync($"it did not end within {s_patience.TotalHours:0} hours");
         }

@@ -1,4 +1,5 @@
 using Orchestrator.Control.Leading;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.State;
@@ -11,7 +12,7 @@ internal sealed class PreviewCopyLoop(LeaderWork work)
     private readonly Dictionary<(string Stack, ulong Revision), CancellationTokenSource> _wanted = [];
     private readonly List<Task> _copies = [];
 
-    public static void Lead(LeaderWork work) => work.AddLoop(new PreviewCopyLoop(work).RunAsync);
+    public static void Lead(LeaderWork work) => work.AddLoop("data of previews", new PreviewCopyLoop(work).RunAsync);
 
     private async Task RunAsync(CancellationToken cancellation)
     {
@@ -40,7 +41,11 @@ internal sealed class PreviewCopyLoop(LeaderWork work)
         foreach (var key in waiting.Where(key => !_wanted.ContainsKey(key)))
         {
             var stop = (_wanted[key] = new CancellationTokenSource()).Token;
-            _copies.Add(Task.Run(() => new PreviewCopy(work, key.Stack, key.Revision).RunAsync(stop), stop));
+            var copy = new BackgroundLoop("copy of data", new PreviewCopy(work, key.Stack, key.Revision).RunAsync)
+            {
+                Subject = $"preview {key.Stack}",
+            };
+            _copies.Add(Task.Run(() => work.Supervisor.KeepRunningAsync(copy, stop), stop));
         }
         foreach (var stack in state.Stacks.Values.Where(stack => PreviewGates.IsCleaned(state, stack)))
         {

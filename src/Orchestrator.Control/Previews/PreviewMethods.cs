@@ -24,8 +24,8 @@ internal static class PreviewMethods
 
     public static void Lead(LeaderWork work, Leader leader)
     {
-        work.AddLoop(stop => ExpireAsync(work, stop));
-        work.AddLoop(new PreviewRemoval(work, new NodeRelay(work.Store, leader)).RunAsync);
+        work.AddLoop("expiry of previews", stop => ExpireAsync(work, stop));
+        work.AddLoop("removal of previews", new PreviewRemoval(work, new NodeRelay(work.Store, leader)).RunAsync);
     }
 
     private static async Task<ListPreviewsResponse> ListAsync(

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.State;
@@ -98,11 +99,10 @@ internal sealed class PreviewRemoval(LeaderWork work, NodeRelay relay)
         var hasFailed = _failures.TryGetValue((node.Id, name), out var failed);
         if (hasFailed && Math.Abs(NowMs - failed.LastMs) < RetryMs)
             return false;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_longest);
+        using var limit = new TimeLimit(s_longest, work.Settings.Time, stop);
         try
         {
-            await remove(limit.Token);
+            await limit.RunAsync("the removal", remove);
             _failures.TryRemove((node.Id, name), out _);
             return true;
         }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -54,8 +55,7 @@ internal sealed class ReplicaStats(NodeRelay relay, ServerCallContext context)
 
     private async Task<StatsResponse> AskAsync(Node node, IEnumerable<Replica> replicas)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        limit.CancelAfter(s_ofNode);
+        using var limit = new TimeLimit(s_ofNode, context.CancellationToken);
         try
         {
             var request = new StatsRequest { Names = { replicas.Select(r => r.Id) } };
@@ -65,10 +65,9 @@ internal sealed class ReplicaStats(NodeRelay relay, ServerCallContext context)
         {
             return Missing(node, e.Status.Detail);
         }
-        catch (OperationCanceledException) when (
-            limit.IsCancellationRequested && !context.CancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsExpired)
         {
-            return Missing(node, "it does not answer");
+            return Missing(node, $"it does not answer within {limit}");
         }
     }
 

@@ -3,6 +3,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Endpoints;
 
@@ -28,8 +29,7 @@ internal sealed class Endpoints(ReplicatedStore store, Leader leader)
     private async Task CountAsync(IReadOnlyList<BackendStatus> backends, CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation, work.Lost);
         await Task.WhenAll(backends.Where(b => b.Replica.NodeId.Length > 0).GroupBy(b => b.Replica.NodeId, StringComparer.Ordinal)
             .Select(node => CountAsync(work.Streams, node.Key, [.. node], limit.Token)));
         cancellation.ThrowIfCancellationRequested();

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -39,7 +40,9 @@ internal sealed class Logs(ReplicatedStore store, Leader leader)
         var sources = replicas.Select(replica =>
         {
             var lines = Channel.CreateBounded<LogLine>(256);
-            _ = new ReplicaLog(work, replica, request, lines.Writer.WriteAsync).ReadAsync(cancellation).ContinueWith(
+            var reading = new ReplicaLog(work, replica, request, lines.Writer.WriteAsync).ReadAsync(cancellation);
+            reading.Detach();
+            _ = reading.ContinueWith(
                 _ => lines.Writer.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
             return lines.Reader;
         });

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.State;
@@ -54,9 +55,8 @@ internal sealed class ReconcilingLoop(ReplicatedStore store, LeaderProposals pro
 
     private async Task WaitAsync(ulong revision, long? wakeMs, CancellationToken cancellation)
     {
-        using var wake = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var wait = wakeMs is { } at ? TimeSpan.FromMilliseconds(Math.Max(0, at - NowMs)) : s_longestWait;
-        wake.CancelAfter(wait < s_longestWait ? wait : s_longestWait);
+        var wait = wakeMs is { } at ? TimeSpan.FromMilliseconds(Math.Max(1, at - NowMs)) : s_longestWait;
+        using var wake = new TimeLimit(wait < s_longestWait ? wait : s_longestWait, time, cancellation);
         try
         {
             await store.WaitForRevisionAfterAsync(revision, wake.Token);

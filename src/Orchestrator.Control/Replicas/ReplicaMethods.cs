@@ -28,11 +28,15 @@ internal static class ReplicaMethods
     {
         var reconciling = new ReconcilingLoop(work.Store, work.Proposals, work.Clock, work.Settings.Metrics);
         var sleep = new SleepLoop(work.Store, work.Proposals, work.Sessions, work.Clock);
-        work.AddLoop(async cancellation =>
-        {
-            await work.Returns.RunAsync(cancellation);
-            await Together.RunAsync(cancellation, reconciling.RunAsync, sleep.RunAsync);
-        });
+        work.AddLoop("reconciler", stop => AfterReturnAsync(work, reconciling.RunAsync, stop));
+        work.AddLoop("sleep", stop => AfterReturnAsync(work, sleep.RunAsync, stop));
+    }
+
+    private static async Task AfterReturnAsync(
+        LeaderWork work, Func<CancellationToken, Task> run, CancellationToken stop)
+    {
+        await work.Sessions.Returned.WaitAsync(stop);
+        await run(stop);
     }
 
     private static WhyReplicaResponse Why(ServerParts parts, Replica replica)

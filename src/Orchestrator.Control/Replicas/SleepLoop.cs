@@ -1,5 +1,6 @@
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.State;
@@ -40,9 +41,9 @@ internal sealed class SleepLoop(ReplicatedStore store, LeaderProposals proposals
 
     private async Task WaitAsync(ulong revision, Task news, CancellationToken cancellation)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        over.CancelAfter(s_period);
-        await Task.WhenAny(news, store.WaitForRevisionAfterAsync(revision, over.Token));
+        using var over = new CancellationTokenSource();
+        using var period = new TimeLimit(s_period, time, cancellation, over.Token);
+        await Task.WhenAny(news, store.WaitForRevisionAfterAsync(revision, period.Token));
         await over.CancelAsync();
     }
 }

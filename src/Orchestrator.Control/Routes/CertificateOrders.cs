@@ -11,6 +11,7 @@ using Orchestrator.Model.Routes;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using Orchestrator.Outside;
+using Orchestrator.Units;
 
 namespace Orchestrator.Control.Routes;
 
@@ -29,7 +30,7 @@ internal sealed class CertificateOrders(
     internal static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     // The pauses after a failed order are long, because authorities allow only a few failures an hour.
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromMinutes(2), s_longestPause = TimeSpan.FromHours(6);
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMinutes(2), TimeSpan.FromHours(6));
     private static readonly TimeSpan s_longestDemand = TimeSpan.FromDays(7);
 
     private readonly ConcurrentDictionary<string, string> _answers = new(StringComparer.Ordinal);
@@ -79,7 +80,7 @@ internal sealed class CertificateOrders(
 
     private string? FailureOf(string host) => _failures.GetValueOrDefault(host) is { } failure
         ? $"no certificate for {host}: {failure.Message}; next attempt at {failure.Until:HH:mm:ss} UTC"
-            + (failure.Pause > s_longestPause ? $" on {failure.Until:yyyy-MM-dd}" : "")
+            + (failure.Pause > Pauses.Longest ? $" on {failure.Until:yyyy-MM-dd}" : "")
         : null;
 
     private (DateTimeOffset, DateTimeOffset)? LifeOf(Secret? secret) =>
@@ -175,8 +176,7 @@ internal sealed class CertificateOrders(
     private void NoteFailure(string host, AcmeSettings settings, string message, TimeSpan demanded)
     {
         var isAgain = _failures.TryGetValue(host, out var last) && last.Settings == settings;
-        var pause = isAgain ? last!.Pause * 2 : s_firstPause;
-        pause = pause < s_longestPause ? pause : s_longestPause;
+        var pause = isAgain ? Pauses.Next(last!.Pause) : Pauses.First;
         pause = demanded < pause ? pause : demanded < s_longestDemand ? demanded : s_longestDemand;
         _failures[host] = new Failure(message, settings, pause, time.GetTimestamp(), time.GetUtcNow() + pause);
         logger.LogWarning(

@@ -18,7 +18,7 @@ internal static class RouteMethods
         var logger = work.Settings.Loggers.CreateLogger("certificates");
         var orders =
             new CertificateOrders(work.Store, work.Proposals, work.Sessions, work.Key, work.Settings.Time, logger);
-        work.AddLoop(work.Keep(orders).RunAsync);
+        work.AddLoopUnlessDrill("certificates of routes", work.Keep(orders).RunAsync);
     }
 
     /// <summary>Returns nothing if this server is not the leader.</summary>

@@ -1,4 +1,5 @@
 using Orchestrator.Control.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -127,7 +128,7 @@ internal sealed class HeldKey
 
     private bool IsWritten() => File.Exists(_file) && File.ReadAllBytes(_file).AsSpan().SequenceEqual(_key!.ToBytes());
 
-    private void Write(DataKey key) => DurableFile.Write(_file, key.ToBytes());
+    private void Write(DataKey key) => AtomicFile.Write(_file, key.ToBytes());
 
     private static DataKey Load(string file)
     {

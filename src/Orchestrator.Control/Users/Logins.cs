@@ -58,12 +58,15 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         return new() { Logins = { ManagedBy(caller).OrderBy(login => login.CreatedMs).Select(Show) } };
     }
 
-    public Task<Login> DescribeCallerAsync(Nothing _, Caller caller, CancellationToken __) =>
-        Task.FromResult(caller.Login is { } login ? Show(login) : new()
+    public Task<Login> DescribeCallerAsync(Nothing _, Caller caller, CancellationToken __)
+    {
+        var described = caller.Login is { } login ? Show(login) : new Login
         {
             Kind = LoginKind.Context, Name = caller.Id, Grants = { caller.Rights.Grants },
             ExpiresMs = caller.Until.ToUnixTimeMilliseconds(),
-        });
+        };
+        return Task.FromResult(new Login(described) { IsInDrill = store.State.Cluster is { IsDrill: true } });
+    }
 
     private static Login Prepare(string verb, Login token, Caller caller)
     {

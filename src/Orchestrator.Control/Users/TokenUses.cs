@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Users;
@@ -19,12 +20,12 @@ internal sealed class TokenUses(ReplicatedStore store, Proposals proposals)
     {
         if (login.Kind == LoginKind.Token && store.IsLeader && proposals.Level >= FormatLevel.Fourth
             && Math.Abs(proposals.NowMs - login.UsedMs) >= PrecisionMs && _pending.TryAdd(login.Id, true))
-            _ = RecordAsync(login.Id);
+            RecordAsync(login.Id).Detach();
     }
 
     private async Task RecordAsync(string id)
     {
-        using var limit = new CancellationTokenSource(s_attempt);
+        using var limit = new TimeLimit(s_attempt);
         try
         {
             var use = new Operation { ChangeAccounts = new ChangeAccounts { UseToken = id } };

@@ -35,8 +35,7 @@ internal sealed class MissingNodes(ClusterState state, long nowMs)
     // Returns whether the slot must never have two running replicas. Slots of global services need no wait, because
     // each one belongs to a single node.
     private static bool RunsOnce(Service service, int slot) => service.Spec.Mode != ServiceMode.Global
-        && (service.Spec.StableIdentity
-            || VolumeNames.Pinning(service.Stack, service.Spec, slot).Any(v => !VolumeNames.IsOfSlot(v)));
+        && (service.Spec.StableIdentity || VolumeNames.Tying(service.Stack, service.Spec, slot).Any());
 
     // Returns whether a replica of the slot has run and ended since the missing node went silent. It was the only one
     // of its slot, so its successor need not wait. Orphaned replicas are ignored, because they may still run.

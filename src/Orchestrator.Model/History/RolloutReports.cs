@@ -21,7 +21,7 @@ public static class RolloutReports
 
     public static RolloutReport Of(ClusterState state, Service service, VersionRequests requests)
     {
-        var usual = Rollouts.LastGood(service) ?? service.History.LastOrDefault();
+        var usual = service.History.LastOrDefault(version => version.Good) ?? service.History.LastOrDefault();
         var report = new RolloutReport
         {
             SpecRevision = service.SpecRevision, Present = TrafficOf(service.Version, service.SpecRevision),

@@ -26,7 +26,7 @@ public sealed class Timeline(ClusterState before, ClusterState after, long nowMs
     private IEnumerable<ClusterEvent> Applies() =>
         (from history in Changed(before.Histories, after.Histories)
          from apply in EarlierApplies.Describe(history.Now.Applies)
-         where apply.Revision > before.Revision
+         where apply.Revision > before.Revision && apply.User != StackHistories.RunningUser
          let text = $"{apply.User} applied stack {apply.Stack}"
             + (apply.Origin is { } origin ? $" from {GitRuns.Describe(origin.Commit)}: {origin.Commit.Subject}" : "")
          select new ClusterEvent(Create(EventKind.Apply, apply.Stack, text, apply.Changes))

@@ -19,6 +19,18 @@ public static class UpdateRecords
     public static RejectedImage? FindRejected(Service service, string digest) =>
         service.UpdateRecord?.Rejected.FirstOrDefault(rejected => rejected.Digest == digest);
 
+    /// <summary>Returns the service whose digest a spec gets in place of one that the stack has rejected, or null. A
+    /// server that runs the digest already keeps it, because it may have converted its data.</summary>
+    public static Service? FindSubstitute(ClusterState state, string stack, ServiceSpec spec, string digest)
+    {
+        var alike = state.Services.Values.Where(other => other.Stack == stack && other is { Removing: false, Run: null }
+            && other.Spec.Container.Image == spec.Container.Image).OrderBy(other => other.Name != spec.Name).ToList();
+        if (spec.Container.Image.Contains('@') || !alike.Exists(other => FindRejected(other, digest) is not null))
+            return null;
+        return alike[0].Name == spec.Name && alike[0].Spec.Container.ImageDigest == digest && !spec.IsJob() ? null
+            : alike.Find(other => other.Spec.Container.ImageDigest != digest);
+    }
+
     /// <summary>Returns when the cluster first saw the digest under the service's tag, or null.</summary>
     public static long? FindFirstSightMs(Service service, string digest) =>
         service.UpdateRecord is { } record && record.Image == service.Spec.Container.Image

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -32,7 +33,7 @@ public static class StandbyHealth
            select new Finding
            {
                Subject = "standby", About = each.Volumes[0].Name, Stack = each.Volumes[0].Stack,
-               Problem = $"volume {each.Names}: {problem}", Remedy = RemedyFor(each, facts),
+               Problem = $"volume {each.Names}: {problem}", Remedy = RemedyFor(state, each, facts),
                Cause = new[] { each.Owner, each.Standby }.FirstOrDefault(node => node?.Status == NodeStatus.NodeDown)
                    ?.Hostname ?? "",
            },
@@ -50,13 +51,16 @@ public static class StandbyHealth
            select Unsent(state, report.Key, pooled.Name, snapshot),
     ];
 
-    private static string RemedyFor(StandbyGroup group, StandbyFacts facts)
+    private static string RemedyFor(ClusterState state, StandbyGroup group, StandbyFacts facts)
     {
         if (group.IsOwnerReady)
-            return "see docs/guides/standby.md#problems";
+            return "see docs/reference/standby.md#problems";
         if (StandbyPlan.FailoverObstacle(group, facts) is null)
             return "wait, because the cluster continues with the standby by itself";
-        var wayOut = group.Standby is null ? "restore a backup with orc volume restore --node"
+        var isSaved = state.Cluster?.VolumeSchedules.Any(each => each.Volume == group.Volumes[0].Name) == true;
+        var wayOut = isSaved && group.Standby is not { Status: NodeStatus.NodeReady }
+            ? $"run {RestoreAdvice.For(state, group.Volumes[0], group.Copies.First())}"
+            : group.Standby is null ? "restore a backup with orc volume restore --node"
             : $"run orc volume failover {group.Volumes[0].Name}";
         return $"wait for {group.OwnerName}, or {wayOut}";
     }

@@ -27,8 +27,8 @@ public static class StandbyPlaces
     /// <summary>Returns the reason why the replicas could not follow their volumes to any node.</summary>
     public static string? Tie(StandbyGroup group) =>
         (from member in @group.Members
-         from name in VolumeNames.Pinning(member.Service.Stack, member.Service.Spec, member.Slot)
-         where !@group.Has(name) && !VolumeNames.IsOfSlot(name)
+         from name in VolumeNames.Tying(member.Service.Stack, member.Service.Spec, member.Slot)
+         where !@group.Has(name)
              && @group.State.Volumes.GetValueOrDefault(name)?.On(@group.OwnerId) is { LeftBehind: false } copy
              && copy.IsOnlyHere()
          select $"{member.Service.Id} also needs {name}, which has no standby").FirstOrDefault();

@@ -2,6 +2,7 @@ using Orchestrator.Model.Placement;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
+using Orchestrator.Units;
 
 namespace Orchestrator.Model.Standbys;
 
@@ -9,8 +10,9 @@ namespace Orchestrator.Model.Standbys;
 public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts facts)
 {
     // The replicas stand still for about as long as the standby lags.
-    private const long HandoverLagMs = 10_000, HandoverMs = 60_000, BackOffMs = 30_000;
-    private const int ConversionsMost = 3, DoublingsMost = 7;
+    private const long HandoverLagMs = 10_000, HandoverMs = 60_000;
+    private const int ConversionsMost = 3;
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(64));
 
     /// <summary>Each operation must be proposed alone, so that its refusal concerns no other group.</summary>
     public IReadOnlyList<Operation> Next(ClusterState state)
@@ -63,7 +65,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         : KeptAvailable(group) ?? FindMovingSlot(group);
 
     private static bool IsBackingOff(StandbyGroup group, StandbyFacts facts, int attempts) =>
-        attempts > 0 && facts.ClusterMs - group.Record.HeldMs < BackOffMs << Math.Min(attempts, DoublingsMost);
+        attempts > 0 && facts.ClusterMs - group.Record.HeldMs < Pauses.MsAfter(attempts);
 
     // The slots of a service move in turn, as they do without volumes.
     private static string? FindMovingSlot(StandbyGroup group) =>

@@ -100,6 +100,7 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
             case ServiceVersion version: version.Message = _names.Hide(version.Message); break;
             case Run run: run.Message = _names.Hide(run.Message); break;
             case Finding finding: finding.Problem = _names.Hide(finding.Problem); break;
+            case Risk risk: (risk.Problem, risk.Remedy) = (_names.Hide(risk.Problem), _names.Hide(risk.Remedy)); break;
             case ClusterEvent happened: happened.Text = _names.Hide(happened.Text); break;
             case NodeVerdict verdict: Hide(verdict); break;
             case VolumeProgress progress: progress.Step = _names.Hide(progress.Step); break;

@@ -17,7 +17,7 @@ public static class StateView
         {
             Revision = state.Revision,
             Term = state.Term,
-            Cluster = Narrow(state.Cluster, [.. volumes.Select(volume => volume.Name)]),
+            Cluster = Narrow(state.Cluster, [.. volumes.Select(volume => volume.Name)], showsStack),
             Stacks = Only(state.Stacks, stack => showsStack(stack.Name)),
             Services = services,
             Replicas = ClusterState.ById(replicas, replica => replica.Id),
@@ -35,10 +35,11 @@ public static class StateView
         ImmutableSortedDictionary<string, T> all, Func<T, bool> shows) =>
         all.Clear().AddRange(all.Where(entry => shows(entry.Value)));
 
-    private static Cluster? Narrow(Cluster? cluster, HashSet<string> volumes)
+    private static Cluster? Narrow(Cluster? cluster, HashSet<string> volumes, Func<string, bool> showsStack)
     {
         var copy = cluster?.Clone();
         Keep(copy?.VolumeSchedules ?? [], schedule => volumes.Contains(schedule.Volume));
+        Keep(copy?.WaitingStacks ?? [], showsStack);
         return copy;
     }
 

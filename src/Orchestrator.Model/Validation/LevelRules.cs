@@ -43,7 +43,11 @@ public static class LevelRules
     public static IEnumerable<string> Errors(StackSpec spec, int level) =>
         (level < FormatLevel.Second ? Parts(spec) : []).Concat(level < FormatLevel.Third ? ThirdParts(spec) : [])
             .Concat(level < FormatLevel.Fourth ? FourthParts(spec) : [])
+            .Concat(level < FormatLevel.Fifth && LeavesOutBackups(spec) ? ["x-orc-backup"] : [])
             .Distinct(StringComparer.Ordinal).Select(TooEarly);
+
+    private static bool LeavesOutBackups(StackSpec spec) => spec.Volumes.Any(volume => volume.NoBackup)
+        || spec.Services.Any(service => service.Container?.Mounts.Any(mount => mount.NoBackup) == true);
 
     private static IEnumerable<string> FourthParts(StackSpec spec) => spec.Services.SelectMany(
         service => service.Container.NamedHooks().Select(hook => $"service {service.Name}: {hook.Name}"))

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Contexts;
 using Orchestrator.DockerSpecs;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Migrating.Docker;
 
@@ -70,7 +71,7 @@ internal sealed class DockerHost : IDisposable
     public void Remove(string path)
     {
         using var request = new HttpRequestMessage(HttpMethod.Delete, path);
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(3));
+        using var late = new TimeLimit(TimeSpan.FromSeconds(3));
         try
         {
             var limit = _cancellation.IsCancellationRequested ? late.Token : _cancellation;

@@ -109,12 +109,17 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
             await preparation.CopySecretsAsync(stack, cancellation);
             await preparation.CreateNetworksAsync(stack, cancellation);
             var files = Load(stack.Name);
-            var request = new PlanStackRequest
-            {
-                Spec = files.Spec, Files = new OfferedProject(files).Offer, FromRegistry = { files.FromRegistry },
-            };
-            await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
+            await PlanAsync(files, cancellation);
         }
+    }
+
+    private async Task<PlanStackResponse> PlanAsync(ComposeResult files, CancellationToken cancellation)
+    {
+        var request = new PlanStackRequest
+        {
+            Spec = files.Spec, Files = new OfferedProject(files).Offer, FromRegistry = { files.FromRegistry },
+        };
+        return await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
     }
 
     // All stacks are applied before the first wait, because one may need another to become healthy.
@@ -137,6 +142,9 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
             {
                 Spec = files.Spec, RequestId = Session.NewRequestId(), FromRegistry = { files.FromRegistry },
             };
+            // The containers have shared these files in Docker, and have had these values there.
+            request.Accept.Add((await PlanAsync(files, cancellation)).Risks
+                .Where(risk => risk.Kind is RiskKind.SecondWriter or RiskKind.CipherText).Select(risk => risk.Id));
             var answer = await new OfferedProject(files).ApplyAsync(session, request, cancellation);
             changes.Add((name, ApplyCommand.Print(session, name, answer)));
         }
