@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Http;
 
@@ -94,7 +95,7 @@ internal sealed class Http3Port(
         if (_app is not { } app)
             return;
         _app = null;
-        using (var limit = new CancellationTokenSource(s_ending))
+        using (var limit = new TimeLimit(s_ending))
             await app.StopAsync(limit.Token);
         await app.DisposeAsync();
         Bound = 0;

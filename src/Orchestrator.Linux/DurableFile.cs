@@ -1,25 +1,15 @@
+using System.Runtime.InteropServices;
+
 namespace Orchestrator.Linux;
 
 /// <summary>
 /// Changes files in such a way that the changes survive a power failure. When a call returns, the change is on the
-/// disk.
+/// disk. <c>AtomicFile</c> replaces the content of a file.
 /// </summary>
 public static class DurableFile
 {
-    private const uint OwnerOnly = 0x180;
-
-    /// <summary>Replaces the file atomically. Only its owner may read it.</summary>
-    public static void Write(string path, ReadOnlySpan<byte> content)
-    {
-        var unfinished = path + ".new";
-        FileSystem.Remove(unfinished);
-        using (var file = FileSystem.Open(unfinished, OpenFlags.WriteOnly | OpenFlags.Create | OpenFlags.Exclusive, OwnerOnly))
-        {
-            FileDescriptors.Write(file.Number(), content);
-            Libc.Check(Libc.fsync(file.Number()), $"fsync {unfinished}");
-        }
-        Rename(unfinished, path);
-    }
+    /// <param name="path">Names the file in an error.</param>
+    public static void Flush(SafeHandle file, string path) => Libc.Check(Libc.fsync(file.Number()), $"fsync {path}");
 
     /// <summary>Deletes the file. A missing file is no error.</summary>
     public static void Delete(string path)

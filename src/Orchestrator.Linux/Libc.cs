@@ -40,6 +40,7 @@ internal static unsafe partial class Libc
     [DllImport(Name)] public static extern nint pread(int fd, void* buffer, nint count, nint offset);
     [DllImport(Name)] public static extern nint pwrite(int fd, void* buffer, nint count, nint offset);
     [DllImport(Name)] public static extern int ftruncate(int fd, nint size);
+    [DllImport(Name)] public static extern nint lseek(int fd, nint offset, int whence);
     [DllImport(Name)] public static extern int syncfs(int fd);
     [DllImport(Name)] public static extern nint getdents64(int fd, void* buffer, nuint size);
     [DllImport(Name)] public static extern int dup2(int from, int to);

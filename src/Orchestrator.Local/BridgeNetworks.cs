@@ -1,7 +1,7 @@
 using System.Net;
 using Google.Protobuf;
 using Orchestrator.Engine.Networks;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Local;
@@ -41,7 +41,7 @@ internal sealed class BridgeNetworks(string path)
     public void Save(IEnumerable<BridgeNetwork> networks)
     {
         var list = new BridgeNetworkList { Networks = { networks } };
-        DurableFile.Write(path, list.ToByteArray());
+        AtomicFile.Write(path, list.ToByteArray());
         _list = list;
     }
 }

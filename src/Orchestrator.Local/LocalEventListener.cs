@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Local;
@@ -13,9 +14,9 @@ internal sealed class LocalEventListener(
     public async IAsyncEnumerable<LocalEvent> ReadAsync(
         long untilNs, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var end = new TimeLimit(Timeout.InfiniteTimeSpan, cancellation);
         if (untilNs > 0)
-            end.CancelAfter(TimeSpan.FromMilliseconds(Math.Max(0, (untilNs - LocalEvents.NowNs) / 1_000_000)));
+            end.Restart(TimeSpan.FromMilliseconds(Math.Max(0, (untilNs - LocalEvents.NowNs) / 1_000_000)));
         foreach (var told in past.Where(IsBeforeEnd))
             yield return told;
         // Read the channel once more after the time limit, because events from before the limit may still wait in it.

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
@@ -68,7 +69,7 @@ internal sealed class LocalRunner : IDisposable
         }
         if (container.State == ContainerState.Starting)
         {
-            _ = RecoverStartingAsync(container);
+            RecoverStartingAsync(container).Detach();
             return;
         }
         if (container.State is ContainerState.Running && !container.Ended.IsCompleted)
@@ -360,9 +361,9 @@ internal sealed class LocalRunner : IDisposable
         if (_record.Spec.AutoRemove && container.State == ContainerState.Ended)
             await RemoveAsync(force: true, volumes: true);
         else if (container.State == ContainerState.Created && _record.Wanted)
-            _ = RestartAfterAsync(TimeSpan.Zero);
+            RestartAfterAsync(TimeSpan.Zero).Detach();
         else if (container.State == ContainerState.Ended && RestartDecision.RestartsAtBegin(_record.Spec.Restart, _record.Wanted, code, _record.Restarts))
-            _ = RestartAfterAsync(TimeSpan.Zero);
+            RestartAfterAsync(TimeSpan.Zero).Detach();
     }
 
     private async Task<Turn> TakeTurnAsync(bool interruptsRestart = true)
@@ -422,8 +423,10 @@ internal sealed class LocalRunner : IDisposable
         _run = run;
         if (_around.Images.Find(Oci.Digest.Parse(_record.ImageDigest)) is { } image
             && HealthCheck.Of(_record.Spec.Container.Healthcheck, image.Config.Execution) is { } check)
-            _ = run.ProbeAsync(new HealthMonitor(_around.Engine, run.Container, check, _around.Logger), NoteHealth, _around.Stopping);
-        _ = FinishAsync(run);
+            run.ProbeAsync(
+                new HealthMonitor(_around.Engine, run.Container, check, _around.Logger), NoteHealth,
+                _around.Stopping).Detach();
+        FinishAsync(run).Detach();
         Changed();
     }
 

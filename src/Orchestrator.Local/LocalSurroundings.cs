@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
@@ -38,7 +39,7 @@ internal sealed class LocalSurroundings(
     }
 
     public void Save(LocalRecord record) =>
-        DurableFile.Write(PathOf(record.Id), DowngradeGuard.Add(record, r => r.Spec?.Container).ToByteArray());
+        AtomicFile.Write(PathOf(record.Id), DowngradeGuard.Add(record, r => r.Spec?.Container).ToByteArray());
 
     public void Forget(string id) => DurableFile.Delete(PathOf(id));
 

@@ -1,11 +1,12 @@
 using Orchestrator.Model;
+using Orchestrator.Units;
 
 namespace Orchestrator.Local;
 
 /// <summary>Decides whether and when a container that ended starts again, by Docker's rules.</summary>
 internal static class RestartDecision
 {
-    private static readonly TimeSpan s_first = TimeSpan.FromMilliseconds(100), s_longest = TimeSpan.FromMinutes(1);
+    private static readonly Backoff Delays = new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
 
     /// <summary>If the container ran for at least this long, the delay before its next restart is the shortest one
     /// again.</summary>
@@ -26,10 +27,5 @@ internal static class RestartDecision
         policy is { Policy: LocalRestartPolicy.Always } || Restarts(policy, wanted, exitCode, restarts);
 
     /// <param name="last">The delay before the last run, or zero if the user started it.</param>
-    public static TimeSpan Wait(TimeSpan last, TimeSpan ran)
-    {
-        if (last == TimeSpan.Zero || ran >= s_goodRun)
-            return s_first;
-        return last * 2 < s_longest ? last * 2 : s_longest;
-    }
+    public static TimeSpan Wait(TimeSpan last, TimeSpan ran) => ran >= s_goodRun ? Delays.First : Delays.Next(last);
 }

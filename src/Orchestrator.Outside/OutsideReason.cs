@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Outside;
 
@@ -39,8 +40,7 @@ public static class OutsideReason
 
     private static async Task<string> ReadStartAsync(HttpResponseMessage answer, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         try
         {
             var (body, start) = (await answer.Content.ReadAsStreamAsync(limit.Token), new byte[BytesMost]);

@@ -1,3 +1,5 @@
+using Orchestrator.Units;
+
 namespace Orchestrator.Outside;
 
 /// <summary>Decides how long a request waits after the answer 429.</summary>
@@ -13,8 +15,9 @@ public sealed record RateLimitRule(TimeSpan Patience)
     public static TimeSpan? AskedBy(HttpResponseMessage answer) => answer.Headers.RetryAfter switch
     {
         { Delta: { } time } => time,
-        { Date: { } date } => TimeSpan.FromSeconds(Math.Max(0, (date - DateTimeOffset.UtcNow).TotalSeconds)),
-        _ => null,
+        { Date: { } date } => Until(date.ToUnixTimeSeconds()),
+        _ => NumberIn(answer, "x-ratelimit-remaining") == 0 && NumberIn(answer, "x-ratelimit-reset") is { } end
+            ? Until(end) : null,
     };
 
     /// <summary>True if the request is sent again after this number of repeats.</summary>
@@ -26,6 +29,13 @@ public sealed record RateLimitRule(TimeSpan Patience)
     public TimeSpan Pause(int repeats, TimeSpan? asked) =>
         PauseOf(repeats, asked) * (asked > TimeSpan.Zero ? 1 : 0.75 + (Random.Shared.NextDouble() / 2));
 
+    private static TimeSpan Until(long seconds) =>
+        TimeSpan.FromSeconds(Math.Max(0, seconds - DateTimeOffset.UtcNow.ToUnixTimeSeconds()));
+
+    private static uint? NumberIn(HttpResponseMessage answer, string header) =>
+        answer.Headers.TryGetValues(header, out var values) && uint.TryParse(values.First(), out var number)
+            ? number : null;
+
     private TimeSpan PauseOf(int repeats, TimeSpan? asked) =>
-        asked is { Ticks: > 0 } time ? time : FirstPause * Math.Min(1 << repeats, GrowthMost);
+        asked is { Ticks: > 0 } time ? time : new Backoff(FirstPause, FirstPause * GrowthMost).After(repeats + 1);
 }

@@ -27,6 +27,8 @@ internal sealed class RedirectHandler(Redirects rule) : DelegatingHandler
             || !Uri.TryCreate(from, answer.Headers.Location, out var to) || !MayGo(request, to))
             return false;
         var (isSame, becomesGet) = (OutsideClient.IsSameServer(from, to), BecomesGet(request, answer.StatusCode));
+        if (rule == Redirects.WithinServer && (!isSame || becomesGet))
+            return false;
         if (!isSame && !becomesGet && request.Content is not null && rule != Redirects.FollowWithBody)
             return false;
         if (!isSame)

@@ -9,6 +9,9 @@ public enum Redirects
     /// </summary>
     Follow,
 
+    /// <summary>A request is repeated unchanged within its server. The caller gets any other redirect.</summary>
+    WithinServer,
+
     /// <summary>The body of a request also goes to other servers.</summary>
     FollowWithBody,
 }

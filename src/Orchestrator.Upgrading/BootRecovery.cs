@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Upgrading;
@@ -26,7 +27,7 @@ internal sealed class BootRecovery(UpgradeDirectory directory, ProgramFiles prog
             ExecStart={string.Join(' ', arguments.Prepend(directory.Upgrader).Select(Quote))}
 
             """;
-        DurableFile.Write($"{Units}/{Name}", Encoding.UTF8.GetBytes(unit));
+        AtomicFile.Write($"{Units}/{Name}", Encoding.UTF8.GetBytes(unit));
         File.SetUnixFileMode($"{Units}/{Name}", (UnixFileMode)0b110_100_100);
         Directory.CreateDirectory(Wanted);
         FileSystem.Remove($"{Wanted}/{Name}");

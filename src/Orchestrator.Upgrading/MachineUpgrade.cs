@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Reflection;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Upgrading;
@@ -231,7 +231,7 @@ public sealed class MachineUpgrade(
                 "--property=RestartSec=1", _directory.Upgrader, .. arguments,
             ]);
         else
-            Process.Start(_directory.Upgrader, arguments).Dispose();
+            new OutsideProgram(_directory.Upgrader, [.. arguments]) { Pipes = ProgramPipes.None }.Start().Dispose();
     }
 
     private void RefuseInTrial()

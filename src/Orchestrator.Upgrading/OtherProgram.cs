@@ -1,9 +1,9 @@
-using System.ComponentModel;
-using System.Diagnostics;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Upgrading;
 
-/// <summary>Runs short programs of this machine, such as systemctl.</summary>
+/// <summary>Runs the programs of an upgrade or a setup, such as systemctl, so that none of them asks a question.
+/// </summary>
 public static class OtherProgram
 {
     /// <summary>Runs a program until it ends, and returns its output.</summary>
@@ -16,62 +16,18 @@ public static class OtherProgram
         TimeSpan limit, string program, IEnumerable<string> arguments, ReadOnlyMemory<byte> input,
         CancellationToken cancellation)
     {
-        using var process = Start(program, arguments);
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        late.CancelAfter(limit);
-        var output = process.StandardOutput.ReadToEndAsync(late.Token);
-        var errors = process.StandardError.ReadToEndAsync(late.Token);
+        var command = new OutsideProgram(program, [.. arguments])
+        {
+            Input = input,
+            Variables = [new("DEBIAN_FRONTEND", "noninteractive"), new("ORCHESTRATOR_UPGRADE", "1")],
+        };
         try
         {
-            await WriteAsync(process, input, late.Token);
-            await process.WaitForExitAsync(late.Token);
-            return process.ExitCode == 0 ? await output : throw new UpgradeException(
-                $"{program} failed with exit code {process.ExitCode}: {LastLine(await errors + await output)}");
+            return await command.RunAsync(limit, cancellation);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (ProgramException e)
         {
-            throw new UpgradeException($"{program} did not end within {limit.TotalSeconds:0} s");
-        }
-        finally
-        {
-            if (!process.HasExited)
-                process.Kill(entireProcessTree: true);
+            throw new UpgradeException(e.Message);
         }
     }
-
-    private static async Task WriteAsync(Process process, ReadOnlyMemory<byte> input, CancellationToken cancellation)
-    {
-        try
-        {
-            await process.StandardInput.BaseStream.WriteAsync(input, cancellation);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The program has ended without reading all of its input. This is no error by itself, because its exit code
-            // tells whether it has failed.
-        }
-    }
-
-    private static Process Start(string program, IEnumerable<string> arguments)
-    {
-        try
-        {
-            return Process.Start(new ProcessStartInfo(program, arguments)
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                Environment = { ["DEBIAN_FRONTEND"] = "noninteractive", ["ORCHESTRATOR_UPGRADE"] = "1" },
-            })!;
-        }
-        catch (Win32Exception e)
-        {
-            throw new UpgradeException($"{program} does not start on this machine: {e.Message}");
-        }
-    }
-
-    private static string LastLine(string text) =>
-        text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .LastOrDefault("no output");
 }

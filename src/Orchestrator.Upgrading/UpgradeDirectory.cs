@@ -1,5 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -37,14 +38,14 @@ public sealed class UpgradeDirectory(string dataDirectory)
         {
             DurableFile.Delete(Staged);
             if (value is not null)
-                DurableFile.Write(Staged, System.Text.Encoding.ASCII.GetBytes(value));
+                AtomicFile.Write(Staged, System.Text.Encoding.ASCII.GetBytes(value));
         }
     }
 
     public ProgramTrial Trial
     {
         get => Read(ProgramTrial.Parser, TrialFile) ?? new();
-        set => DurableFile.Write(TrialFile, value.ToByteArray());
+        set => AtomicFile.Write(TrialFile, value.ToByteArray());
     }
 
     /// <summary>
@@ -58,7 +59,7 @@ public sealed class UpgradeDirectory(string dataDirectory)
             if (value is null)
                 DurableFile.Delete(VerdictFile);
             else
-                DurableFile.Write(VerdictFile, value.ToByteArray());
+                AtomicFile.Write(VerdictFile, value.ToByteArray());
         }
     }
 

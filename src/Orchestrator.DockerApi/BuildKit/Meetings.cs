@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Engine;
+using Orchestrator.Execution;
 
 namespace Orchestrator.DockerApi.BuildKit;
 
@@ -25,7 +26,7 @@ internal sealed class Meetings<T>(string kind, TimeProvider time)
         finally
         {
             if (!place.Task.IsCompleted)
-                _ = RemoveSoonAsync(id, place, s_patience);
+                RemoveSoonAsync(id, place, s_patience).Detach();
         }
     }
 
@@ -41,7 +42,7 @@ internal sealed class Meetings<T>(string kind, TimeProvider time)
         }
         finally
         {
-            _ = RemoveSoonAsync(id, place, s_kept, isOffered: true);
+            RemoveSoonAsync(id, place, s_kept, isOffered: true).Detach();
         }
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Execution;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
@@ -52,7 +53,7 @@ internal sealed class ExecRoutes(MachineUseCases machine, TimeProvider clock)
         instance.Start(machine.Commands);
         if (detaches)
         {
-            _ = ReportEndAsync(call.Name, instance, instance.RunAsync(null, null));
+            ReportEndAsync(call.Name, instance, instance.RunAsync(null, null)).Detach();
             return;
         }
         var hijacking = call.HijackAsync(isRaw);

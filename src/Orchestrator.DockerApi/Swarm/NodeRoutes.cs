@@ -101,6 +101,7 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
                 "a machine becomes a manager by `orcd join` with the token for servers, and `orc node rm` removes one");
         var labels = body["Labels"].Map;
         var update = new UpdateNodeRequest { Node = node.Id, SetLabels = { labels } };
+        update.Accept.Add(RiskLabel.Read(labels));
         update.RemoveLabels.Add(node.Labels.Keys.Except(labels.Keys));
         var wanted = body["Availability"].OneOf("active", "drain") == "drain" ? Availability.Drain
             : Availability.Active;

@@ -67,7 +67,11 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         var warnings = rollsBack ? [] : await ChangeAsync(call, cluster, body, service);
         if (rollsBack || (isForced && (await cluster.FindServiceAsync(call.Name)).Service.Version == service.Version))
             await cluster.Api.SteerRolloutAsync(
-                new() { Service = service.Id, Verb = rollsBack ? RolloutVerb.RolloutUndo : RolloutVerb.RolloutRestart },
+                new SteerRolloutRequest
+                {
+                    Service = service.Id, Verb = rollsBack ? RolloutVerb.RolloutUndo : RolloutVerb.RolloutRestart,
+                    Accept = { RiskLabel.Read(service.Spec.Labels) },
+                },
                 cluster.Options);
         await call.AnswerAsync(Json.One("Warnings", warnings));
     }
@@ -136,6 +140,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         {
             Spec = spec, ExpectedServices = { [request.Name] = present?.SpecRevision ?? 0 },
             KeepsVersions = !request.IsFromFile && !IsForced(body),
+            Accept = { RiskLabel.Read(spec.Services[0].Labels) },
             DockerSpecs = { [request.Name] = SentService.Keep(body, isChanged ? $"{present!.Version}" : null) },
         });
         return Json.List(warnings.Concat(done.Warnings));

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Pipe = System.IO.Pipelines.Pipe;
 
@@ -61,7 +62,7 @@ internal sealed class ClientConnection : DefaultConnectionContext, IDuplexPipe
     {
         try
         {
-            _ = _closed.CancelAsync();
+            _closed.CancelAsync().Detach();
             _stream.Socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

@@ -44,7 +44,7 @@ internal sealed class DockerException(HttpStatusCode status, string message) : E
         BadHttpRequestException bad => new((HttpStatusCode)bad.StatusCode, bad.Message),
         RpcException { StatusCode: StatusCode.Unauthenticated } call =>
             Forbidden($"the servers refuse the file docker.token of this node: {call.Status.Detail}"),
-        RpcException call => new(StatusOf(call.StatusCode), call.Status.Detail),
+        RpcException call => new(StatusOf(call.StatusCode), RiskLabel.Explain(call)),
         RegistryException { Failure: RegistryFailure.Unauthorized } =>
             new(HttpStatusCode.InternalServerError, $"unauthorized: {failure.Message}"),
         RegistryException or BuildException or NetworkFullException =>

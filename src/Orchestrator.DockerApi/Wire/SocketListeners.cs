@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.DockerApi.Wire;
@@ -17,15 +18,11 @@ internal sealed class SocketListeners : IConnectionListenerFactory, IConnectionL
     /// <summary>Serves until the result is disposed. Clients beyond the limit wait.</summary>
     public IDisposable Listen(string path, uint mode, int clientsMost, Func<Task<SocketRights>> rights)
     {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        // .NET deletes the path of a socket when it closes, but mounts need the file. So bind another name.
+        var first = Path.ChangeExtension(path, "new");
+        var socket = UnixListener.Open(first, mode);
         try
         {
-            // .NET deletes the path of a socket when it closes, but mounts need the file. So bind another name.
-            var first = Path.ChangeExtension(path, "new");
-            File.Delete(first);
-            socket.Bind(new UnixDomainSocketEndPoint(first));
-            FileSystem.ChangeMode(first, mode);
-            socket.Listen();
             FileSystem.Rename(first, path);
         }
         catch
@@ -33,7 +30,7 @@ internal sealed class SocketListeners : IConnectionListenerFactory, IConnectionL
             socket.Dispose();
             throw;
         }
-        _ = AcceptAllAsync(socket, clientsMost, rights);
+        AcceptAllAsync(socket, clientsMost, rights).Detach();
         return socket;
     }
 

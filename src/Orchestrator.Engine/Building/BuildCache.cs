@@ -1,6 +1,7 @@
 using Orchestrator.Engine.Building.Caching;
 using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Images;
+using Orchestrator.Execution;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building;
@@ -84,11 +85,11 @@ public sealed class BuildCache
         if (now - _cleanedAt < s_cleaningPeriod)
             return;
         _cleanedAt = now;
-        _ = Task.Run(() =>
+        Task.Run(() =>
         {
             _machine.Contents.Prune(now - s_unusedContent);
             _machine.Commands.Caches.Prune(now - s_unusedMount);
-        });
+        }).Detach();
     }
 
     private List<CachedResult> Choose(CachePrune prune)

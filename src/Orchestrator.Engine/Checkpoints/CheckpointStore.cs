@@ -58,7 +58,7 @@ public sealed class CheckpointStore(ContainerEngine engine, Container container)
         finally
         {
             engine.Thaw(container);
-            FileTree.Delete(Unfinished);
+            FileTree.DeleteLeftover(Unfinished);
         }
     }
 

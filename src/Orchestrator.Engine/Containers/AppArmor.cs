@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using System.Text;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Containers;
 
@@ -48,13 +49,17 @@ internal static class AppArmor
 
     private static bool Load(string parser)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(parser, ["--replace", "--skip-cache"]) { RedirectStandardInput = true })!;
-        process.StandardInput.Write(Profile);
-        process.StandardInput.Close();
-        if (process.WaitForExit(s_patience))
-            return process.ExitCode == 0;
-        process.Kill();
-        return false;
+        var loading = new OutsideProgram(parser, "--replace", "--skip-cache")
+        {
+            Pipes = ProgramPipes.Input, Input = Encoding.UTF8.GetBytes(Profile),
+        };
+        try
+        {
+            return loading.TryRun(s_patience).ExitCode == 0;
+        }
+        catch (ProgramException)
+        {
+            return false;
+        }
     }
 }

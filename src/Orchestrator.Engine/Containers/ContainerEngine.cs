@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Orchestrator.Engine.Stats;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Keeping;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
@@ -73,7 +74,7 @@ public sealed class ContainerEngine : IDisposable
             FrozenContainers.Thaw(engine, record);
         // Delete the remains of old volumes in the background. For a large volume this takes long, and containers need
         // not wait for it.
-        _ = engine.Volumes.RemoveLeftoversAsync();
+        engine.Volumes.RemoveLeftoversAsync().Detach();
         await engine._keeper.OpenAsync();
         engine.LimitMemory();
         // The keeper may be older than this process, so it has not inherited its score.
@@ -106,7 +107,7 @@ public sealed class ContainerEngine : IDisposable
         {
             Volumes.Leave(options.Id);
             Users.Release(options.Id);
-            FileTree.Delete(directory);
+            FileTree.DeleteLeftover(directory);
             throw;
         }
     }
@@ -315,7 +316,7 @@ public sealed class ContainerEngine : IDisposable
         Users.Release(container.Id);
         foreach (var volume in ownVolumes ? container.Record.OwnVolumes : [])
             Volumes.Remove(volume);
-        FileTree.Delete(container.Directory);
+        FileTree.DeleteLeftover(container.Directory);
         _containers.TryRemove(container.Id, out _);
     }
 
@@ -329,8 +330,9 @@ public sealed class ContainerEngine : IDisposable
     private void Note(Ended ended)
     {
         if (Find(ended.Id) is { } container)
-            _ = EndAsync(container, new ContainerExit(
-                ended.ExitCode, ended.Signal, ended.OomKilled, ended.FinishedAtUnixMs, ended.ExitCode < 0 ? RuntimeState.Unseen : null));
+            EndAsync(container, new ContainerExit(
+                ended.ExitCode, ended.Signal, ended.OomKilled, ended.FinishedAtUnixMs,
+                ended.ExitCode < 0 ? RuntimeState.Unseen : null)).Detach();
     }
 
     private static async Task EndAsync(Container container, ContainerExit exit)
@@ -350,9 +352,9 @@ public sealed class ContainerEngine : IDisposable
         foreach (var container in _containers.Values)
         {
             if (container.State == ContainerState.Starting && container.Gate.CurrentCount > 0)
-                _ = RecoverStartAsync(container, kept.TryGetValue(container.Id, out var held) ? held : null);
+                RecoverStartAsync(container, kept.TryGetValue(container.Id, out var held) ? held : null).Detach();
             else if (container.State == ContainerState.Running && !kept.ContainsKey(container.Id))
-                _ = FindEndAsync(container);
+                FindEndAsync(container).Detach();
         }
     }
 
@@ -403,7 +405,7 @@ public sealed class ContainerEngine : IDisposable
         if (!File.Exists(Container.RecordPath(directory)))
             foreach (var volume in Volumes.Names.Where(n => n.StartsWith(id + ".", StringComparison.Ordinal)))
                 Volumes.Remove(volume);
-        FileTree.Delete(directory);
+        FileTree.DeleteLeftover(directory);
     }
 
     /// <summary>

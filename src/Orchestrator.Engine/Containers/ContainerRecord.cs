@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orchestrator.Execution;
 using Orchestrator.Keeping;
-using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Containers;
 
@@ -111,13 +111,12 @@ public sealed record ContainerRecord
         var content = JsonSerializer.SerializeToUtf8Bytes(this, ContainerJson.Default.ContainerRecord);
         if (IsKept)
         {
-            DurableFile.Write(path, content);
+            AtomicFile.Write(path, content);
             return;
         }
         // Do not flush this record to disk. Only a power failure could lose it, and that also ends the container, which
         // is not started again.
-        File.WriteAllBytes(path + ".new", content);
-        File.Move(path + ".new", path, overwrite: true);
+        AtomicFile.WriteUnflushed(path, content);
     }
 }
 

@@ -16,8 +16,8 @@ internal sealed class FrozenContainers(ContainerEngine engine, string record) : 
     /// in spite of them.</summary>
     public bool IsBrief { get; init; }
 
-    /// <summary>The keeper ends a pause after this time. It is longer than the limit of each kind of copy.</summary>
-    public long LimitMs { get; init; } = 12_000;
+    /// <summary>The keeper ends a pause after this time.</summary>
+    public long LimitMs { get; init; } = (long)FreezeTimeouts.Keeper.TotalMilliseconds;
 
     /// <summary>Thaws the containers that are still frozen because the last agent was killed.</summary>
     public static void Thaw(ContainerEngine engine, string record)

@@ -1,4 +1,4 @@
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Oci.Runtime;
 
 namespace Orchestrator.Engine.Containers;
@@ -29,7 +29,7 @@ public static class OwnVolumes
         if (names.Count == 0)
             return;
         var text = names.Aggregate(File.ReadAllText(path), (t, n) => t.Replace(engine.Volumes.PathOf(n.Key), engine.Volumes.PathOf(n.Value), StringComparison.Ordinal));
-        DurableFile.Write(path, System.Text.Encoding.UTF8.GetBytes(text));
+        AtomicFile.Write(path, System.Text.Encoding.UTF8.GetBytes(text));
         container.Become(container.Record with
         {
             OwnVolumes = [.. container.Record.OwnVolumes.Where(v => !names.ContainsKey(v))],

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Containers;
 
@@ -6,6 +7,9 @@ namespace Orchestrator.Engine.Containers;
 internal sealed class RuntimeCommand(EngineOptions options)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+
+    // A checkpoint writes all memory of a container to the disk.
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromHours(2);
 
     /// <summary>
     /// Starts the keeper (`orc-runtime keeper`), the process that supervises this machine's containers. Returns when it
@@ -15,31 +19,22 @@ internal sealed class RuntimeCommand(EngineOptions options)
     /// runtime.</exception>
     public void StartKeeper()
     {
-        using var process = Start("keeper", "--cgroup-parent", options.CgroupParent);
-        process.StandardInput.Close();
-        var error = process.StandardError.ReadToEnd();
-        if (!process.WaitForExit(s_patience))
-            process.Kill();
-        else if (process.ExitCode == 0)
-            return;
-        throw new ContainerException(
-            $"the process `orc-runtime keeper`, which supervises containers, cannot be started: {error.Trim()}");
+        var result = TryRunAsync(ProgramOf("keeper", "--cgroup-parent", options.CgroupParent), s_patience)
+            .GetAwaiter().GetResult();
+        if (result.ExitCode != 0)
+            throw new ContainerException(
+                "the process `orc-runtime keeper`, which supervises containers, cannot be started: "
+                + result.Errors.Trim());
     }
 
     /// <exception cref="ContainerException">The runtime refused the command. The message is that of the
     /// runtime.</exception>
     public async Task RunAsync(IEnumerable<string> arguments, byte[] input)
     {
-        using var process = Start(arguments);
-        await process.StandardInput.BaseStream.WriteAsync(input);
-        process.StandardInput.Close();
-        var error = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-            throw new ContainerException(error.Trim());
+        var result = await TryRunAsync(ProgramOf([.. arguments]) with { Input = input }, CommandTimeout);
+        if (result.ExitCode != 0)
+            throw new ContainerException(result.Errors.Trim());
     }
-
-    public Process Start(params IEnumerable<string> arguments) => Start(arguments, []);
 
     /// <param name="arguments">The arguments of the program. They must not contain secrets, because every user of the
     /// machine can read them.</param>
@@ -47,26 +42,37 @@ internal sealed class RuntimeCommand(EngineOptions options)
     /// them.</param>
     public Process Start(IEnumerable<string> arguments, IEnumerable<KeyValuePair<string, string>> environment)
     {
-        var start = new ProcessStartInfo(options.RuntimePath)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = "/",
-        };
-        start.ArgumentList.Add("--root");
-        start.ArgumentList.Add(options.RuntimeRoot);
-        foreach (var argument in arguments)
-            start.ArgumentList.Add(argument);
-        foreach (var (name, value) in environment)
-            start.Environment[name] = value;
+        var variables = environment.Select(each => KeyValuePair.Create(each.Key, (string?)each.Value));
         try
         {
-            return Process.Start(start)!;
+            return (ProgramOf([.. arguments]) with { Variables = variables }).Start();
         }
-        catch (System.ComponentModel.Win32Exception e)
+        catch (ProgramException e)
         {
-            throw new ContainerException($"the runtime \"{options.RuntimePath}\" cannot be started: {e.Message}", e);
+            throw Explain(e);
         }
     }
+
+    private async Task<ProgramResult> TryRunAsync(OutsideProgram program, TimeSpan timeout)
+    {
+        try
+        {
+            return await program.TryRunAsync(timeout);
+        }
+        catch (ProgramException e)
+        {
+            throw Explain(e);
+        }
+    }
+
+    private ContainerException Explain(ProgramException error) => new ContainerException(
+        error.Fault != ProgramFault.NotStarted ? error.Message
+            : $"the runtime \"{options.RuntimePath}\" cannot be started: {error.InnerException!.Message}",
+        error);
+
+    private OutsideProgram ProgramOf(params string[] arguments) =>
+        new OutsideProgram(options.RuntimePath, ["--root", options.RuntimeRoot, .. arguments])
+        {
+            WorkingDirectory = "/",
+        };
 }

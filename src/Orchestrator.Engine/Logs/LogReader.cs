@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Orchestrator.Units;
 
 namespace Orchestrator.Engine.Logs;
 
@@ -11,8 +12,7 @@ public static class LogReader
     // Longer lines are returned in parts of this size, so that a program that writes no line ends cannot use up the
     // memory.
     private const int LongestLine = 1024 * 1024;
-    private static readonly TimeSpan s_shortestWait = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromMilliseconds(250);
+    private static readonly Backoff Waits = new Backoff(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(250));
 
     /// <summary>Reads the lines that the query selects. When <paramref name="writerDone"/> completes, the log gets no
     /// more lines, and following it ends.</summary>
@@ -23,13 +23,13 @@ public static class LogReader
         var files = OpenFrom(path, query.Tail, out var skip);
         lines.Skip(skip);
         using var current = new LogPosition(path, files);
-        var wait = s_shortestWait;
+        var wait = Waits.First;
         while (true)
         {
             var done = writerDone.IsCompleted;
             while (current.TryRead(lines, out var entry))
             {
-                wait = s_shortestWait;
+                wait = Waits.First;
                 if (IsPast(query, entry.TimeNs))
                     yield break;
                 yield return entry;
@@ -40,7 +40,7 @@ public static class LogReader
                 yield break;
             await Task.WhenAny(writerDone, Task.Delay(wait, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
-            wait = wait * 2 < s_longestWait ? wait * 2 : s_longestWait;
+            wait = Waits.Next(wait);
         }
         foreach (var rest in lines.TakeRest())
             yield return rest;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Networks;
 
@@ -35,9 +36,7 @@ internal sealed record NetworkRecords(
     public void Save(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var next = path + ".next";
-        File.WriteAllBytes(next, JsonSerializer.SerializeToUtf8Bytes(this, NetworkJson.Default.NetworkRecords));
-        File.Move(next, path, overwrite: true);
+        AtomicFile.WriteUnflushed(path, JsonSerializer.SerializeToUtf8Bytes(this, NetworkJson.Default.NetworkRecords));
     }
 }
 

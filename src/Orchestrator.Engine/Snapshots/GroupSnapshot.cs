@@ -6,8 +6,6 @@ namespace Orchestrator.Engine.Snapshots;
 /// <summary>Makes snapshots that show several volumes of the pool at one moment.</summary>
 public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> volumes)
 {
-    private static readonly TimeSpan s_longestFreeze = TimeSpan.FromSeconds(3);
-
     /// <summary>Is called before snapshots are made, and not if nothing has changed.</summary>
     public Action? Taking { get; init; }
 
@@ -78,7 +76,7 @@ public sealed class GroupSnapshot(ContainerEngine engine, IReadOnlyList<string> 
         {
             await frozen.FreezeAsync(Writers, cancellation);
             taking = Task.Run(() => Take(name, volumes), CancellationToken.None);
-            stoodStill = await Task.WhenAny(taking, Task.Delay(s_longestFreeze, cancellation)) == taking
+            stoodStill = await Task.WhenAny(taking, Task.Delay(FreezeTimeouts.Snapshot, cancellation)) == taking
                 && Writers.TrueForAll(frozen.StandsStill);
         }
         await taking;

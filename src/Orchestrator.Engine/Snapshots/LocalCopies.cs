@@ -1,5 +1,6 @@
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Snapshots;
 
@@ -7,9 +8,10 @@ namespace Orchestrator.Engine.Snapshots;
 /// have its log in a second volume. Volumes in the pool are cloned, and others are copied in passes.</summary>
 public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder> orders)
 {
-    private static readonly TimeSpan s_longestFreeze = TimeSpan.FromSeconds(10);
-
     private readonly List<LocalCopy> _copies = [];
+
+    /// <summary>True if the copies are deleted soon, so that they need leave no room to spare.</summary>
+    public bool IsBrief { get; init; }
 
     private VolumeStore Volumes => engine.Volumes;
 
@@ -40,7 +42,11 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
         await Volumes.CopyTurn.WaitAsync(cancellation);
         try
         {
-            Volumes.CheckSpareRoom($"a copy of volume {Names}", RoomOf(_copies.Where(copy => !copy.IsClone)));
+            var (what, needed) = ($"a copy of volume {Names}", RoomOf(_copies.Where(copy => !copy.IsClone)));
+            if (IsBrief)
+                needed.CheckFits(what, Volumes.Free, "; --stop needs no copy");
+            else
+                Volumes.CheckSpareRoom(what, needed);
             await FillAsync(cancellation);
         }
         finally
@@ -62,7 +68,7 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
     private void PreparePool(DiskRoom needed)
     {
         Volumes.Pool.CheckWritable();
-        Volumes.Pool.CheckRoom(needed.Bytes + Volumes.Pool.ReserveBytes);
+        Volumes.Pool.CheckRoom((IsBrief ? 0 : needed.Bytes) + Volumes.Pool.ReserveBytes);
         // Most data is written while the containers still run, which shortens their pause.
         if (_copies.Count > 1)
             Volumes.Pool.Sync();
@@ -70,8 +76,7 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
 
     private async Task EndFrozenAsync(CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_longestFreeze);
+        using var limit = new TimeLimit(FreezeTimeouts.Copy, cancellation);
         var pass = Task.CompletedTask;
         try
         {
@@ -88,7 +93,7 @@ public sealed class LocalCopies(ContainerEngine engine, IReadOnlyList<CopyOrder>
         {
             throw new ContainerException(
                 $"the data of volume {Names} changes so fast that a copy would pause its containers for more than "
-                + $"{s_longestFreeze.TotalSeconds:0} s; x-orc-standby allows copies without a pause");
+                + $"{FreezeTimeouts.Copy.TotalSeconds:0} s; x-orc-standby allows copies without a pause");
         }
         finally
         {

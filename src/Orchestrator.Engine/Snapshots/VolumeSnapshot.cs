@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Snapshots;
 
@@ -11,10 +12,6 @@ namespace Orchestrator.Engine.Snapshots;
 /// are frozen for the last one.</summary>
 public sealed class VolumeSnapshot(ContainerEngine engine, string name)
 {
-    /// <summary>The longest time for which containers are frozen. Clients of a service can usually wait this long
-    /// without an error.</summary>
-    private static readonly TimeSpan s_longestFreeze = TimeSpan.FromSeconds(10);
-
     /// <summary>The time for which the containers were frozen.</summary>
     public TimeSpan Frozen { get; private set; }
 
@@ -52,7 +49,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
         }
         finally
         {
-            FileTree.Delete(directory);
+            FileTree.DeleteLeftover(directory);
         }
     }
 
@@ -91,8 +88,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
 
     private async Task CopyRestAsync(TreePasses source, TreeCopy copy, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_longestFreeze);
+        using var limit = new TimeLimit(FreezeTimeouts.Copy, cancellation);
         var clock = Stopwatch.StartNew();
         try
         {
@@ -110,7 +106,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
         {
             throw new ContainerException(
                 $"the data of volume {name} changes too fast to copy it while its containers run (they would be paused "
-                + $"for more than {s_longestFreeze.TotalSeconds:0} s); use --stop to stop them meanwhile");
+                + $"for more than {FreezeTimeouts.Copy.TotalSeconds:0} s); use --stop to stop them meanwhile");
         }
         Frozen = clock.Elapsed;
     }

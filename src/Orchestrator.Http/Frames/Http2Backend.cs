@@ -1,4 +1,5 @@
 using System.Net.Security;
+using Orchestrator.Execution;
 using Orchestrator.Http.Messages;
 using Orchestrator.Linux;
 
@@ -25,7 +26,7 @@ internal sealed class Http2Backend : AsyncStream
     public Http2Backend(Stream transport)
     {
         (_transport, _answer) = (transport, new Http2Body(_ => Accept()));
-        _ = ReceiveAsync();
+        ReceiveAsync().Detach();
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -40,9 +41,9 @@ internal sealed class Http2Backend : AsyncStream
         var body = _request is null or { IsDone: true } ? Begin(buffer) : buffer;
         _request!.WriteContent(_content, body.Span);
         for (var rest = _content.Written; !body.IsEmpty && !TryWrite(ref rest); await _changed.WaitAsync())
-            _ = SendAsync();
+            SendAsync().Detach();
         _content.Release();
-        _ = SendAsync();
+        SendAsync().Detach();
     }
 
     protected override void Dispose(bool disposing)
@@ -85,7 +86,7 @@ internal sealed class Http2Backend : AsyncStream
             return;
         lock (_lock)
             _session.Accept();
-        _ = SendAsync();
+        SendAsync().Detach();
     }
 
     private async Task SendAsync()
@@ -127,7 +128,7 @@ internal sealed class Http2Backend : AsyncStream
                 _answer.TryAdd(_session.Incoming.Written.Span, isLast: _hasEnded);
                 _session.Incoming.Release();
                 _changed.Set();
-                _ = SendAsync();
+                SendAsync().Detach();
             }
         }
         catch (Exception e) when (ConnectionEnds.IsEnd(e))

@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Http.Frames;
 using Orchestrator.Http.Proxy;
 
@@ -194,7 +195,7 @@ internal sealed class Http2Connection
         _lastStream = frame.Stream;
         if (Open(frame.Stream, hasEnded) is not { } stream)
             return Refuse(frame.Stream, Http2Error.Refused);
-        _ = stream.AnswerAsync(_head);
+        stream.AnswerAsync(_head).Detach();
         return Http2Error.None;
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Http.Frames;
 using Orchestrator.Http.Messages;
 using Orchestrator.Http.Proxy;
@@ -148,7 +149,7 @@ internal sealed class Http2Output(Client client, HttpSettings settings)
             _isSending = true;
             (_filling, _sending) = (_sending, _filling);
         }
-        _ = SendAsync();
+        SendAsync().Detach();
     }
 
     private async Task SendAsync()

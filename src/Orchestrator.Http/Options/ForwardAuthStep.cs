@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Http.Messages;
 using Orchestrator.Http.Proxy;
 using Orchestrator.Model;
@@ -55,7 +56,7 @@ internal sealed class ForwardAuthStep(ForwardAuth auth) : RouteStep
 
     private async ValueTask<OwnAnswer?> CheckAsync(Destination<HttpBackend>? service, Request request, RouteEdits edits)
     {
-        using var limit = new CancellationTokenSource(s_patience);
+        using var limit = new TimeLimit(s_patience);
         // A name without a dot is that of a service. The node's DNS must not answer for one that is missing.
         using var answer = service is not null ? await AskServiceAsync(service, request, edits, limit.Token)
             : _url.Host.AsSpan().ContainsAny('.', ':') ? await AskAsync(null, request, edits, limit.Token) : null;

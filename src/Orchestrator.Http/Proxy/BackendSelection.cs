@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
+using Orchestrator.Units;
 
 namespace Orchestrator.Http.Proxy;
 
@@ -8,6 +9,7 @@ namespace Orchestrator.Http.Proxy;
 internal sealed class BackendSelection
 {
     private const int ComparedMax = 8, FailuresMax = 6;
+    private static readonly Backoff Pauses = new Backoff(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(320));
 
     // A busy machine may drop the first packet of a connection, and the kernel sends it again only after one second.
     // Usually another replica is tried by then. If there is none, wait longer for this one.
@@ -46,7 +48,7 @@ internal sealed class BackendSelection
         for (var failures = 0; failures < FailuresMax; failures++)
         {
             if (failures > 0)
-                await Task.Delay(10 << failures);
+                await Task.Delay(Pauses.After(failures));
             if (!TryEnter(find))
                 return null;
             if (!isFresh && Pool.TryTake(mayRepeat) is { } kept)

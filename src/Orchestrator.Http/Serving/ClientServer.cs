@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Orchestrator.Execution;
 using Orchestrator.Http.Http1;
 using Orchestrator.Http.Http2;
 using Orchestrator.Http.Messages;
@@ -21,7 +22,7 @@ internal sealed class ClientServer : IDisposable
     public ClientServer(Socket listener, Gateway gateway, ClientTable clients, TlsHandshake? tls)
     {
         (_gateway, _clients, _tls) = (gateway, clients, tls);
-        _listener = new LoopListener(listener, (connection, address) => _ = ServeAsync(connection, address));
+        _listener = new LoopListener(listener, (connection, address) => ServeAsync(connection, address).Detach());
     }
 
     /// <summary>True while a client is being accepted. It is connected then, but may not be in the client table

@@ -86,14 +86,19 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
             .Nest(Filter, filter => filter.Number(FilterOriginal, MatchProtocol | MatchDestinationPort)),
         flow => flow.Protocol == Udp && flow.DestinationPort == port).Count;
 
-    /// <summary>Deletes the records of all connections with ports that this address has opened.</summary>
-    public void DeleteStartedBy(IPAddress address)
+    /// <summary>Deletes the records of connections that this address has opened.</summary>
+    /// <param name="address">The client.</param>
+    /// <param name="isMeant">Chooses by the server. Its port is 0 for protocols other than TCP and UDP.</param>
+    public void DeleteStartedBy(IPAddress address, Func<IPEndPoint, bool> isMeant)
     {
         // The filter of some kernels compares IPv6 addresses wrongly.
         var dump = ipv6 ? Dump() : Dump()
             .Nest(TupleOriginal, tuple => tuple.Nest(TupleIp, ip => ip.Address(IpSource, address)))
             .Nest(Filter, filter => filter.Number(FilterOriginal, MatchIpSource));
-        DeleteAll(dump, flow => ConnectionOf(flow).Client.Address.Equals(address));
+        foreach (var flow in _socket.Dump(dump, "list connections", ParseOfAnyProtocol))
+            if (AddressIn(flow, _address.Source).Equals(address)
+                && isMeant(new IPEndPoint(AddressIn(flow, _address.Destination), flow.DestinationPort)))
+                DeleteEntry(flow);
     }
 
     public void Dispose() => _socket.Dispose();
@@ -114,11 +119,25 @@ public sealed class ConntrackSocket(bool ipv6 = false) : IDisposable
 
     // The request to delete also contains the entry's id. Otherwise it could delete the entry of a new connection that
     // the client has opened from the same port since the table was read.
-    private List<Flow> DeleteAll(NetlinkMessage dump, Func<Flow, bool> chosen) => [.. _socket.Dump(dump, "list connections", Parse)
-        .Where(chosen)
-        .Where(flow => _socket.Request(
-            new NetlinkMessage(Delete, NetlinkFlags.Request | NetlinkFlags.Acknowledge, Header).Bytes(TupleOriginal | 0x8000, flow.Original).Bytes(Identity, flow.Id),
-            "delete connection", Errno.ENOENT))];
+    private bool DeleteEntry(Flow flow) => _socket.Request(
+        new NetlinkMessage(Delete, NetlinkFlags.Request | NetlinkFlags.Acknowledge, Header)
+            .Bytes(TupleOriginal | 0x8000, flow.Original).Bytes(Identity, flow.Id),
+        "delete connection", Errno.ENOENT);
+
+    private List<Flow> DeleteAll(NetlinkMessage dump, Func<Flow, bool> chosen) =>
+        [.. _socket.Dump(dump, "list connections", Parse).Where(chosen).Where(DeleteEntry)];
+
+    private static IPAddress AddressIn(Flow flow, ushort attribute) =>
+        new IPAddress(NetlinkAttributes.Find(NetlinkAttributes.Find(flow.Original, TupleIp), attribute));
+
+    private Flow? ParseOfAnyProtocol(byte[] payload)
+    {
+        if (Parse(payload) is { } flow)
+            return flow.Protocol is Tcp or Udp ? flow : flow with { DestinationPort = 0 };
+        var original = NetlinkAttributes.Find(payload.AsSpan(4), TupleOriginal);
+        var id = NetlinkAttributes.Find(payload.AsSpan(4), Identity);
+        return original.IsEmpty ? null : new Flow(original.ToArray(), id.ToArray(), 0, 0, IPAddress.None, 0);
+    }
 
     // Callers must check each entry again, because kernels before 5.8 ignore the filter and list everything.
     private Flow? Parse(byte[] payload)

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Oci;
+using Orchestrator.Units;
 
 namespace Orchestrator.Local.Health;
 
@@ -106,9 +107,8 @@ public readonly record struct HealthProgress(Model.Health Health, int FailuresIn
             return check.ReturnInterval ?? check.Interval;
         if (Health != Model.Health.Starting || age >= Leniency(check))
             return check.Interval;
-        var growing = s_firstWait * Math.Pow(2, Math.Min(Probes, 20));
         var most = check.StartInterval < check.Interval ? check.StartInterval : check.Interval;
-        var wait = growing < most ? growing : most;
+        var wait = new Backoff(s_firstWait, most).After(Probes + 1);
         var left = Leniency(check) - age;
         return wait < left ? wait : left;
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Local.Health;
@@ -69,11 +70,10 @@ internal sealed class HealthMonitor(IContainer container, HealthCheck check, IHe
 
     private async Task<(bool Passed, string Output)> ProbeAsync(CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(check.Timeout, Time);
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        using var limit = new TimeLimit(check.Timeout, Time, cancellationToken);
         try
         {
-            return await probe.AskAsync(timeout.Token);
+            return await probe.AskAsync(limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

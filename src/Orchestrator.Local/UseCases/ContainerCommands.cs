@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Local.UseCases;
 
@@ -29,7 +30,7 @@ internal sealed class ContainerCommands(LocalTable table)
 
     /// <summary>Starts a command in the background and discards its output.</summary>
     public void StartDetached(string name, ExecOptions options) =>
-        _ = DrainAsync(Start(name, options with { IsDetached = true }));
+        DrainAsync(Start(name, options with { IsDetached = true })).Detach();
 
     private static async Task DrainAsync(ExecSession session)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Execution;
 using Orchestrator.Local.Health;
 
 namespace Orchestrator.Local.UseCases;
@@ -25,8 +26,7 @@ internal sealed class ContainerPorts(LocalTable table, ContainerNames names)
 
     private static async Task<Socket?> TryConnectAsync(ProbeTarget target, int port, CancellationToken cancellation)
     {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        late.CancelAfter(s_patience);
+        using var late = new TimeLimit(s_patience, cancellation);
         try
         {
             return await target.ConnectAsync(port, late.Token);

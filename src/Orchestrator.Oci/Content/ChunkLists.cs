@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Orchestrator.Execution;
 using Orchestrator.Oci.Archives;
 using Orchestrator.Oci.Chunks;
 
@@ -176,21 +177,12 @@ public sealed class ChunkLists : IDisposable
 
     private void Make(Digest blob)
     {
-        var temporary = _content.NewTemporary();
-        try
-        {
-            using (var content = File.OpenRead(_content.PathOf(blob)))
-            using (var list = File.Create(temporary))
-            {
-                File.SetUnixFileMode(list.SafeFileHandle, ContentStore.ReadableMode);
-                ChunkList.Make(content, list, _stop.Token);
-            }
-            File.Move(temporary, PathOf(blob), overwrite: true);
-            File.Delete(PathOf(blob) + Unfinished);
-        }
-        finally
-        {
-            File.Delete(temporary);
-        }
+        using var content = File.OpenRead(_content.PathOf(blob));
+        using var list = new AtomicFile(PathOf(blob), draft: _content.NewTemporary());
+        File.SetUnixFileMode(list.Content.SafeFileHandle, ContentStore.ReadableMode);
+        using (var buffered = new BufferedStream(list.Content))
+            ChunkList.Make(content, buffered, _stop.Token);
+        list.CommitUnflushed();
+        File.Delete(PathOf(blob) + Unfinished);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
 using Orchestrator.Oci.Sharing;
@@ -24,7 +25,7 @@ internal sealed class CacheDownloads(CacheContent content, RegistryClient upstre
             {
                 var started = new CacheDownload(blob.Size);
                 download = _running[blob.Digest] = started;
-                _ = Task.Run(() => RunAsync(image, blob, started));
+                Task.Run(() => RunAsync(image, blob, started)).Detach();
             }
             download.Join();
         }

@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Oci.Content;
 using Orchestrator.Registry.Caching;
 using Orchestrator.Registry.Serving;
@@ -90,7 +91,7 @@ public sealed class RegistryServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        using (var limit = new CancellationTokenSource(s_ending))
+        using (var limit = new TimeLimit(s_ending))
             await _app.StopAsync(limit.Token);
         await _app.DisposeAsync();
         _cache?.Dispose();

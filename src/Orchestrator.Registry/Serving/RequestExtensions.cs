@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Execution;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Registry.Serving;
@@ -25,15 +26,15 @@ internal static class RequestExtensions
         this HttpContext context, TimeSpan idleTimeout, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> use)
     {
         var buffer = new byte[BufferBytes];
-        using var idle = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        using var idle = new TimeLimit(Timeout.InfiniteTimeSpan, context.RequestAborted);
         while (true)
         {
-            idle.CancelAfter(idleTimeout);
+            idle.Restart(idleTimeout);
             var count = await ReadAsync(context, buffer, idleTimeout, idle.Token);
             if (count == 0)
                 return;
             // The timeout is for the client only, so it stops while a slow disk stores the data.
-            idle.CancelAfter(Timeout.InfiniteTimeSpan);
+            idle.Restart(Timeout.InfiniteTimeSpan);
             await use(buffer.AsMemory(0, count), context.RequestAborted);
         }
     }

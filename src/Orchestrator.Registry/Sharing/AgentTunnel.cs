@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Orchestrator.Execution;
 using Orchestrator.Oci.Sharing;
 
 namespace Orchestrator.Registry.Sharing;
@@ -10,8 +11,6 @@ namespace Orchestrator.Registry.Sharing;
 /// process can neither read nor change a volume.</summary>
 internal sealed class AgentTunnel(string socketPath)
 {
-    private const int BufferBytes = 256 << 10;
-
     public async Task RunAsync(HttpContext context)
     {
         if (context.Features.Get<IHttpUpgradeFeature>() is not { IsUpgradableRequest: true } upgrade)
@@ -24,10 +23,6 @@ internal sealed class AgentTunnel(string socketPath)
         context.Response.Headers.Upgrade = PeerPaths.TunnelProtocol;
         await using var agent = new NetworkStream(socket);
         var peer = await upgrade.UpgradeAsync();
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        Task[] both = [agent.CopyToAsync(peer, BufferBytes, ended.Token), peer.CopyToAsync(agent, ended.Token)];
-        await Task.WhenAny(both);
-        await ended.CancelAsync();
-        await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await StreamRelay.RunAsync(peer, agent, TimeSpan.Zero, context.RequestAborted);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Grpc.Core;
+using Orchestrator.Model.Risks;
 
 namespace Orchestrator.Web.HttpApi;
 
@@ -9,10 +10,19 @@ internal sealed class ApiException(int httpStatus, StatusCode code, string messa
 {
     public int HttpStatus => httpStatus;
 
-    public JsonObject ToJson() => new()
+    /// <summary>The ids that the field `accept` needs to let the request pass.</summary>
+    private string[] Risks { get; init; } = [];
+
+    public JsonObject ToJson()
     {
-        ["code"] = JsonNamingPolicy.SnakeCaseUpper.ConvertName(code.ToString()), ["message"] = Message,
-    };
+        var json = new JsonObject
+        {
+            ["code"] = JsonNamingPolicy.SnakeCaseUpper.ConvertName(code.ToString()), ["message"] = Message,
+        };
+        if (Risks.Length > 0)
+            json["risks"] = new JsonArray([.. Risks.Select(id => (JsonNode)id)]);
+        return json;
+    }
 
     public static ApiException Invalid(string message, int httpStatus = 400) =>
         new(httpStatus, StatusCode.InvalidArgument, message);
@@ -23,7 +33,10 @@ internal sealed class ApiException(int httpStatus, StatusCode code, string messa
         ApiException refusal => refusal,
         RpcException { Status.DebugException: not null } =>
             new(503, StatusCode.Unavailable, "the connection to the cluster's leader has ended; try again"),
-        RpcException refusal => new(HttpStatusOf(refusal.StatusCode), refusal.StatusCode, refusal.Status.Detail),
+        RpcException refusal => new(HttpStatusOf(refusal.StatusCode), refusal.StatusCode, refusal.Status.Detail)
+        {
+            Risks = RiskTrailer.Read(refusal),
+        },
         Microsoft.AspNetCore.Http.BadHttpRequestException bad => Invalid(bad.Message, bad.StatusCode),
         _ => null,
     };

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Transport;
@@ -77,14 +78,14 @@ internal sealed class BridgedCall(HttpContext context, ApiMethod method, CallInv
 
     private async Task CopyAsync(MemoryStream body, int most, TimeSpan patience)
     {
-        using var limit = new CancellationTokenSource(patience);
+        using var limit = new TimeLimit(patience);
         var buffer = new byte[4096];
         try
         {
             while (body.Length <= most && await context.Request.Body.ReadAsync(buffer, limit.Token) is > 0 and var read)
                 body.Write(buffer, 0, read);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsExpired)
         {
             throw ApiException.Invalid($"the request did not arrive within {patience.TotalSeconds} s", 408);
         }

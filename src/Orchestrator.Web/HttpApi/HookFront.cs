@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Forges;
 using Orchestrator.Transport;
@@ -26,13 +27,12 @@ internal sealed class HookFront(CallInvoker server, string frontKey, TimeProvide
     {
         var hook = ReadHead(context);
         Charge(context, 0);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, context.RequestAborted);
         try
         {
             await PassOnAsync(context, hook, limit.Token);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.Token.IsCancellationRequested)
         {
             throw ApiException.Invalid($"the webhook was not received within {s_patience.TotalSeconds} s", 408);
         }

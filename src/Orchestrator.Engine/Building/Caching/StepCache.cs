@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Images;
+using Orchestrator.Execution;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building.Caching;
@@ -67,11 +68,11 @@ internal sealed class StepCache
     {
         _mark.NoteWrite();
         result = result with { Version = StepKey.Version };
-        var temporary = _images.NewTemporary();
-        File.WriteAllBytes(temporary, JsonSerializer.SerializeToUtf8Bytes(result, StepResultJson.Default.StepResult));
+        using var file = new AtomicFile(PathOf(key), AtomicFile.Usual, _images.NewTemporary());
+        file.Content.Write(JsonSerializer.SerializeToUtf8Bytes(result, StepResultJson.Default.StepResult));
         lock (_lock)
         {
-            File.Move(temporary, PathOf(key), overwrite: true);
+            file.CommitUnflushed();
             _entries[key] = new Entry(result, _clock.GetUtcNow().UtcDateTime);
         }
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Orchestrator.Engine.Building.Layers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Layers;
+using Orchestrator.Execution;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Engine.Building.Caching;
@@ -79,7 +80,7 @@ internal sealed class StepRuns(ImageStore images, StepCache cache, LayerPacker p
         var own = new BuildHolds(images);
         own.Add(outcome.DiffId is { } layer ? [layer] : [], []);
         _unrecorded[key] = outcome;
-        _ = RecordAsync(key, outcome, own);
+        RecordAsync(key, outcome, own).Detach();
     }
 
     private StepOutcome Finish(
@@ -101,7 +102,7 @@ internal sealed class StepRuns(ImageStore images, StepCache cache, LayerPacker p
         }
         Hold(outcome, holds);
         _unrecorded[key] = outcome;
-        _ = RecordAsync(key, outcome, own);
+        RecordAsync(key, outcome, own).Detach();
         return outcome;
     }
 

@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Images.Layers;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Building.Layers;
@@ -59,7 +60,7 @@ internal sealed class FlushMark
                 return;
             _isFlushing = true;
         }
-        _ = FlushAsync();
+        FlushAsync().Detach();
     }
 
     private async Task FlushAsync()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Oci;
 
@@ -89,10 +90,8 @@ public sealed class PackingProcess(string program, string group)
     private static Task WriteAsync(TextWriter output, Digest digest, long size) =>
         output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{digest} {size}"));
 
-    private Process Start(string directory, string path) => Process.Start(new ProcessStartInfo(
-        program, [Command, group, directory, path])
+    private Process Start(string directory, string path) => new OutsideProgram(program, Command, group, directory, path)
     {
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
-    })!;
+        Pipes = ProgramPipes.Output | ProgramPipes.Errors,
+    }.Start();
 }

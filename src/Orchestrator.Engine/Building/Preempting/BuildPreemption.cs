@@ -1,6 +1,6 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Building.Preempting;
 
@@ -58,14 +58,14 @@ internal sealed class BuildPreemption : IDisposable
                 return;
             try
             {
-                _process = Process.Start(new ProcessStartInfo(
-                    _program, [PreemptionProcess.Command, _engine.IdleGroup.Path, _engine.CgroupPath])
+                _process = new OutsideProgram(
+                    _program, PreemptionProcess.Command, _engine.IdleGroup.Path, _engine.CgroupPath)
                 {
-                    RedirectStandardInput = true,
-                });
+                    Pipes = ProgramPipes.Input,
+                }.Start();
                 _timer.Dispose();
             }
-            catch (Win32Exception)
+            catch (ProgramException)
             {
                 // The machine lacks memory or processes now. The build can go on, and the timer tries again.
             }

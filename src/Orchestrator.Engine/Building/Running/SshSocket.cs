@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Building.Running;
@@ -10,7 +11,7 @@ internal sealed class SshSocket : IAsyncDisposable
 
     private static readonly TimeSpan s_lastAnswer = TimeSpan.FromSeconds(1);
 
-    private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    private readonly Socket _listener;
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _connections = new(ConnectionsMax);
     private readonly Func<CancellationToken, Task<Stream>> _connect;
@@ -19,10 +20,7 @@ internal sealed class SshSocket : IAsyncDisposable
     public SshSocket(string path, uint uid, uint gid, uint mode, Func<CancellationToken, Task<Stream>> connect)
     {
         _connect = connect;
-        _listener.Bind(new UnixDomainSocketEndPoint(path));
-        FileSystem.ChangeOwner(path, uid, gid);
-        FileSystem.ChangeMode(path, mode);
-        _listener.Listen();
+        _listener = UnixListener.Open(path, mode, (uid, gid));
         _accepting = AcceptAsync();
     }
 
@@ -58,17 +56,10 @@ internal sealed class SshSocket : IAsyncDisposable
         {
             await using var client = new NetworkStream(socket, ownsSocket: true);
             await using var agent = await _connect(_stop.Token);
-            var answers = agent.CopyToAsync(client, _stop.Token);
-            var requests = client.CopyToAsync(agent, _stop.Token);
-            // If the agent ends the connection, end it for the client, too. It would wait for an answer forever.
-            if (await Task.WhenAny(answers, requests) == answers)
-                return;
-            // The client has closed its side, but may still wait for the answer to its last request. So pass on answers
-            // for a moment.
-            await answers.WaitAsync(s_lastAnswer, _stop.Token);
+            await StreamRelay.RunAsync(client, agent, s_lastAnswer, _stop.Token);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException
-            or BuildException or SocketException or TimeoutException)
+            or BuildException or SocketException)
         {
             // Ignore this error. The program in the container notices that its connection was closed.
         }

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Oci;
 using Orchestrator.Outside;
 
@@ -33,8 +34,7 @@ internal sealed class WebFile : IDisposable
         url = request.RequestUri!.AbsoluteUri;
         var name = NameOf(url);
         var path = Path.Combine(directory, name);
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        silence.CancelAfter(s_silence);
+        using var silence = new TimeLimit(s_silence, cancellation);
         try
         {
             using var response = await _client.SendAsync(
@@ -59,7 +59,7 @@ internal sealed class WebFile : IDisposable
     public void Dispose() => _client.Dispose();
 
     private static async Task SaveAsync(
-        HttpResponseMessage response, string path, string url, string? checksum, CancellationTokenSource silence)
+        HttpResponseMessage response, string path, string url, string? checksum, TimeLimit silence)
     {
         using var hash = checksum is null ? null : Digest.Parse(checksum).NewHash();
         await using var content = await response.Content.ReadAsStreamAsync(silence.Token);
@@ -68,7 +68,7 @@ internal sealed class WebFile : IDisposable
         var buffer = new byte[PieceBytes];
         for (int read; (read = await content.ReadAsync(buffer, silence.Token)) > 0;)
         {
-            silence.CancelAfter(s_silence);
+            silence.Restart();
             hash?.AppendData(buffer, 0, read);
             await file.WriteAsync(buffer.AsMemory(0, read), silence.Token);
             if (file.Length > BytesMax)
