@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Control.Store;
@@ -21,7 +22,7 @@ internal sealed class DivergedData(string directory)
     /// </summary>
     public bool IsWhole => !IsMarked || new FileInfo(_mark).Length > 0;
 
-    public void Mark(bool isWhole = false) => DurableFile.Write(_mark, isWhole ? "whole"u8 : []);
+    public void Mark(bool isWhole = false) => AtomicFile.Write(_mark, isWhole ? "whole"u8 : []);
 
     public void Unmark() => DurableFile.Delete(_mark);
 

@@ -3,6 +3,7 @@ using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Store;
 
@@ -64,14 +65,12 @@ public sealed partial class ReplicatedStore
     {
         await _changingMembers.WaitAsync(cancellation).ConfigureAwait(false);
         // DotNext waits for its entries without a limit, and a change that hangs would block all later ones.
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(_options.MembershipTimeout);
+        using var limit = new TimeLimit(_options.MembershipTimeout, cancellation);
         try
         {
             await change(IsLeader && _node is { } node ? node : throw NotLeader(), limit.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException e) when (
-            limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        catch (OperationCanceledException e) when (limit.IsExpired)
         {
             throw new MembershipException(
                 $"the change of servers did not end within {_options.MembershipTimeout.TotalSeconds} s; check the "

@@ -2,6 +2,7 @@ using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -164,8 +165,7 @@ public sealed partial class ReplicatedStore : IAsyncDisposable
             throw NotLeader();
         Change[] changes = [.. batch.Proposals.Select(p => p.Change)];
         var entry = new ChangeEntry(batch.Id, changes, ChangeEntry.LevelOf(State, changes)).ToBytes();
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        timeout.CancelAfter(_options.ProposeTimeout);
+        using var timeout = new TimeLimit(_options.ProposeTimeout, _closing.Token);
         try
         {
             await node.ReplicateAsync(entry, batch, leadership, timeout.Token).ConfigureAwait(false);
@@ -176,7 +176,7 @@ public sealed partial class ReplicatedStore : IAsyncDisposable
             // the caller gets them.
             if (batch.Results is null)
                 throw new OutcomeUnknownException(
-                    $"{CallFailures.UnknownResult}: {ExplainUnknown(timeout.IsCancellationRequested)}", e);
+                    $"{CallFailures.UnknownResult}: {ExplainUnknown(timeout.Token.IsCancellationRequested)}", e);
         }
         if (batch.Results is null)
             throw new OutcomeUnknownException("another leader's entry replaced this one");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Store.Peers;
 
@@ -93,8 +94,7 @@ internal sealed class PeerConnection(EndPoint address, Hello hello, SslClientAut
     {
         ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        limit.CancelAfter(_openTimeout);
+        using var limit = new TimeLimit(_openTimeout, _closing.Token);
         try
         {
             await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Store.Peers;
 
@@ -64,6 +65,7 @@ internal sealed class PeerListener : IAsyncDisposable
             {
                 var session = ServeAsync(await _socket.AcceptAsync(_closing.Token).ConfigureAwait(false));
                 _sessions.TryAdd(session, true);
+                session.Detach();
                 _ = session.ContinueWith(done => _sessions.TryRemove(done, out _), TaskScheduler.Default);
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
@@ -125,8 +127,7 @@ internal sealed class PeerListener : IAsyncDisposable
         if (_tls is null)
             return plain;
         var secured = new SslStream(plain);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        limit.CancelAfter(s_handshakeTimeout);
+        using var limit = new TimeLimit(s_handshakeTimeout, _closing.Token);
         try
         {
             await secured.AuthenticateAsServerAsync(_tls.Server, limit.Token).ConfigureAwait(false);

@@ -143,14 +143,16 @@ internal sealed class RaftGroup : RaftCluster<Peer>
 
     /// <summary>
     /// Waits until the state has all committed entries, and a majority has accepted this leader since the call began.
-    /// It also returns if the leadership is lost. DotNext's barrier can end before any follower has answered, so it is
-    /// repeated in that case.
+    /// It is cancelled or returns if the leadership is lost. DotNext's barrier can end before any follower has
+    /// answered, so it is repeated in that case.
     /// </summary>
     public async Task ReadBarrierAsync(Leadership leadership, CancellationToken token)
     {
         var read = Interlocked.Increment(ref _lastRead);
+        // DotNext keeps a thread busy for each read of a former leader, until that server knows another leader.
+        using var leading = CancellationTokenSource.CreateLinkedTokenSource(token, leadership.Lost);
         do
-            await ApplyReadBarrierAsync(ReadBarrierType.Strong, token).ConfigureAwait(false);
+            await ApplyReadBarrierAsync(ReadBarrierType.Strong, leading.Token).ConfigureAwait(false);
         while (!IsConfirmed(read) && !leadership.Lost.IsCancellationRequested);
     }
 

@@ -11,6 +11,7 @@ public sealed class ReadBarrierTests : IDisposable
     private static readonly TimeSpan s_electionTimeout = TimeSpan.FromSeconds(6);
     private readonly ManualResetEventSlim _followerAnswers = new(true);
     private readonly ManualResetEventSlim _requestWaits = new();
+    private volatile bool _followerRefuses;
 
     public void Dispose()
     {
@@ -32,6 +33,27 @@ public sealed class ReadBarrierTests : IDisposable
         await leader.ReadBarrierAsync(cancellation);
         for (var race = 0; race < Races; race++)
             await Wait.UntilAsync("a heartbeat during the start of a read", () => TryRaceAsync(leader, cancellation));
+    }
+
+    /// <summary>
+    /// DotNext repeats a barrier without a pause until its server knows another leader, or begins an election. The
+    /// election is far away here, as it is when such reads occupy all threads that could run its timer.
+    /// </summary>
+    [Fact(Timeout = TimeLimit.Milliseconds)]
+    public async Task A_read_ends_with_the_leadership_although_no_other_leader_is_known()
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        await using var cluster = await StoreCluster.StartAsync(
+            2, options => WithDelayedAnswers(options) with { ElectionTimeout = TimeSpan.FromMinutes(10) });
+        var leader = (await cluster.LeaderAsync()).Store;
+        await cluster.AgreeAsync(2);
+        _followerAnswers.Reset();
+        var read = leader.ReadBarrierAsync(cancellation);
+
+        _followerRefuses = true;
+        _followerAnswers.Set();
+
+        await Assert.ThrowsAsync<NotLeaderException>(() => read);
     }
 
     /// <summary>Returns whether the read has met the start of a round of heartbeats.</summary>
@@ -83,6 +105,6 @@ public sealed class ReadBarrierTests : IDisposable
         if (!_followerAnswers.IsSet)
             _requestWaits.Set();
         _followerAnswers.Wait();
-        return true;
+        return !_followerRefuses;
     }
 }
