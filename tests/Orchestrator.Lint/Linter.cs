@@ -8,7 +8,8 @@ internal static class Linter
 {
     public static IReadOnlyList<Violation> Check(string root)
     {
-        var files = SourceFiles.In(root).AsParallel().AsOrdered().Select(file => Check(root, file)).ToList();
+        var ownWays = File.ReadAllLines(Path.Combine(root, "tests/Orchestrator.Lint/own-ways.txt"));
+        var files = SourceFiles.In(root).AsParallel().AsOrdered().Select(file => Check(root, file, ownWays)).ToList();
         var layers = File.ReadLines(Path.Combine(root, "tests/Orchestrator.Lint/layers.txt"));
         return
         [
@@ -17,7 +18,7 @@ internal static class Linter
         ];
     }
 
-    private static (SyntaxTree? Code, Violation[] Violations) Check(string root, string file)
+    private static (SyntaxTree? Code, Violation[] Violations) Check(string root, string file, string[] ownWays)
     {
         var text = File.ReadAllText(Path.Combine(root, file));
         var violations = LineWidth.Check(file, text);
@@ -25,6 +26,10 @@ internal static class Linter
             return (null, [.. violations]);
         var code = CSharpSyntaxTree.ParseText(text, path: file);
         var tree = code.GetRoot();
-        return (code, [.. violations, .. FunctionLength.Check(file, tree), .. TypeNames.Check(file, tree)]);
+        return (code,
+        [
+            .. violations, .. FunctionLength.Check(file, tree), .. TypeNames.Check(file, tree),
+            .. UsualNames.Check(file, tree), .. SharedWays.Check(file, tree, ownWays),
+        ]);
     }
 }
