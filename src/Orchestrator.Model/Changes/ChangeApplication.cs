@@ -73,6 +73,7 @@ public static class ChangeApplication
         SleepChanges.Follow(state, draft);
         foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))
             IdentityChanges.Name(draft, volume);
+        FollowingSchedules.Follow(draft);
         draft.Finish();
         return null;
     }
@@ -92,6 +93,8 @@ public static class ChangeApplication
     {
         Operation.KindOneofCase.PutStack => StackChanges.Put(draft, operation.PutStack),
         Operation.KindOneofCase.RemoveStack => StackChanges.Remove(draft, operation.RemoveStack.Name),
+        Operation.KindOneofCase.RenameStack => StackRenames.Begin(draft, operation.RenameStack),
+        Operation.KindOneofCase.RenameVolume => VolumeRenames.Apply(draft, operation.RenameVolume),
         Operation.KindOneofCase.ExpirePreview => StackChanges.Expire(draft, operation.ExpirePreview.Stack),
         Operation.KindOneofCase.ForgetPreview => PreviewChanges.Forget(draft, operation.ForgetPreview),
         Operation.KindOneofCase.NotePreviewData => PreviewDataChanges.Note(draft, operation.NotePreviewData),
@@ -162,8 +165,8 @@ public static class ChangeApplication
         Operation.KindOneofCase.AdoptReplica or Operation.KindOneofCase.AdoptVolumes
             or Operation.KindOneofCase.EndReturn => Adoption.Apply(draft, operation),
         Operation.KindOneofCase.SetBackupPlan or Operation.KindOneofCase.ReportBackup
-            or Operation.KindOneofCase.PutVolumeSchedule or Operation.KindOneofCase.ReportVolumeBackup =>
-            BackupChanges.Apply(draft, operation),
+            or Operation.KindOneofCase.PutVolumeSchedule or Operation.KindOneofCase.ReportVolumeBackup
+            or Operation.KindOneofCase.EndRestoreWait => BackupChanges.Apply(draft, operation),
         _ when AdministrationChanges.Handles(operation) => AdministrationChanges.Apply(draft, operation),
         _ => RegistryChanges.Apply(draft, operation),
     };

@@ -35,7 +35,7 @@ internal static class ClockChanges
         {
             cluster.ClockShiftMs += byMs;
             var backups = cluster.VolumeSchedules.Select(s => s.Record).Append(cluster.Backups)
-                .SelectMany(record => new[] { record?.Done, record?.Failed });
+                .SelectMany(record => new[] { record?.Done, record?.Failed, record?.Checked });
             foreach (var backup in backups.OfType<ClusterBackupReport>())
                 backup.AtMs = Moved(backup.AtMs, byMs);
             draft.Put(cluster);

@@ -42,6 +42,8 @@ internal static class ServerChanges
             HostnameChanges.RecordAll(draft);
             IdentityChanges.NameAll(draft);
         }
+        if (draft.Level < FormatLevel.Fifth && level >= FormatLevel.Fifth)
+            UseRecords.RecordAll(draft);
         return null;
     }
 

@@ -28,6 +28,9 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     private Timetable _timetable = from.Timetable;
     private bool _sweepsNetworks;
 
+    /// <summary>The state before the change.</summary>
+    public ClusterState Before => from;
+
     public ulong Revision => revision;
 
     public long NowMs => nowMs;

@@ -1,3 +1,5 @@
+using Orchestrator.Model.Specs;
+
 namespace Orchestrator.Model.State;
 
 /// <summary>Decides whether the reconciler, which starts and stops replicas, has nothing to do for a slot, such as
@@ -37,5 +39,6 @@ internal static class Settlement
     private static bool IsAsAsked(Replica replica, Service service, Node? node, Cluster? cluster) =>
         replica.Desired == DesiredState.DesiredRunning && replica.SpecRevision == service.SpecRevision
         && replica.IsPlaced() && !replica.Rebalancing && replica.WhyWaiting() == ReplicaReason.None
+        && replica.Spec.HasLimitsOf(service.Spec)
         && !NodeRules.IsLost(replica, node) && !NodeRules.MustMove(replica, node, service, cluster);
 }
