@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Placement;
 
@@ -76,6 +77,12 @@ internal sealed record Filter(string Explain, Func<Candidate, bool> Accepts)
         filters.AddRange(Candidate.HostPortsOf(spec).Select(OfHostPort));
         return filters;
     }
+
+    /// <summary>Refuses all nodes while the stack waits for its data, because a replica could begin with an empty
+    /// volume.</summary>
+    public static IEnumerable<Filter> OfRestore(ClusterState state, string serviceId) =>
+        state.Cluster is { WaitingStacks: { Count: > 0 } waiting } && waiting.Contains(ServiceIds.StackOf(serviceId))
+            ? [new Filter("must wait until `orc cluster restore` has brought the data back", _ => false)] : [];
 
     public static Filter OfPlatform(string platform) =>
         new Filter($"does not have the platform {platform}", c => Platform.Fits(platform, c.Node.Description));

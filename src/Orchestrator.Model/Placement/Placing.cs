@@ -17,6 +17,7 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
     ];
     private readonly IReadOnlyList<Filter> _ofNeighbours =
     [
+        .. Filter.OfRestore(scheduler.State, serviceId),
         .. IsolationPlaces.FiltersOf(scheduler.State, serviceId, spec),
         .. Neighbours.FiltersOf(serviceId, spec, scheduler), .. more,
     ];

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -36,7 +37,7 @@ internal sealed class VolumePlaces(ClusterState state)
     {
         var (service, slot) = (wanted.Service, wanted.Replica.Slot);
         var bound = BoundTo(service, spec, slot, wanted.Only);
-        if (bound.Find(b => b.Copies.All(c => c.Held.Length > 0)) is { } held)
+        if (bound.Concat(Unnamed(service, spec, slot)).FirstOrDefault(IsHeld) is { } held)
             return ([], Explanation.NoNode($"volume {held.Volume} {held.Copies[0].Held}"));
         if (bound.Select(DoubtOf).FirstOrDefault(doubt => doubt is not null) is { } obstacle)
             return ([], Explanation.NoNode(obstacle.ToString()));
@@ -91,7 +92,15 @@ internal sealed class VolumePlaces(ClusterState state)
         select held;
 
     private static IEnumerable<string> Own(Service service, ServiceSpec spec, int slot) =>
-        VolumeNames.Pinning(service.Stack, spec, slot).Where(volume => !VolumeNames.IsOfSlot(volume));
+        VolumeNames.Tying(service.Stack, spec, slot);
+
+    private static bool IsHeld(Bound bound) => bound.Copies.TrueForAll(copy => copy.Held.Length > 0);
+
+    private IEnumerable<Bound> Unnamed(Service service, ServiceSpec spec, int slot) =>
+        from volume in VolumeNames.Pinning(service.Stack, spec, slot).Where(VolumeNames.IsOfSlot)
+        let copy = Find(volume)?.Of(service.Id, slot)
+        where copy is not null
+        select new Bound(volume, [copy]);
 
     private IReadOnlyList<string> Joined(Service service, ServiceSpec spec, int slot)
     {
@@ -141,7 +150,10 @@ internal sealed class VolumePlaces(ClusterState state)
         // Services that constraints keep on different nodes often use the same path, and mean a directory each.
         var free = Current(volume)
             .FindAll(c => !c.IsOf(service.Id) && (!DataPaths.IsPath(volume) || Allows(service, c)));
-        return free.Count > 0 && !IsShared(volume) ? free : null;
+        if (free.Count == 0 || IsShared(volume))
+            return null;
+        return free.FindAll(c => Allows(service, c)) is [_, ..] allowed
+            ? UseRecords.ChooseLatest(state, allowed, slot) : free;
     }
 
     private (IReadOnlyList<Node> Placed, Explanation? Why) PlaceOn(
@@ -186,7 +198,7 @@ internal sealed class VolumePlaces(ClusterState state)
         var places = string.Join(" and ", nodes.Zip(refusals, (n, r) => n.Hostname + Why(n, r!)));
         var shared = DataPaths.IsPath(bound[0].Volume) ? "; if all nodes have these files, add x-orc-shared" : "";
         var advice = AdviceForStandby(bound[0], refusals.All(r => r == Filter.Ready))
-            ?? AdviceForFile(bound[0], refusals) ?? WayOut(refusals);
+            ?? AdviceForFile(bound[0], refusals) ?? WayOut(bound[0], refusals);
         return ([], Explanation.NoNode($"volume {bound[0].Volume} is on {places}{advice}{shared}"));
     }
 
@@ -194,8 +206,11 @@ internal sealed class VolumePlaces(ClusterState state)
         (owner.DrainDeadlineMs == 0 || nowMs < owner.DrainDeadlineMs) && bound.SelectMany(b => b.Copies)
             .Any(copy => copy.NodeId == owner.Id && state.Nodes.ContainsKey(copy.Standby?.NodeId ?? ""));
 
-    private static string? AdviceForStandby(Bound bound, bool isLost) =>
-        bound.Copies[0].Standby is not { NodeId.Length: > 0 } ? null
+    // A standby that is lost, too, cannot help, but a backup can.
+    private string? AdviceForStandby(Bound bound, bool isLost) =>
+        bound.Copies[0].Standby is not { NodeId.Length: > 0 } standby ? null
+        : isLost && state.Nodes.GetValueOrDefault(standby.NodeId)?.Status != NodeStatus.NodeReady
+            && state.Cluster?.VolumeSchedules.Any(each => each.Volume == bound.Volume) == true ? null
         : isLost ? $"; `orc volume failover {bound.Volume}` continues with its standby"
         : "; `orc volume ls` shows its standby";
 
@@ -208,8 +223,8 @@ internal sealed class VolumePlaces(ClusterState state)
             return "";
         return IsReady(apart.Copies[0])
             ? $"; `orc volume move {apart.Volume} {HostnameOf(target)}` brings them together"
-            : $"; it waits for {HostnameOf(apart.Copies[0])}, or for `orc volume restore {apart.Volume} FILE --node "
-                + $"{(IsReady(target) ? HostnameOf(target) : "NODE")}`";
+            : $"; it waits for {HostnameOf(apart.Copies[0])}, or for "
+                + AdviceToRestore(apart, IsReady(target) ? HostnameOf(target) : "NODE");
     }
 
     // `orc volume move` copies only directories.
@@ -224,14 +239,20 @@ internal sealed class VolumePlaces(ClusterState state)
         if (bound.Copies[0].RemovedNode.Length > 0 && AdviceForStandby(bound, isLost: true) is { } advice)
             return $"volume {bound.Volume} was on {nodes}, which was removed from the cluster{advice}";
         return bound.Copies.Any(c => c.RemovedNode.Length == 0) ? $"volume {bound.Volume} is on {nodes}"
-            : $"volume {bound.Volume} was on {nodes}, which was removed from the cluster: `orc volume restore {bound.Volume} FILE --node NODE` brings a backup, "
-                + $"`orc volume rm --force {bound.Volume}` lets its services begin with an empty one";
+            : $"volume {bound.Volume} was on {nodes}, which was removed from the cluster: "
+                + $"{AdviceToRestore(bound)} brings a backup, `orc volume rm --force {bound.Volume}` lets its "
+                + "services begin with an empty one";
     }
 
-    private static string WayOut(IReadOnlyList<Filter?> refusals) =>
+    private string AdviceToRestore(Bound bound, string target = "NODE") =>
+        RestoreAdvice.For(state, Find(bound.Volume)!, bound.Copies[0], target);
+
+    private string WayOut(Bound bound, IReadOnlyList<Filter?> refusals) =>
         refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
-        : refusals.All(r => r == Filter.Ready) ? "; it waits for the node, or for a backup (orc volume restore --node)"
-        : "";
+        : !refusals.All(r => r == Filter.Ready) ? ""
+        : state.Cluster?.VolumeSchedules.Any(each => each.Volume == bound.Volume) == true
+            ? $"; it waits for the node, or for {AdviceToRestore(bound)}"
+        : "; it waits for the node, or for a backup (orc volume restore --node)";
 
     private static string Why(Node node, Filter refusal) =>
         refusal == Filter.Ready && node.IsSilent() ? ", which is silent"

@@ -21,7 +21,7 @@ public static class CopyChoice
     {
         var (together, slots) = (new List<Volume> { volume }, SlotsOf(volume, nodeId).ToHashSet());
         var open = state.Volumes.Values.Where(other => other.Name != volume.Name && other.On(nodeId) is { } copy
-            && DataRules.WhyNotStart(state, other, copy) is { Kind: not DataObstacleKind.Uncompared }).ToList();
+            && CanBeChosen(DataRules.WhyNotStart(state, other, copy))).ToList();
         while (open.Find(other => slots.Overlaps(SlotsOf(other, nodeId))) is { } connected)
         {
             open.Remove(connected);
@@ -30,6 +30,10 @@ public static class CopyChoice
         }
         return together;
     }
+
+    // Missing files need another command, which their service names after this choice.
+    private static bool CanBeChosen(DataObstacle? obstacle) =>
+        obstacle is { Kind: not DataObstacleKind.Uncompared, IsMissing: false };
 
     private static IEnumerable<(string ServiceId, int Slot)> SlotsOf(Volume volume, string nodeId) =>
         from copy in GivenUpFor(volume, volume.On(nodeId)!).Append(volume.On(nodeId)!)

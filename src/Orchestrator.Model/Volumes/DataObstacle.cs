@@ -33,6 +33,7 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
             + $"{Named}, perhaps because its disk was replaced or rolled back",
         DataObstacleKind.Foreign => $"the files of volume {Volume} on {Node} are not those that the cluster knows, "
             + "perhaps because its disk was replaced or rolled back",
+        DataObstacleKind.Renamed => $"volume {Volume} was renamed to {Named}",
         DataObstacleKind.Needed => $"volume {Volume} is needed by {string.Join(", ", Others)}",
         _ => $"{Node} may have the last good copy of volume {Volume}, because the one on {Named} is lost or in doubt",
     };
@@ -47,6 +48,7 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
             + $"the failover needs {Named} to be up",
         DataObstacleKind.Foreign or DataObstacleKind.Outdated => $"{Keep(Node)} continues with them"
             + (CanFailOver ? $", and {Failover} with the standby's copy" : ""),
+        DataObstacleKind.Renamed => $"apply the file that mounts {Named}, or take the rename back by {Keep(Node)}",
         DataObstacleKind.Needed => "use --force to remove it anyway, and they will begin with an empty one",
         DataObstacleKind.MayBeLast => $"bring back {Named}, or continue with this copy by "
             + (CanFailOver ? Failover : Keep(Node)),

@@ -26,4 +26,7 @@ public enum DataObstacleKind
 
     /// <summary>The files are only a copy, but the volume itself is out of reach or in doubt.</summary>
     MayBeLast,
+
+    /// <summary>A rename has copied the files, so further writes would be missing in the new volume.</summary>
+    Renamed,
 }

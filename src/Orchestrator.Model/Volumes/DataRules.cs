@@ -14,6 +14,8 @@ public static class DataRules
             new DataObstacle(kind, volume.Name, NameOf(state, volume, copy), [.. others]);
         if (copy.LeftBehind)
             return Obstacle(DataObstacleKind.Outdated);
+        if (copy.CopiedTo.Length > 0)
+            return Obstacle(DataObstacleKind.Renamed, copy.CopiedTo);
         if (volume.RivalsOf(copy).ToList() is [_, ..] rivals)
             return Obstacle(DataObstacleKind.Rival, rivals.Select(rival => NameOf(state, volume, rival)));
         if (copy.Identity is null)

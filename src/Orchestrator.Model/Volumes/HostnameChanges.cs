@@ -3,15 +3,30 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Volumes;
 
-/// <summary>Records the host names that slots with data had before their names were computed. A record stays when its
-/// stack is removed, because the data stays, too.</summary>
+/// <summary>Records the host names of slots with data that differ from the computed ones: those from earlier releases,
+/// and those from before a rename. A record stays when its stack is removed, because the data stays, too.</summary>
 internal static class HostnameChanges
 {
+    private const int InheritingSlotsMost = 100;
+
     /// <summary>Returns the host name for a replica that is being placed, or an empty text if it needs none.</summary>
     public static string NameFor(Draft draft, Replica replica) =>
         draft.Level < FormatLevel.Fourth || !SlotHostnames.IsNeededBy(replica.Service, replica.Spec) ? ""
-        : draft.KeptHostnames.GetValueOrDefault(SlotHostnames.KeyOf(replica.ServiceId, replica.Slot))
-            ?? SlotHostnames.Computed(replica.ServiceId, replica.Slot);
+        : NameOf(draft, replica.ServiceId, replica.Slot);
+
+    /// <summary>Gives each slot of a new service the name of the slot that has last written its data.</summary>
+    public static void Inherit(Draft draft, StackSpec stack)
+    {
+        foreach (var spec in stack.Services.Where(_ => draft.Level >= FormatLevel.Fifth))
+        {
+            var id = ServiceIds.Of(stack.Name, spec.Name);
+            if (draft.Service(id) is not null || !SlotHostnames.IsNeededBy(spec.Name, spec))
+                continue;
+            foreach (var slot in Enumerable.Range(1, Math.Clamp(spec.Replicas, 1, InheritingSlotsMost)))
+                if (FindPredecessor(draft, stack.Name, spec, slot) is { } old && old.ServiceId != id)
+                    Record(draft, id, slot, NameOf(draft, old.ServiceId, slot));
+        }
+    }
 
     /// <summary>Records the present names of all slots when the cluster reaches the fourth format level.</summary>
     public static void RecordAll(Draft draft)
@@ -47,6 +62,20 @@ internal static class HostnameChanges
         else if (CanBeOfSlot(draft, SlotHostnames.KeyOf(service.Id, replica.Slot), given))
             Record(draft, service.Id, replica.Slot, given);
     }
+
+    private static string NameOf(Draft draft, string serviceId, int slot) =>
+        draft.KeptHostnames.GetValueOrDefault(SlotHostnames.KeyOf(serviceId, slot))
+        ?? SlotHostnames.Computed(serviceId, slot);
+
+    // A service that has had this data under its own name keeps that name, because several may share the data.
+    private static VolumeUser? FindPredecessor(Draft draft, string stack, ServiceSpec spec, int slot) => (
+        from mount in MountedData.Of(stack, spec, slot)
+        from copy in draft.Volume(mount.Volume)?.Copies ?? []
+        from user in copy.Users
+        where user.Slot == slot && user.Targets.Contains(mount.Target)
+            && draft.Service(user.ServiceId) is null or { Removing: true }
+        select user).MaxBy(user => (user.ServiceId == ServiceIds.Of(stack, spec.Name),
+            user.ServiceId.EndsWith($"/{spec.Name}", StringComparison.Ordinal), user.UsedRevision));
 
     private static bool CanBeOfSlot(Draft draft, string key, string name) =>
         SlotHostnames.HasForm(name) && draft.KeptHostnames.All(kept => kept.Value != name || kept.Key == key);

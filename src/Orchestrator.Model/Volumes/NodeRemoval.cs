@@ -44,7 +44,12 @@ public static class NodeRemoval
     public static IEnumerable<string> Lost(ClusterState state, string nodeId) =>
         state.Volumes.Values.Where(v => v.On(nodeId) is { LeftBehind: false, RemovedNode.Length: > 0 }).Select(v => v.Name).Order(StringComparer.Ordinal);
 
-    private static IEnumerable<Volume> Kept(ClusterState state, Node node, bool force) => state.Volumes.Values.Where(v => !VolumeNames.IsOfSlot(v.Name) && v.On(node.Id) is { } copy
-        && copy.IsOnlyHere()
-            && (copy.LeftBehind || (force && !copy.IsOfNodeAlone(id => state.Services.GetValueOrDefault(id)))));
+    // A stack that waits for its backups needs all records, also those of data that it could otherwise do without.
+    private static IEnumerable<Volume> Kept(ClusterState state, Node node, bool force) =>
+        from volume in state.Volumes.Values
+        let copy = volume.On(node.Id)
+        where copy is not null && copy.IsOnlyHere()
+        where (force && state.Cluster?.WaitingStacks.Contains(volume.Stack) == true) || (!volume.IsUnnamed()
+            && (copy.LeftBehind || (force && !copy.IsOfNodeAlone(id => state.Services.GetValueOrDefault(id)))))
+        select volume;
 }

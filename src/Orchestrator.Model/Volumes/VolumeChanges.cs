@@ -19,6 +19,7 @@ internal static class VolumeChanges
             if (!knowsSlots)
                 volume.On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
             IdentityChanges.Use(draft, volume.Name, replica.NodeId);
+            UseRecords.Note(draft, replica, volume.Name);
         }
     }
 
@@ -43,6 +44,8 @@ internal static class VolumeChanges
             if (draft.Volume(name)?.On(replica.NodeId) is { } copy
                 && copy.UserOf(replica.ServiceId, replica.Slot) is { } user)
             {
+                if (!replica.IsLive())
+                    UseRecords.Note(draft, replica, name);
                 if (!copy.Filled)
                     Observed(draft, replica, name);
                 if (user.OfSlot && replica.Observed.StartedMs > 0 && replica.Spec.Mode == ServiceMode.Global)
@@ -129,6 +132,8 @@ internal static class VolumeChanges
         var copy = draft.Edit(put.Name).MakeOn(put.NodeId, draft.NowMs);
         IdentityChanges.Continue(draft, copy, copy.LeftBehind ? null : copy.Identity);
         (copy.Filled, copy.Arrival, copy.Held, copy.LeftBehind) = (true, put.Arrival, "", false);
+        if (draft.Level >= FormatLevel.Fifth)
+            (copy.RestoredRevision, copy.CopiedTo) = (draft.Revision, "");
         return null;
     }
 
@@ -163,7 +168,7 @@ internal static class VolumeChanges
     /// global services are ignored, because each node has its own.</summary>
     public static string? WhyNodeMustStay(Draft draft, Node node)
     {
-        var needed = draft.Volumes.Where(v => !VolumeNames.IsOfSlot(v.Name)
+        var needed = draft.Volumes.Where(v => !v.IsUnnamed()
                 && v.On(node.Id) is { LeftBehind: false, RemovedNode: "" } copy && copy.IsOnlyHere()
                 && !copy.IsOfNodeAlone(draft.Service))
             .Select(v => v.Name).ToList();

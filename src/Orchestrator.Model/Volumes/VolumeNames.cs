@@ -55,6 +55,10 @@ public static class VolumeNames
     internal static IReadOnlyList<string> Pinning(string stack, ServiceSpec spec, int slot) => spec.Container is not { } container || container.Mounts.Count + container.UnnamedVolumes.Count == 0 ? []
         : [.. Named(stack, spec, slot), .. DataPaths.Written(stack, spec, slot), .. Unnamed(stack, spec, slot)];
 
+    /// <summary>Returns the volumes for whose node the replica waits.</summary>
+    internal static IEnumerable<string> Tying(string stack, ServiceSpec spec, int slot) =>
+        Pinning(stack, spec, slot).Where(name => !IsLoose(spec, name));
+
     /// <summary>Returns the live replicas on a node that use the volume.</summary>
     public static IEnumerable<Replica> Users(NodeReplicas onNode, string volume) =>
         onNode.All.Values.Where(r => r.IsLive() && (DataPaths.IsPath(volume)
@@ -67,7 +71,7 @@ public static class VolumeNames
     public static IEnumerable<KeyValuePair<string, string>> FoundBy(ClusterState state, Replica replica) =>
         from name in Pinning(replica.Stack, replica.Spec, replica.Slot).Concat(Joined(state, replica))
         let copy = state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)
-        where !IsOfSlot(name) && copy is not null && copy.IsOnlyHere()
+        where copy is not null && copy.IsOnlyHere() && (!IsLoose(replica.Spec, name) || copy.Arrival.Length > 0)
         let user = copy.Users.FirstOrDefault(u => u.ReplicaId == replica.Id)
         where user?.Found ?? (DataPaths.IsPath(name) && copy is { Filled: true, LeftBehind: false })
         select KeyValuePair.Create(name, copy.Arrival);
@@ -85,7 +89,17 @@ public static class VolumeNames
         .Where(Pins).Select(m => OfSlot(stack, spec, m, slot)).OfType<string>().Distinct(StringComparer.Ordinal);
 
     private static IEnumerable<string> Unnamed(string stack, ServiceSpec spec, int slot) =>
-        KeepsUnnamed(spec.Name, spec) ? spec.Container.UnnamedVolumes.Select(path => OfSlot(stack, spec.Name, slot, path)) : [];
+        UnnamedTargets(spec, slot).Where(_ => KeepsUnnamed(spec.Name, spec))
+            .Select(path => OfSlot(stack, spec.Name, slot, path));
+
+    /// <summary>Returns the paths at which the slot has volumes without a name, and has kept no other one.</summary>
+    internal static IEnumerable<string> UnnamedTargets(ServiceSpec spec, int slot) => spec.Container.UnnamedVolumes
+        .Except(spec.Container.Mounts.Where(mount => mount.Source.Length == 0)
+            .Where(mount => StableIdentity.MountOf(spec, mount, slot).Source.Length > 0).Select(mount => mount.Target));
+
+    /// <summary>Returns whether a mount gets the volume in place of the one with its usual name.</summary>
+    internal static bool IsKept(ServiceSpec spec, string volume) =>
+        spec.Container.Mounts.Any(mount => mount.KeptVolumes.Values.Contains(volume));
 
     // Returns the name of the slot's volume. Returns null if the name has a placeholder for the id of the node or
     // replica. Such a volume is always new, so the replica can run on any node.
@@ -102,6 +116,9 @@ public static class VolumeNames
         : Named(replica.Stack, replica.Spec, replica.Slot)
             .Select(name => state.Volumes.GetValueOrDefault(name)?.On(replica.NodeId)?.Standby?.NodeId ?? "")
             .Select(id => state.Nodes.GetValueOrDefault(id)).FirstOrDefault(node => node is not null);
+
+    // A volume without a name ties its replica, too, after a rename.
+    private static bool IsLoose(ServiceSpec spec, string volume) => IsOfSlot(volume) && !IsKept(spec, volume);
 
     private static bool Pins(MountSpec mount) => mount is { Ephemeral: false, DriverOptions.Count: 0 };
 }

@@ -32,7 +32,8 @@ public sealed record VolumeOwner(string Stack, string? Volume)
         let owner = Of(state.Stacks.Values, [], spec.Name, volume)
         where owner is not null
         select $"volume {volume.Name} has the same files as volume {owner.Volume} of stack {owner.Stack}, because both "
-            + $"are called {NameOf(spec.Name, volume)} on the nodes; docs/guides/volumes.md tells how to separate them";
+            + $"are called {NameOf(spec.Name, volume)} on the nodes; docs/reference/volumes.md tells how to "
+            + "separate them";
 
     public static string NameOf(string stack, VolumeSpec volume) =>
         volume.Id.Length > 0 ? volume.Id : $"{stack}_{volume.Name}";

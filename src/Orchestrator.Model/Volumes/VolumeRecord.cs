@@ -6,6 +6,16 @@ public static class VolumeRecord
 {
     public static VolumeCopy? On(this Volume volume, string nodeId) => volume.Copies.FirstOrDefault(c => c.NodeId == nodeId);
 
+    /// <summary>Returns the name that compose files use for the volume.</summary>
+    public static string PresentName(this Volume volume) => volume.KnownAs.Length > 0 ? volume.KnownAs : volume.Name;
+
+    /// <summary>Returns whether the volume has no name, so that its replica may start without it.</summary>
+    public static bool IsUnnamed(this Volume volume) => volume.KnownAs.Length == 0 && VolumeNames.IsOfSlot(volume.Name);
+
+    /// <summary>Returns the slots that may mean this volume: those that have used it, and the first one.</summary>
+    internal static List<int> Slots(this Volume volume) =>
+        [.. volume.Copies.SelectMany(copy => copy.Users).Select(user => user.Slot).Append(1).Distinct()];
+
     /// <summary>Returns the copy with the slot's data, or null if the slot never had one.</summary>
     /// <remarks>The service may have been global for a while, with a copy for each node. Such a copy can have the same
     /// slot number, but its data belongs to a node. So copies from the time as a replicated service are

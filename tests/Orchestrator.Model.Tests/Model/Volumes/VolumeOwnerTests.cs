@@ -58,7 +58,7 @@ public sealed class VolumeOwnerTests
         Assert.Null(_cluster.Propose(Checked(Stack("shop_eu", "data"))).Refusal);
         Assert.Equal(
             "volume data has the same files as volume eu_data of stack shop, because both are called shop_eu_data on "
-            + "the nodes; docs/guides/volumes.md tells how to separate them",
+            + "the nodes; docs/reference/volumes.md tells how to separate them",
             Assert.Single(VolumeOwner.Warnings(_cluster.State, Stack("shop_eu", "data"))));
     }
 
