@@ -1,0 +1,42 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
+
+namespace Orchestrator.Model.Risks;
+
+/// <summary>Finds edits of a project's files that would not arrive, and those that would delete other people's files.
+/// </summary>
+internal sealed class FileRisks(StackChange stack, ILookup<string, WrittenData> records, RiskFacts facts)
+{
+    private const string SendNothing = "add x-orc-send: false to the mount if the node's files are the right ones";
+
+    public IEnumerable<Risk> Find() => stack.IsReturn ? stack.Services.SelectMany(OfReturn)
+        : facts.Edits.SelectMany(edits => Stuck(edits).Concat(Deleted(edits)));
+
+    private IEnumerable<Risk> Stuck(PathEdits edits) => edits.Stuck.Select(problem =>
+        stack.Create(RiskKind.StuckEdit, "", edits.Path, problem, SendNothing).Identify(edits.Version));
+
+    // People delete their own files on purpose. Another checkout may lack files only because Git ignores them.
+    private IEnumerable<Risk> Deleted(PathEdits edits) =>
+        from known in stack.State.Stacks.GetValueOrDefault(stack.Name) is { } found && edits.RemovedCount > 0
+            ? ApplyOrigins.Of(stack.State, found).Where(origin => origin.SendsFiles()).Take(1) : []
+        where known.User.Length > 0 && known.User != stack.Put?.AppliedBy
+        select stack.Create(
+            RiskKind.DeletedFiles, "", edits.Path,
+            $"the apply would delete {edits.RemovedCount} of the files in {edits.Path}, which the last apply of "
+            + $"{known.User} had",
+            $"add the files to this project, or {SendNothing}").Identify(edits.Version);
+
+    private IEnumerable<Risk> OfReturn(ServiceChange service) =>
+        from mount in service.After.Container.Mounts
+        where mount.Files is { Delivery: Delivery.WritableDirectory } && service.Before?.Spec.Container.Mounts
+            .Any(now => now.Source == mount.Source && now.Files is not null && !now.Files.Equals(mount.Files)) == true
+        from data in records[service.Before!.Id]
+        where data.Volume.Name == DataPaths.Of(mount)
+            && facts.Survey(mount.Files.Path, data.Copy.NodeId)?.IsData == true
+        select stack.Create(
+            RiskKind.StuckEdit, service.After.Name, mount.Files.Path,
+            $"service {service.After.Name} would not get its earlier files in {mount.Files.Path}, because a container "
+            + $"has changed one of them on {RiskText.HostnameOf(stack.State, data.Copy)}",
+            $"copy them with orc cp; orc volume replaced {mount.Files.Path} lists those that an apply has deleted")
+            .Identify(mount.Files.Version);
+}

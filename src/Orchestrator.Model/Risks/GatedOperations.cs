@@ -1,0 +1,14 @@
+namespace Orchestrator.Model.Risks;
+
+/// <summary>Tells which changes the leader examines for risks before it proposes them. The others come from agents and
+/// loops all the time, and cannot give a service other data.</summary>
+public static class GatedOperations
+{
+    public static bool IsGated(Operation operation) => operation.KindCase switch
+    {
+        Operation.KindOneofCase.PutStack or Operation.KindOneofCase.SteerRollout or Operation.KindOneofCase.UpdateImage
+            or Operation.KindOneofCase.UpdateNode => true,
+        Operation.KindOneofCase.ChangeAccounts => operation.ChangeAccounts.UpdatePolicy is not null,
+        _ => false,
+    };
+}

@@ -1,0 +1,103 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Risks;
+
+/// <summary>Finds the mounts that would get other, older or empty data, and those that would lose their backups.
+/// </summary>
+internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData> records, RiskFacts facts)
+{
+    private ClusterState State => stack.State;
+
+    /// <summary>Returns why the cluster must not return a service to an earlier spec by itself, or null.</summary>
+    public static string? FindObstacle(ClusterState state, Service service, ServiceSpec earlier)
+    {
+        if (PreviewNames.IsPreview(service.Stack)
+            || MountedData.Of(service.Stack, service.Spec, 1).SequenceEqual(MountedData.Of(service.Stack, earlier, 1)))
+            return null;
+        var change = new StackChange(state, service.Stack, [new ServiceChange(service, earlier)], [earlier])
+        {
+            IsReturn = true,
+        };
+        return new MountRisks(change, WrittenData.Index(state), RiskFacts.None).Find().FirstOrDefault() is { } risk
+            ? $"{risk.Problem}; `orc rollout undo {service.Id}` lets you decide" : null;
+    }
+
+    public IEnumerable<Risk> Find() => stack.Services.SelectMany(
+        service => Partings(service).Concat(Successions(service)).SelectMany(RisksOf).Concat(OfDevices(service)));
+
+    private IEnumerable<Parting> Partings(ServiceChange service)
+    {
+        var id = ServiceIds.Of(stack.Name, service.After.Name);
+        foreach (var data in Asked(WrittenData.Of(records[id], service.Before), service.After))
+        {
+            var now = MountsOf(service.After, data.Slot);
+            var next = now.Find(mount => mount.Target == data.Mount.Target);
+            if (next is not null && !IsSame(service, data, next))
+                yield return new Parting(service.After.Name, data, next);
+            if (next is not null || stack.IsReturn || IsStillMounted(data))
+                continue;
+            var added = now.Find(mount => IsNew(mount) && !WasMounted(service, data.Slot, mount));
+            if (data.IsMounted || (data.Mount.Target.Length == 0 && added is not null))
+                yield return new Parting(service.After.Name, data, added);
+        }
+    }
+
+    // A new service has probably got the name of a leaving one if it has the same mount or the same program.
+    private IEnumerable<Parting> Successions(ServiceChange service) =>
+        from old in service.Before is null ? stack.Leaving : []
+        from data in Asked(WrittenData.Of(records[old.Id], old), service.After)
+        where data.IsMounted && !IsStillMounted(data)
+        let now = MountsOf(service.After, data.Slot)
+        let next = now.Find(mount => mount.IsWritable && mount.Target == data.Mount.Target)
+            ?? (ServiceChange.HaveOneProgram(old.Spec, service.After) ? now.Find(IsNew) : null)
+        where next is not null
+        select new Parting(service.After.Name, data, next) { Predecessor = old };
+
+    private static IEnumerable<WrittenData> Asked(List<WrittenData> all, ServiceSpec spec) =>
+        all.Where(data => UseRecords.IsAsked(spec, data.User));
+
+    // A record knows no subpath, and the user has already agreed to a mount that the service has now.
+    private bool IsSame(ServiceChange service, WrittenData data, MountedData next) => data.IsMounted
+        ? next.HasFilesOf(data.Mount) : next.Volume == data.Mount.Volume || WasMounted(service, data.Slot, next);
+
+    private bool WasMounted(ServiceChange service, int slot, MountedData mount) =>
+        service.Before is { } before && MountsOf(before.Spec, slot).Contains(mount);
+
+    private bool IsStillMounted(WrittenData data) => stack.Staying
+        .Any(spec => MountsOf(spec, data.Slot).Exists(mount => mount.Overlaps(data.Volume.Name)));
+
+    private bool IsNew(MountedData mount) => mount.IsWritable
+        && (!DataPaths.IsPath(mount.Volume) || DataPaths.MayHoldData(mount.Volume))
+        && State.Volumes.GetValueOrDefault(mount.Volume)?.Copies.Any(copy => copy.Users.Count > 0) != true;
+
+    private List<MountedData> MountsOf(ServiceSpec spec, int slot) => MountedData.Of(stack.Name, spec, slot);
+
+    private IEnumerable<Risk> RisksOf(Parting parting)
+    {
+        var text = new PartingText(stack, parting, IsStillMounted(parting.Data));
+        if (!parting.IsContinued(State) && !facts.IsEmpty(parting.Data.Volume.Name, parting.Data.Copy))
+            yield return text.OtherData();
+        if (parting.LosesBackups(State))
+            yield return text.NoBackups();
+    }
+
+    // A volume with a device has no record, so only a replica that has started tells that it may have data.
+    private IEnumerable<Risk> OfDevices(ServiceChange service) =>
+        from old in service.Before is { } before && HasStarted(before) ? before.Spec.Container.Mounts : []
+        where old is { ReadOnly: false, DriverOptions.Count: > 0 }
+            && old.DriverOptions.GetValueOrDefault("type") != "tmpfs"
+        let data = MountsOf(service.Before!.Spec, 1).Find(mount => mount.Target == DataPaths.Normalize(old.Target))
+        let next = MountsOf(service.After, 1).Find(mount => mount.Target == data?.Target)
+        where next is not null && next.Detail != data.Detail
+        select stack.Create(
+            RiskKind.OtherData, service.After.Name, data.Volume,
+            $"service {service.After.Name} would no longer see its data in {data.Describe()}, because it would mount "
+            + next.Describe(),
+            "to keep the data, undo this change, or copy the files first").Identify(next.Describe());
+
+    private bool HasStarted(Service service) => State.ReplicasOf(service.Id).All
+        .Any(replica => replica.SpecRevision == service.SpecRevision && replica.Observed?.StartedMs > 0)
+        || service.Rollout is { State: RolloutState.RolloutComplete };
+}

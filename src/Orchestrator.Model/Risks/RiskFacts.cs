@@ -1,0 +1,20 @@
+namespace Orchestrator.Model.Risks;
+
+/// <summary>The facts about a change that only the client or the nodes know.</summary>
+public sealed record RiskFacts
+{
+    public static RiskFacts None { get; } = new RiskFacts();
+
+    public IReadOnlyList<UnsetVariable> Unset { get; init; } = [];
+
+    /// <summary>The secrets, configs and files that would become cipher text, such as "secret password".</summary>
+    public IReadOnlyList<string> CipherTexts { get; init; } = [];
+
+    public IReadOnlyList<PathEdits> Edits { get; init; } = [];
+
+    /// <summary>Returns what a node has in a volume, by the volume's name and the node's id. It returns null if the
+    /// node has not answered.</summary>
+    public Func<string, string, DataSurvey?> Survey { get; init; } = (_, _) => null;
+
+    internal bool IsEmpty(string volume, VolumeCopy copy) => Survey(volume, copy.NodeId)?.IsEmpty == true;
+}

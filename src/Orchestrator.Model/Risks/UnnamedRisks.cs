@@ -1,0 +1,60 @@
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Risks;
+
+/// <summary>Finds slots that would start away from their volumes without a name. Such a volume does not tie its slot,
+/// so a drain, a constraint or the move of another volume leaves it behind.</summary>
+internal sealed class UnnamedRisks(ClusterState before, ClusterState after, RiskFacts facts)
+{
+    public IEnumerable<Risk> Find(ILookup<string, WrittenData> records) =>
+        from ofService in records
+        let old = before.Services.GetValueOrDefault(ofService.Key)
+        let next = after.Services.GetValueOrDefault(ofService.Key)
+        where old is not null && next is { Removing: false, Spec.Mode: not ServiceMode.Global }
+            && !PreviewNames.IsPreview(next.Stack)
+        from slot in ofService.Where(data => VolumeNames.IsOfSlot(data.Volume.Name)).GroupBy(data => data.Slot)
+        from risk in RisksOf(old, next, [.. slot.Where(data => IsLeft(old, next, data))])
+        select risk;
+
+    private bool IsLeft(Service old, Service next, WrittenData data) => UseRecords.IsAsked(next, data.User)
+        && VolumeNames.Pinning(next.Stack, next.Spec, data.Slot).Except(Tying(next, data.Slot))
+            .Contains(data.Volume.Name)
+        && NodeOf(before, old, data.Slot) == data.Copy.NodeId
+        && NodeOf(after, next, data.Slot) != CopyOf(after, next, data.Slot, data.Volume.Name)?.NodeId
+        && !facts.IsEmpty(data.Volume.Name, data.Copy);
+
+    // Returns the node on which the slot's next replica would start, or null if it must choose a new one.
+    private static string? NodeOf(ClusterState state, Service service, int slot)
+    {
+        var copy = Tying(service, slot).Select(name => CopyOf(state, service, slot, name))
+            .FirstOrDefault(each => each?.IsOnlyHere() == true) ?? UseRecords.FindUnnamed(state, service, slot);
+        return state.Nodes.GetValueOrDefault(copy?.NodeId ?? "") is { } node && Takes(state, service, node)
+            ? node.Id : null;
+    }
+
+    private static bool Takes(ClusterState state, Service service, Node node) =>
+        node.Availability != Availability.Drain && NodeRules.Allows(service, node, state.Cluster);
+
+    private static VolumeCopy? CopyOf(ClusterState state, Service service, int slot, string volume) =>
+        state.Volumes.GetValueOrDefault(volume)?.Of(service.Id, slot);
+
+    private static IEnumerable<string> Tying(Service service, int slot) =>
+        VolumeNames.Tying(service.Stack, service.Spec, slot);
+
+    private IEnumerable<Risk> RisksOf(Service old, Service next, List<WrittenData> left) => left.Select(data => new Risk
+    {
+        Kind = RiskKind.OtherData, Stack = next.Stack, Service = next.Name, Data = data.Volume.Name,
+        Problem = $"{next.Id}.{data.Slot} would start without its data in volume {data.Volume.Name} on "
+            + $"{RiskText.HostnameOf(before, data.Copy)}, because a volume without a name does not follow its replica",
+        Remedy = left.Count == 1 && FindTarget(old, next, data) is { } target
+            ? $"to keep the data, first run `orc volume move {data.Volume.Name} {target.Hostname} --stop`"
+            : $"to keep the data, first run orc volume rename {data.Volume.Name} {next.Stack}_NAME, and mount NAME",
+    }.Identify(data.Copy.NodeId));
+
+    // The replica follows a move only to a node that it may use now.
+    private Node? FindTarget(Service old, Service next, WrittenData data) => Tying(old, data.Slot).Any() ? null
+        : before.Nodes.Values.Where(node => node.Id != data.Copy.NodeId && node.Status == NodeStatus.NodeReady)
+            .Where(node => Takes(before, old, node) && Takes(after, next, after.Nodes[node.Id]))
+            .MinBy(node => before.ReplicasOn(node.Id).Live);
+}

@@ -1,0 +1,55 @@
+namespace Orchestrator.Model.Risks;
+
+/// <summary>Finds values that would become empty because a variable is not set, and those that would be cipher text.
+/// No sentence contains a value, because it may be a password.</summary>
+internal sealed class ValueRisks(StackChange stack, RiskFacts facts)
+{
+    private const string Decrypt = "decrypt the file with sops first, or let its Git source deploy the change";
+
+    private Stack? Known => stack.State.Stacks.GetValueOrDefault(stack.Name);
+
+    public IEnumerable<Risk> Find() => stack.Put is null || stack.IsReturn ? [] :
+    [
+        .. stack.Services.SelectMany(Emptied), .. EmptiedContents(stack.Put.Spec),
+        .. stack.Services.SelectMany(Ciphered), .. facts.CipherTexts.Select(subject => Cipher("", subject, subject)),
+    ];
+
+    private IEnumerable<Risk> Emptied(ServiceChange service)
+    {
+        var now = ServiceValue.Of(service.After).ToDictionary(value => value.Field);
+        return from old in facts.Unset.Count > 0 ? ServiceValue.Of(service.Before?.Spec) : []
+               let next = now.GetValueOrDefault(old.Field) ?? old with { Text = "" }
+               where next.IsRestOf(old.Text)
+               from unset in facts.Unset.Where(each => next.Has(each) || MayHaveComeFrom(next, each)).Take(1)
+               select Unset(service.After.Name, $"{old.Field} of service {service.After.Name}", unset);
+    }
+
+    // A line of .env can pass a variable on under another name, and then only the text leads to its place.
+    private bool MayHaveComeFrom(ServiceValue value, UnsetVariable unset) => !unset.Field.Contains('.')
+        && value.Text.Contains(unset.Text, StringComparison.Ordinal)
+        && Known?.Project?.Unset.Contains(unset.Name) != true;
+
+    // Contents are encrypted, so only the record tells that the variable had a value.
+    private IEnumerable<Risk> EmptiedContents(StackSpec spec) =>
+        from unset in facts.Unset
+        where Known?.Project?.Unset.Contains(unset.Name) == false
+        from old in Known!.Spec.Secrets
+        let kind = old.Kind == SecretKind.Config ? "config" : "secret"
+        where unset.Field == $"{kind}s.{old.Name}.content"
+            && spec.Secrets.Any(next => (next.Kind, next.Name) == (old.Kind, old.Name) && next.Version != old.Version)
+        select Unset("", $"{kind} {old.Name}", unset);
+
+    private IEnumerable<Risk> Ciphered(ServiceChange service) => ServiceValue.Of(service.After)
+        .Where(value => CipherText.IsIn(value.Text)).Except(ServiceValue.Of(service.Before?.Spec))
+        .OrderBy(value => value.Field, StringComparer.Ordinal).Take(1)
+        .Select(value => Cipher(service.After.Name, value.Field, $"{value.Field} of service {service.After.Name}"));
+
+    private Risk Unset(string service, string subject, UnsetVariable unset) => stack.Create(
+        RiskKind.UnsetVariable, service, ShortText.Line(unset.Name, 100),
+        $"{ShortText.Line(unset.Place, 200)}: {subject} would lose its value, or a part of it, because the variable "
+        + $"{ShortText.Line(unset.Name, 100)} is not set",
+        "set the variable, for example in .env").Identify(subject);
+
+    private Risk Cipher(string service, string data, string subject) => stack.Create(
+        RiskKind.CipherText, service, data, $"{subject} would be text that SOPS has encrypted", Decrypt).Identify("");
+}
