@@ -5,8 +5,8 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Stacks;
 
-/// <summary>Lets slots keep their volumes when a service gets or loses <c>x-orc-identity: stable</c>. The key changes
-/// the usual names of the volumes, so the slots would otherwise begin empty.</summary>
+/// <summary>Lets slots keep their volumes when the usual names of these change, so that they do not begin empty. This
+/// happens when a service gets or loses <c>x-orc-identity: stable</c>, and after a rename.</summary>
 public static class KeptVolumes
 {
     /// <summary>Sets <see cref="MountSpec.KeptVolumes"/> in a spec before it is applied.</summary>
@@ -21,6 +21,8 @@ public static class KeptVolumes
                     && VolumeNames.Of(stack.Name, mount) is { } common && !TextTemplate.IsTemplate(common))
                     mount.KeptVolumes.Add(Find(state, stack.Name, service, mount, common));
             }
+        RenamedMounts.Resolve(state, stack);
+        SidecarMounts.Resolve(state, stack);
     }
 
     private static Dictionary<int, string> Find(
@@ -29,18 +31,19 @@ public static class KeptVolumes
         var id = ServiceIds.Of(stack, spec.Name);
         var owned =
             from volume in state.Volumes.Values
-            where volume.Name.StartsWith(common, StringComparison.Ordinal)
+            let name = volume.PresentName()
+            where name.StartsWith(common, StringComparison.Ordinal)
             from copy in volume.Copies
             where copy.Filled || copy.Doubtful
             from user in copy.Users
-            where user.ServiceId == id && (volume.Name == common || volume.Name == $"{common}.{user.Slot}")
+            where user.ServiceId == id && (name == common || name == $"{common}.{user.Slot}")
             select (user.Slot, Volume: volume, Copy: copy);
         var newest = owned.GroupBy(o => o.Slot).Select(slot => slot.MaxBy(o =>
             (IsInUse(state.Services.GetValueOrDefault(id), o.Slot, o.Volume), o.Volume.Revision)));
         // Slots with a stable identity never share files, so only the first user of a copy can keep it.
         return newest.OrderBy(o => o.Slot).DistinctBy(o => (o.Volume.Name, o.Copy.NodeId))
             .Where(o => VolumeNames.Of(stack, StableIdentity.MountOf(spec, mount, o.Slot)) is { } usual
-                && usual != o.Volume.Name && !IsRestored(state, usual))
+                && usual != o.Volume.PresentName() && !IsRestored(state, usual))
             .ToDictionary(o => o.Slot, o => o.Volume.Name);
     }
 
@@ -48,7 +51,7 @@ public static class KeptVolumes
         service is not null && VolumeNames.Pinning(service.Stack, service.Spec, slot).Contains(volume.Name);
 
     /// <summary>Returns whether a user has put files into the volume for a slot that has not used it yet.</summary>
-    internal static bool IsRestored(ClusterState state, string volume) =>
+    private static bool IsRestored(ClusterState state, string volume) =>
         state.Volumes.GetValueOrDefault(volume)?.Copies
         .Any(copy => copy is { Arrival.Length: > 0, Users.Count: 0, LeftBehind: false }) == true;
 }

@@ -1,0 +1,60 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Risks;
+using Orchestrator.Model.Stacks;
+
+namespace Orchestrator.Tests.Model.Risks;
+
+/// <summary>A cluster that lists the risks of each change, and then makes it in any case.</summary>
+internal sealed class RiskyCluster
+{
+    public RiskyCluster(params IEnumerable<string> nodes)
+    {
+        Cluster.Do(new Operation { PutCluster = new Cluster { Id = "c", FormatLevel = FormatLevel.Newest } });
+        foreach (var node in nodes.DefaultIfEmpty("a"))
+            Cluster.AddNode(node);
+    }
+
+    public FakeCluster Cluster { get; } = new FakeCluster();
+
+    public RiskFacts Facts { get; set; } = RiskFacts.None;
+
+    public static ServiceSpec Db(MountSpec mount, string name = "db", string image = "postgres:17") =>
+        Specs.Service(name, image: image).With(spec => spec.Container.Mounts.Add(
+            new MountSpec(mount) { Target = mount.Target.Length > 0 ? mount.Target : "/data" }));
+
+    public static MountSpec Volume(string name) => new MountSpec { Source = name };
+
+    public static MountSpec Path(string path) => new MountSpec { Type = MountType.Bind, Source = path };
+
+    public static ServiceSpec Unnamed(string name = "db") =>
+        Specs.Service(name, image: "postgres:17").With(spec => spec.Container.UnnamedVolumes.Add("/data"));
+
+    public Operation Put(string stack, params IEnumerable<ServiceSpec> services)
+    {
+        var spec = Specs.Stack(stack, services).WithItsVolumes();
+        KeptVolumes.Resolve(Cluster.State, spec);
+        return Specs.Put(spec);
+    }
+
+    public IReadOnlyList<Risk> Apply(params IEnumerable<ServiceSpec> services) => Do(Put("shop", services));
+
+    public IReadOnlyList<Risk> Examine(params IEnumerable<Operation> operations) =>
+        ChangeRisks.Of(Cluster.State, new Change { NowMs = Cluster.NowMs, Operations = { operations } }, Facts);
+
+    public IReadOnlyList<Risk> Do(params Operation[] operations)
+    {
+        var risks = Examine(operations);
+        Cluster.Do(operations);
+        Cluster.Settle();
+        return risks;
+    }
+
+    public void Schedule(string volume, string node = "") => Cluster.Do(new Operation
+    {
+        PutVolumeSchedule = new VolumeSchedule
+        {
+            Volume = volume, Node = node, TimeoutMs = 60_000,
+            Record = new BackupRecord { Plan = new BackupPlan { Place = "/mnt", Schedule = "0 2 * * *", Keep = 3 } },
+        },
+    });
+}

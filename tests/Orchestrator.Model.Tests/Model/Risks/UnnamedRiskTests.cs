@@ -1,0 +1,76 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Risks;
+using Orchestrator.Model.Volumes;
+using Xunit;
+using static Orchestrator.Tests.Model.Risks.RiskyCluster;
+
+namespace Orchestrator.Tests.Model.Risks;
+
+/// <summary>No command lets a slot start away from its volume without a name, unless a person accepts that.</summary>
+public sealed class UnnamedRiskTests
+{
+    private static readonly string s_volume = VolumeNames.OfSlot("shop", "db", 1, "/data");
+
+    private readonly RiskyCluster _shop = new RiskyCluster("a", "b");
+
+    private string Home => _shop.Cluster.Live("db").Single().NodeId;
+
+    private string Other => Home == "a" ? "b" : "a";
+
+    [Fact]
+    public void A_drain_names_the_volume_and_the_move_that_takes_the_replica_along()
+    {
+        _shop.Apply(Unnamed());
+        var (home, other) = (Home, Other);
+
+        var risk = Assert.Single(_shop.Examine(Drain(home)));
+        Assert.Contains($"`orc volume move {s_volume} {other} --stop`", risk.Remedy, StringComparison.Ordinal);
+        Assert.Empty(_shop.Examine(Drain(other)));
+        Assert.Empty(_shop.Examine(Hold(s_volume, home), Move(s_volume, home, other)));
+
+        _shop.Do(Hold(s_volume, home));
+        Assert.Equal("", Home);
+        _shop.Do(Move(s_volume, home, other));
+        Assert.Equal(other, Home);
+        Assert.Empty(_shop.Examine(Drain(home)));
+    }
+
+    [Fact]
+    public void An_empty_volume_stops_no_drain()
+    {
+        _shop.Apply(Unnamed());
+        _shop.Facts = new RiskFacts { Survey = (_, _) => new DataSurvey { IsEmpty = true } };
+
+        Assert.Empty(_shop.Examine(Drain(Home)));
+    }
+
+    [Fact]
+    public void A_constraint_that_moves_the_slot_is_a_risk_too()
+    {
+        _shop.Apply(Unnamed());
+
+        Assert.Single(_shop.Apply(Unnamed().With(spec => spec.Constraints.Add($"node.hostname=={Other}"))));
+    }
+
+    [Fact]
+    public void The_move_of_a_named_volume_must_not_leave_the_other_one_behind()
+    {
+        _shop.Apply(Unnamed().Mount("log"));
+
+        Assert.Single(_shop.Examine(Hold("shop_log", Home), Move("shop_log", Home, Other)));
+        Assert.Single(_shop.Examine(Hold(s_volume, Home), Move(s_volume, Home, Other)));
+    }
+
+    private static Operation Drain(string node) =>
+        new Operation { UpdateNode = new UpdateNode { NodeId = node, Availability = Availability.Drain } };
+
+    private static Operation Hold(string volume, string node) => new Operation
+    {
+        HoldVolume = new HoldVolume { Name = volume, NodeId = node, Reason = "is being moved", Stop = true },
+    };
+
+    private static Operation Move(string volume, string from, string to) => new Operation
+    {
+        ReleaseVolume = new ReleaseVolume { Name = volume, NodeId = from, MovedTo = to, Arrival = "moved" },
+    };
+}

@@ -1,0 +1,83 @@
+using Orchestrator.Model;
+using Xunit;
+using static Orchestrator.Tests.Model.Risks.RiskyCluster;
+
+namespace Orchestrator.Tests.Model.Risks;
+
+/// <summary>Data gets a second writer from another stack, or writers without common locks, only on purpose.</summary>
+public sealed class WriterRiskTests
+{
+    private readonly RiskyCluster _shop = new RiskyCluster("a", "b");
+
+    [Theory]
+    [InlineData("/srv/db", 1)]
+    [InlineData("/srv/db/part", 1)]
+    [InlineData("/srv", 1)]
+    [InlineData("/srv/db2", 0)]
+    public void A_path_of_another_stack_is_a_risk_until_it_is_shared(string path, int risks)
+    {
+        _shop.Apply(Db(Path("/srv/db")));
+
+        Assert.Equal(risks, _shop.Do(_shop.Put("store", Db(Path(path)))).Count(r => r.Kind == RiskKind.SecondWriter));
+        Assert.Empty(_shop.Do(_shop.Put("store", Db(Path(path), image: "postgres:18"))));
+    }
+
+    [Fact]
+    public void A_stack_counts_before_its_replica_is_placed()
+    {
+        _shop.Cluster.Do(_shop.Put("shop", Db(Path("/srv/db"))));
+
+        Assert.Single(_shop.Examine(_shop.Put("store", Db(Path("/srv/db")))));
+    }
+
+    [Fact]
+    public void Readers_other_nodes_and_declared_sharing_are_no_risk()
+    {
+        _shop.Apply(Db(Path("/srv/db")).With(spec => spec.Constraints.Add("node.hostname==a")));
+        ServiceSpec[] harmless =
+        [
+            Db(new(Path("/srv/db")) { ReadOnly = true }), Db(new(Path("/srv/db")) { Shared = true }),
+            Db(Path("/srv/db")).With(spec => spec.VolumeOverlap = true),
+            Db(Path("/srv/db")).With(spec => spec.Constraints.Add("node.hostname==b")),
+        ];
+
+        Assert.All(harmless, spec => Assert.Empty(_shop.Examine(_shop.Put("store", spec))));
+    }
+
+    [Theory]
+    [InlineData("db", false, 1)]
+    [InlineData("db", true, 0)]
+    [InlineData("backup", false, 0)]
+    public void A_volume_with_a_fixed_name_is_a_risk_only_for_a_twin(string service, bool isExternal, int risks)
+    {
+        _shop.Apply(Db(new MountSpec { Source = "data", VolumeId = "common" }));
+        var mount = isExternal ? new MountSpec { Source = "common", External = true }
+            : new MountSpec { Source = "data", VolumeId = "common" };
+
+        Assert.Equal(risks, _shop.Examine(_shop.Put("store", Db(mount, service))).Count);
+    }
+
+    [Fact]
+    public void A_stack_that_was_removed_may_share_its_path_again()
+    {
+        _shop.Apply(Db(Path("/srv/media"), "player"));
+        _shop.Do(_shop.Put("store", Db(Path("/srv/media"), "loader")));
+        _shop.Do(new Operation { RemoveStack = new() { Name = "store" } });
+
+        Assert.Empty(_shop.Examine(_shop.Put("store", Db(Path("/srv/media"), "loader"))));
+    }
+
+    [Theory]
+    [InlineData("/srv/app/uploads", 1)]
+    [InlineData("/srv/other", 0)]
+    public void A_demand_for_a_sandbox_must_not_break_the_locks_of_shared_files(string path, int risks)
+    {
+        _shop.Apply(Db(Path("/srv/app")));
+        _shop.Do(_shop.Put("store", Db(Path(path), "worker")));
+        var demand = new UpdatePolicyRequest { Stack = "shop", Demands = new() { Isolation = Isolation.Sandbox } };
+
+        var found = _shop.Examine(new Operation { ChangeAccounts = new() { UpdatePolicy = demand } });
+
+        Assert.Equal(risks, found.Count(risk => risk.Kind == RiskKind.SharedLocks));
+    }
+}
