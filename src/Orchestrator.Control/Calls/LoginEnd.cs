@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Calls;
 
@@ -27,7 +28,7 @@ internal sealed class LoginEnd : IDisposable
     public void Begin()
     {
         _isOver = true;
-        _ = _source.CancelAsync();
+        _source.CancelAsync().Detach();
     }
 
     public void Dispose() => _source.Dispose();

@@ -6,6 +6,7 @@ using Orchestrator.Control.Metrics;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
@@ -24,11 +25,18 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
 
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Proposes a change like <see cref="ReplicatedStore.ProposeAsync"/>.</summary>
+    public RiskGate Gate { get; } = new RiskGate(store);
+
+    /// <summary>Proposes a change like <see cref="ReplicatedStore.ProposeAsync"/>. It is refused if it has a risk.
+    /// </summary>
     /// <param name="change">The change.</param>
     /// <param name="actor">The author of the change.</param>
     /// <param name="cancellation">Stops waiting. The change may still be applied.</param>
-    public async Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation)
+    public Task<ChangeResult> ProposeAsync(Change change, Actor actor, CancellationToken cancellation) =>
+        ProposeAsync(change, actor, Consent.None, cancellation);
+
+    public async Task<ChangeResult> ProposeAsync(
+        Change change, Actor actor, Consent consent, CancellationToken cancellation)
     {
         change.Actor = actor.Call is null ? actor : new(actor) { Call = AuditTrail.Shorten(actor.Call) };
         change.RequestId = IdOf(change.RequestId, actor);
@@ -36,13 +44,9 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
         change.DistantNetworks = Level >= FormatLevel.Second;
         if (EarlyRefusal(change) is { } refused)
             return refused;
-        var started = Stopwatch.GetTimestamp();
-        var result = await store.ProposeAsync(change, cancellation);
-        metrics.Committed(Stopwatch.GetElapsedTime(started), result.Refusal is not null);
-        Log(change, result);
-        // The audit record is stored now, and further changes of the same call must not repeat it.
-        actor.Call = null;
-        return result;
+        return change.Operations.Any(GatedOperations.IsGated)
+            ? await Gate.PassAsync(change, consent, () => SendAfterGateAsync(change, actor, cancellation), cancellation)
+            : await SendAsync(change, actor, cancellation);
     }
 
     /// <summary>Returns the id under which the state knows a request. Each user has ids of their own, so that nobody
@@ -69,6 +73,26 @@ internal sealed class Proposals(ReplicatedStore store, TimeProvider time, Contro
     {
         if (Level < level)
             throw Refusals.Precondition(LevelErrors.TooEarly(feature));
+    }
+
+    // The gate may have waited for a node, and has added to the audit record.
+    private Task<ChangeResult> SendAfterGateAsync(Change change, Actor actor, CancellationToken cancellation)
+    {
+        Clock.Stamp(change);
+        if (change.Actor.Call is { } call)
+            change.Actor.Call = AuditTrail.Shorten(call);
+        return SendAsync(change, actor, cancellation);
+    }
+
+    private async Task<ChangeResult> SendAsync(Change change, Actor actor, CancellationToken cancellation)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var result = await store.ProposeAsync(change, cancellation);
+        metrics.Committed(Stopwatch.GetElapsedTime(started), result.Refusal is not null);
+        Log(change, result);
+        // The audit record is stored now, and further changes of the same call must not repeat it.
+        actor.Call = null;
+        return result;
     }
 
     /// <summary>

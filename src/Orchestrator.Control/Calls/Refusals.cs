@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Model.Risks;
 
 namespace Orchestrator.Control.Calls;
 
@@ -23,7 +24,8 @@ internal static class Refusals
 
     public static RpcException TooMany(string sentence) => new(new Status(StatusCode.ResourceExhausted, sentence));
 
-    public static RpcException Of(Refusal refusal) => new(new Status(CodeOf(refusal.Kind), refusal.Message));
+    public static RpcException Of(Refusal refusal) =>
+        new RpcException(new Status(CodeOf(refusal.Kind), refusal.Message), RiskTrailer.Create(refusal.Risks));
 
     private static StatusCode CodeOf(RefusalKind kind) => kind switch
     {

@@ -3,6 +3,7 @@ using Grpc.Core.Interceptors;
 using Orchestrator.Control.Audit;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Roles;
 
@@ -60,9 +61,9 @@ internal sealed class CallGuard(ReplicatedStore store, LoginCheck logins, AuditW
 
     private static async Task<Peeked<T>> PeekAsync<T>(IAsyncStreamReader<T> requests, ServerCallContext context)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        limit.CancelAfter(s_firstMessage);
-        return await requests.MoveNext(limit.Token) ? new(requests) : throw Refusals.Invalid("the call has no message");
+        using var limit = new TimeLimit(s_firstMessage, context.CancellationToken);
+        return await limit.RunAsync("the first message of the call", requests.MoveNext)
+            ? new(requests) : throw Refusals.Invalid("the call has no message");
     }
 
     private sealed class Peeked<T>(IAsyncStreamReader<T> rest) : IAsyncStreamReader<T>

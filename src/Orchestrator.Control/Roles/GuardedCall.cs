@@ -109,7 +109,7 @@ internal sealed class GuardedCall(
                 audit.Refuse(_record, detail);
             else if (_hasStarted && !context.CancellationToken.IsCancellationRequested)
                 audit.Fail(_record, e.StatusCode);
-            throw detail == e.Status.Detail ? e : new(new Status(e.StatusCode, detail));
+            throw detail == e.Status.Detail ? e : new RpcException(new Status(e.StatusCode, detail), e.Trailers);
         }
     }
 

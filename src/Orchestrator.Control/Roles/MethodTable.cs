@@ -37,6 +37,7 @@ internal static class MethodTable
         OnStack<AwaitStackRequest>("Api/AwaitStack", View, (r, _) => r.Stack),
         OnStack<ListAppliesRequest>("Api/ListApplies", View, (r, _) => r.Stack),
         OnStack<ExportStackRequest>("Api/ExportStack", View, (r, _) => r.Stack),
+        OnStack<GetStackHomeRequest>("Api/GetStackHome", Deploy, (r, _) => r.Stack),
         OnStack<ComposeProject>("Api/CheckCompose", Deploy, (r, _) => r.Stack),
         OnStack<PlanStackRequest>("Api/PlanStack", Deploy, (r, _) => r.Spec?.Name),
         OnStack<ComposeProject>("Api/PlanCompose", Deploy, (r, _) => r.Stack),
@@ -50,6 +51,8 @@ internal static class MethodTable
         OnStack<UploadFilesRequest>("ProjectUploads/Upload", Deploy, (r, _) => r.Stack, r => $"upload {r.Path}"),
         OnStack<RevertStackRequest>("Api/RevertStack", Deploy, (r, _) => r.Stack, r => $"roll back stack {r.Stack}"),
         OnStack<RemoveStackRequest>("Api/RemoveStack", Deploy, (r, _) => r.Name, r => $"remove stack {r.Name}"),
+        // The new name decides who has the data, and which demands hold.
+        OnCluster<RenameStack>("Api/RenameStack", Own, r => $"rename stack {r.Name} to {r.To}"),
         OnStack<SwitchStackRequest>("Api/StopStack", Operate, (r, _) => r.Name, r => $"stop stack {r.Name}"),
         OnStack<SwitchStackRequest>("Api/StartStack", Operate, (r, _) => r.Name, r => $"start stack {r.Name}"),
         OnStack<RemoveServiceRequest>("Api/RemoveService", Deploy, (r, of) => of.Service(r.Service),
@@ -68,6 +71,7 @@ internal static class MethodTable
         OnStack<WatchRunRequest>("Api/WatchRun", View, (r, _) => r.Run.Split('/')[0]),
         OnStack<UpdatePolicyRequest>("Api/UpdatePolicy", Own, (r, _) => DataPermits.AreAllOf(r) ? r.Stack : null,
             r => $"change the policy {r}"),
+        OnStack<UpdatePolicyRequest>("Api/PlanDemand", Own, (_, _) => null),
     ];
 
     private static MethodRow[] Replicas() =>
@@ -111,6 +115,8 @@ internal static class MethodTable
         List("Api/ListVolumes"), List("Api/ListVolumeBackups"),
         OnStack<MoveVolumeRequest>("Api/MoveVolume", Operate, (r, of) => of.Volume(r.Name),
             r => $"move volume {r.Name} to {r.To}"),
+        OnStack<RenameVolumeRequest>("Api/RenameVolume", Own, (r, of) => of.Rename(r.Name, r.To),
+            r => $"rename volume {r.Name} to {r.To}"),
         First(OnStack<VolumeScheduleName>("Api/BackupVolume", Operate, (r, of) => of.Volume(r.Volume),
             r => $"back up volume {r.Volume}")),
         OnStack<VerifyVolumeBackupRequest>("Api/VerifyVolumeBackup", Operate, (r, of) => of.Volume(r.Schedule?.Volume)),
@@ -178,6 +184,9 @@ internal static class MethodTable
         OnCluster("Api/BackupCluster", Own, "download a backup of the cluster"),
         First(OnCluster<ScheduleBackupsRequest>("Api/ScheduleBackups", Own,
             r => r.Plan is not null || r.Off ? "change the schedule of backups" : null)),
+        // It removes machines, and images belong to no single stack.
+        OnCluster<RestoreClusterRequest>("Api/RestoreCluster", Own,
+            r => $"restore {(r.Replaces ? "all" : "the lost")} data{(r.Stack.Length > 0 ? $" of {r.Stack}" : "")}"),
         OnCluster("Upgrades/Upload", Own, "upload a release"),
         First(OnCluster<UpgradeCall>("Upgrades/Call", Own,
             r => r.Describe is null ? $"upgrade machine {r.Machine}: {Word(r.KindCase)}" : null)),

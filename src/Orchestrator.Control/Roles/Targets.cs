@@ -5,6 +5,7 @@ using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Oci;
 
 namespace Orchestrator.Control.Roles;
@@ -34,6 +35,15 @@ internal sealed class Targets(ClusterState state, Caller caller)
 
     public string Volumes(string? from, string to) =>
         to.Length == 0 || Volume(to) == Volume(from) ? Volume(from) : Rights.Cluster;
+
+    /// <summary>Only the cluster's owner may give a volume a name that belongs to another stack.</summary>
+    public string Rename(string name, string to)
+    {
+        var names = VolumeRenames.Plan(Seen, VolumeLookup.NameOf(name), to).Select(each => each.Name);
+        return names.DefaultIfEmpty(name).Select(Volume).Distinct().ToList() is [var stack]
+            && new StackNeeds(state, new StackSpec { Name = stack }).MayName(VolumeLookup.NameOf(to))
+            ? stack : Rights.Cluster;
+    }
 
     /// <summary>Returns a stack of the caller that may build these images. Without one, it returns any stack of the
     /// caller, so that the refusal can name the missing permit.</summary>

@@ -22,7 +22,7 @@ internal sealed class ClusterUpdates(bool showsClusterSecrets)
     public ClusterUpdate? Next(ClusterState state, long nowMs)
     {
         var before = _sent ?? ClusterState.Empty;
-        var statuses = state.Services.ToDictionary(s => s.Key, s => Services.StatusOf(state, s.Value));
+        var statuses = state.Services.ToDictionary(s => s.Key, s => ServiceCounts.StatusOf(state, s.Value));
         foreach (var status in statuses.Values)
             ServiceHealth.Judge(state, status, nowMs);
         var update = new ClusterUpdate

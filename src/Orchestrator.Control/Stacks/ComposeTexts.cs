@@ -31,12 +31,13 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         var request = new PlanStackRequest
         {
             Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, KeepsStored = loaded.KeepsStored,
+            Project = FactsOf(loaded),
         };
         var plan = await stacks.PlanAsync(request, caller, cancellation);
         return new PlanStackResponse
         {
             Actions = { plan.Actions }, Warnings = { WarningsOf(loaded), plan.Warnings }, Revision = plan.Revision,
-            Images = { plan.Images },
+            Images = { plan.Images }, Risks = { plan.Risks },
         };
     }
 
@@ -48,7 +49,8 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         var request = new ApplyStackRequest
         {
             Spec = loaded.Spec, FromRegistry = { loaded.FromRegistry }, RequestId = project.RequestId,
-            KeepsStored = loaded.KeepsStored, ExpectedImages = { project.ExpectedImages },
+            KeepsStored = loaded.KeepsStored, ExpectedImages = { project.ExpectedImages }, Accept = { project.Accept },
+            Project = FactsOf(loaded),
         };
         if (project.HasExpectedRevision)
             request.ExpectedRevision = project.ExpectedRevision;
@@ -130,12 +132,13 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         var files = FilesOf(project);
         Stream? Open(string path) => files.TryGetValue(PathOf(path), out var text)
             ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
-        return ComposeLoader.Load(new ComposeRequest(Root, Open, project.Environment)
+        var loaded = ComposeLoader.Load(new ComposeRequest(Root, Open, project.Environment)
         {
             Files = [First, .. project.Overrides], Profiles = project.Profiles, StackName = project.Stack,
             TraefikLabels = () => state.Cluster?.TraefikLabels ?? "",
             Export = _ => state.Stacks.ContainsKey(project.Stack) ? Export(state, project.Stack, caller).Text : null,
         });
+        return ProjectHome.Move(loaded, StackHomes.Of(state, project.Stack), onlyKnown: true);
     }
 
     private static Dictionary<string, string> FilesOf(ComposeProject project)
@@ -165,6 +168,9 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
                select loaded.Document!.Locate($"services/{service.Name}/volumes", "only `orc apply` can mount the "
                    + $"project's files at {mount.Target}; use configs, a named volume or an absolute path");
     }
+
+    // A text has no directory of its own, so it never changes the home of a stack.
+    private static ProjectFacts FactsOf(ComposeResult loaded) => new ProjectFacts(loaded.Facts) { Home = "" };
 
     private static string SourceOf(MountSpec mount) => mount.DriverOptions.GetValueOrDefault("device", mount.Source);
 

@@ -1,8 +1,8 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.Sources;
-using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
@@ -12,24 +12,37 @@ internal sealed class FollowedStacks(Proposals proposals)
 {
     private const string ImageField = "image: ";
 
-    /// <summary>Keeps a run at the images of its plan or of its repair, although their tags may have moved.</summary>
-    public static ImageHints Hold(ImageHints hints, ClusterState state, Caller caller) =>
-        FindRun(state, caller) is { } run ? hints with { Held = run.Images } : hints;
+    /// <summary>Keeps a run at the images of its plan, of its repair or of the running services, although their tags
+    /// may have moved. Only a preview, or a run that a user has asked for, looks all tags up.</summary>
+    public static ImageHints Hold(ImageHints hints, StackSpec? spec, ClusterState state, Caller caller)
+    {
+        if (FindRun(state, caller) is not { } run)
+            return hints;
+        var kept = spec is null || run is not { Pull: null, AskedBy: "" } ? []
+            : spec.Services.Where(s => !hints.FromRegistry.Contains(s.Name) && !hints.Unbuilt.Contains(s.Name));
+        var running = GitRuns.RunningDigests(state, run.Stack, kept);
+        return hints with { Held = run.Images.UnionBy(running, held => held.Key).ToDictionary() };
+    }
 
-    /// <summary>Returns the changes of a stack. A plan that awaits approval also records its images.</summary>
+    /// <summary>Returns the changes of a stack. A plan that awaits approval also records its images, and the
+    /// risks that the approval accepts.</summary>
     /// <param name="unbuilt">The services whose images the apply will build.</param>
     public async Task<IReadOnlyList<PlannedAction>> PlanAsync(
-        ResolvedStack stack, IReadOnlyList<string> unbuilt, Caller caller, CancellationToken cancellation)
+        ResolvedStack stack, IReadOnlyList<string> unbuilt, IReadOnlyList<Risk> risks, Caller caller,
+        CancellationToken cancellation)
     {
         var actions = stack.Plan();
         if (FindRun(stack.State, caller) is not { State: GitRunState.Planning } run)
             return actions;
         var digests = GitRuns.DigestsIn(stack.Spec.Services.Where(service => !unbuilt.Contains(service.Name)));
-        var plan = new GitRun { Number = run.Number, Images = { digests } };
+        var plan = new GitRun { Number = run.Number, Images = { digests }, Accepted = { risks.Select(r => r.Id) } };
         var change = new ChangeSource { Source = caller.Login!.Run.Source, Plan = plan };
         await proposals.CommitAsync(caller.Actor, cancellation, new Operation { ChangeSource = change });
         return [.. actions.Select(each => each.Kind == "service" && unbuilt.Contains(each.Name) ? Built(each) : each)];
     }
+
+    public static string DescribeInPlan(Risk risk, Caller caller) =>
+        caller.Login?.Run is null ? Consent.None.Describe(risk) : risk.Describe("approve this plan");
 
     /// <summary>Returns the stack, with a warning for a person whose apply will not last.</summary>
     /// <exception cref="Grpc.Core.RpcException">A run would do harm that needs the word of a person.</exception>
@@ -63,14 +76,16 @@ internal sealed class FollowedStacks(Proposals proposals)
         },
     };
 
-    // A person gets a warning, but nobody reads that of a commit before a database has begun anew.
     private static ResolvedStack CheckHarm(ResolvedStack stack, GitRun run)
     {
+        var command = $"orc git {(run.IsRepair ? "repair" : "deploy")} {run.Stack}";
         var isEmptied = stack.Spec.Services.Count == 0
             && stack.State.Stacks.GetValueOrDefault(run.Stack)?.Spec.Services.Count > 0;
-        var harm = isEmptied ? "the commit would remove all services"
-            : PartedData.Warnings(stack.State, stack.Spec).FirstOrDefault();
-        return harm is null || run.IsForced || run.ApprovedBy.Length > 0 ? stack : throw Refusals.Precondition(
-            $"{harm}; if that is intended, run orc git {(run.IsRepair ? "repair" : "deploy")} {run.Stack} --force");
+        if (isEmptied && !run.IsForced && run.ApprovedBy.Length == 0)
+            throw Refusals.Precondition(
+                $"the commit would remove all services; if that is intended, run {command} --force");
+        // Earlier format levels cannot record the risks of a plan.
+        var acceptsAll = run.IsForced || (run.ApprovedBy.Length > 0 && stack.State.FormatLevel < FormatLevel.Fifth);
+        return stack with { Consent = new Consent(run.Accepted) { Command = command, Covers = _ => acceptsAll } };
     }
 }

@@ -1,4 +1,6 @@
+using Orchestrator.Control.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -11,6 +13,8 @@ internal sealed record ResolvedStack(
     StackSpec Spec, ClusterState State, IReadOnlyList<Secret> Contents, IReadOnlyList<string> Warnings,
     ProjectAnswer Files)
 {
+    private const int UnsetMost = 500, NameLengthMost = 200;
+
     /// <summary>The objects that the client has sent, if they are not the whole stack.</summary>
     public IReadOnlyList<string> Parts { get; init; } = [];
 
@@ -33,6 +37,28 @@ internal sealed record ResolvedStack(
 
     /// <summary>The revision that the client expects, or null if it accepts any.</summary>
     public ulong? ExpectedEdit { get; init; }
+
+    public Consent Consent { get; init; } = Consent.None;
+
+    public RiskFacts Facts { get; init; } = RiskFacts.None;
+
+    /// <summary>Null if the stack keeps the record of its project.</summary>
+    public ProjectRecord? Project { get; private init; }
+
+    /// <summary>Adds what the client has found in the project. An exported file does not come from the project.
+    /// </summary>
+    public ResolvedStack With(ProjectFacts? project)
+    {
+        if (project is null)
+            return this;
+        var unset = project.Unset.Where(each => each.Name.Length <= NameLengthMost).Take(UnsetMost).ToList();
+        var record = new ProjectRecord
+        {
+            Unset = { unset.Select(each => each.Name).Distinct() }, Home = StackHomes.After(State, Spec, project.Home),
+        };
+        var isRecorded = !IsEdit && State.FormatLevel >= FormatLevel.Fifth;
+        return this with { Facts = Facts with { Unset = unset }, Project = isRecorded ? record : null };
+    }
 
     /// <summary>Returns the changes that an apply makes.</summary>
     public IReadOnlyList<PlannedAction> Plan() =>

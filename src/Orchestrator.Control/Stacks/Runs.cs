@@ -7,6 +7,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Validation;
 
@@ -43,6 +44,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
             (start.Stack, start.Spec) =
                 (service?.Stack ?? Lookup.RunStack, service is null ? request.Spec : Lent(service.Spec, request.Spec));
             var whole = new StackSpec { Name = start.Stack, Services = { start.Spec } };
+            RenamedMounts.Resolve(store.State, whole);
             if (LevelRules.Errors(whole, store.State.FormatLevel).ToList() is { Count: > 0 } errors)
                 throw Refusals.Precondition(string.Join("\n", errors));
             confinement.CheckService(start.Spec);
@@ -54,7 +56,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         if (start.Spec is not null)
             change.Operations.Add(images.RecordMade([start.Spec], store.State));
         if (service is not null && start.Spec is not null
-            && SandboxVolumes.FindShared(start.Spec, [service.Spec]) is { } shared)
+            && SandboxVolumes.FindShared(store.State, service.Stack, start.Spec, [service.Spec]) is { } shared)
             warnings = [.. warnings, shared];
         var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
         var name = start.Spec is null ? service!.Id : $"{start.Stack}/{start.Spec.Name}";

@@ -18,7 +18,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
 
     public ListServicesResponse List(ClusterState state, string stack)
     {
-        var services = state.Services.Values.Where(s => stack.Length == 0 || s.Stack == stack).Select(s => StatusOf(state, s)).ToList();
+        var services = state.Services.Values.Where(s => stack.Length == 0 || s.Stack == stack)
+            .Select(s => ServiceCounts.StatusOf(state, s)).ToList();
         foreach (var status in services.Where(s => s.Service.Spec.Autoscale is not null))
             AddLoad(state, status);
         foreach (var status in services.Where(s => s.Service.Spec.Http.Count > 0))
@@ -90,7 +91,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
             CheckUndo(steer, store.State, caller);
         else if (request.Verb is not RolloutVerb.RolloutPause)
             new Confinement(caller, store.State, null).CheckStart(id);
-        var result = await proposals.ProposeAsync(steer, request.RequestId, caller.Actor, cancellation);
+        var change = new Change { RequestId = request.RequestId, Operations = { steer } };
+        var result = await proposals.ProposeAsync(change, caller.Actor, new Consent(request.Accept), cancellation);
         return result.Refusal is null
             ? new SteerRolloutResponse { Revision = result.Revision, Service = store.State.Services.GetValueOrDefault(id) }
             : throw Refusals.Of(result.Refusal);
@@ -123,26 +125,4 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         if (load?.Requests is { } requests && status.Service.Spec.Http.Count > 0)
             status.RequestsPerSecond = requests;
     }
-
-    public static ServiceStatus StatusOf(ClusterState state, Service service) => new()
-    {
-        Service = service,
-        Asked = AskedSlots.Of(state, service).Count,
-        Running = state.ReplicasOf(service.Id).All.Count(r =>
-            r.IsServing() && r.Desired == DesiredState.DesiredRunning && r.SpecRevision == service.SpecRevision),
-        Completed = SlotsOfJob(state, service, r => r.State() == ReplicaState.Complete),
-        Failed = SlotsOfJob(state, service, r => r.IsGivenUp(service.Spec.Restart)),
-    };
-
-    /// <summary>Returns the status with the counts that a waiting command needs.</summary>
-    public static ServiceStatus ProgressOf(ClusterState state, Service service)
-    {
-        var status = StatusOf(state, service);
-        (status.Serving, status.Misplaced) =
-            (ServiceCounts.Serving(state, service), ServiceCounts.Misplaced(state, service));
-        return status;
-    }
-
-    private static int SlotsOfJob(ClusterState state, Service service, Func<Replica, bool> counts) => !service.Spec.IsJob() ? 0
-        : state.ReplicasOf(service.Id).Slots.Values.Count(s => s.Newest is { } newest && newest.SpecRevision == service.SpecRevision && counts(newest));
 }

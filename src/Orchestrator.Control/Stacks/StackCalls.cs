@@ -22,17 +22,25 @@ internal sealed class StackCalls(
     {
         var hints = FollowedStacks.Hold(
             new ImageHints([], request.FromRegistry, request.Unbuilt) { KeepsStored = request.KeepsStored },
-            store.State, caller);
+            request.Spec, store.State, caller);
         var stack = await resolver.ResolveAsync(
             request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
-        stack = stack with { IsEdit = request.KeepsStored };
-        var actions = await new FollowedStacks(proposals).PlanAsync(stack, request.Unbuilt, caller, cancellation);
+        stack = (stack with { IsEdit = request.KeepsStored }).With(request.Project);
+        var trial = new Change { Operations = { new Operation { PutStack = PutOf(stack, caller) } } };
+        var risks = await proposals.Gate.FindAsync(trial, stack.Facts, cancellation);
+        var followed = new FollowedStacks(proposals);
+        var actions = await followed.PlanAsync(stack, request.Unbuilt, risks, caller, cancellation);
         var placement = PlacementPreview.Of(stack.State, stack.Spec, stack.Files.Found);
         foreach (var action in actions.Where(a => a.Kind == "service"))
             action.Placement.AddRange(placement.GetValueOrDefault(action.Name, []));
         return new()
         {
-            Resolved = stack.Spec, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
+            Resolved = stack.Spec, Actions = { actions }, Files = stack.Files, Risks = { risks },
+            Warnings =
+            {
+                stack.Warnings.Where(warning => risks.All(risk => risk.Problem != warning)),
+                risks.Select(risk => FollowedStacks.DescribeInPlan(risk, caller)),
+            },
             Revision = StackEdits.RevisionOf(stack.State, stack.Spec.Name),
             Images =
             {
@@ -53,15 +61,17 @@ internal sealed class StackCalls(
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
         var hints = FollowedStacks.Hold(
             new ImageHints(request.BuiltImages, request.FromRegistry, []) { KeepsStored = request.KeepsStored },
-            store.State, caller);
+            request.Spec, store.State, caller);
         var stack = await resolver.ResolveAsync(
             request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
         stack = stack with
         {
             Way = way,
+            Consent = new Consent(request.Accept),
             IsEdit = request.KeepsStored,
             ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : null,
         };
+        stack = stack.With(request.Project);
         if (stack.Files.Needed.Count == 0)
             return await _expected.CommitAsync(
                 request, stack, caller,
@@ -72,8 +82,12 @@ internal sealed class StackCalls(
         return new() { Files = stack.Files };
     }
 
+    public Task<ApplyStackResponse> RevertAsync(
+        RevertStackRequest request, Caller caller, CancellationToken cancellation) =>
+        RevertAsync(request, new Consent(request.Accept), caller, cancellation);
+
     public async Task<ApplyStackResponse> RevertAsync(
-        RevertStackRequest request, Caller caller, CancellationToken cancellation)
+        RevertStackRequest request, Consent consent, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
         var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
@@ -85,11 +99,11 @@ internal sealed class StackCalls(
         var spec = EarlierApplies.Restore(state, apply);
         resolver.Confine(caller, state).Check(spec);
         StackResolver.Validate(spec, state);
-        var stack = new ResolvedStack(
-            spec, state, [], [.. PartedData.Warnings(state, spec), .. EarlierApplies.FindRolledBack(state, apply)],
-            new());
-        return await CommitAsync(
-            stack with { Reverts = true, EarlierOrigin = apply.Origin }, request.RequestId, caller, cancellation);
+        var stack = new ResolvedStack(spec, state, [], [.. EarlierApplies.FindRolledBack(state, apply)], new())
+        {
+            Reverts = true, EarlierOrigin = apply.Origin, Consent = consent,
+        };
+        return await CommitAsync(stack, request.RequestId, caller, cancellation);
     }
 
     public async Task<RemoveStackResponse> RemoveAsync(
@@ -98,6 +112,19 @@ internal sealed class StackCalls(
         var remove = new Operation { RemoveStack = new RemoveStack { Name = request.Name } };
         var result = await proposals.ProposeAsync(remove, request.RequestId, caller.Actor, cancellation);
         return result.Refusal is null ? new() { Revision = result.Revision } : throw Refusals.Of(result.Refusal);
+    }
+
+    public async Task<StackHome> GetHomeAsync(GetStackHomeRequest request, Caller _, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        return StackHomes.Of(store.State, request.Stack);
+    }
+
+    public async Task<Stack> RenameAsync(RenameStack request, Caller caller, CancellationToken cancellation)
+    {
+        proposals.NeedLevel(FormatLevel.Fifth, "orc stack rename");
+        await proposals.CommitAsync(caller.Actor, cancellation, new Operation { RenameStack = request });
+        return new Stack { Name = request.Name, RenamedTo = request.To == request.Name ? "" : request.To };
     }
 
     public async Task<StackHistory> ListAppliesAsync(
@@ -121,7 +148,13 @@ internal sealed class StackCalls(
         var actions = stack.Plan();
         caller.Actor.Call?.Action += ": " + string.Join(", ", actions.Where(a => a.Verb != PlannedVerb.Unchanged)
             .Select(a => $"{a.Verb.ToString().ToLowerInvariant()} {a.Kind} {a.Name}").DefaultIfEmpty("no changes"));
-        var result = await proposals.ProposeAsync(ChangeOf(stack, requestId, caller), caller.Actor, cancellation);
+        var made = images.RecordMade(stack.Spec.Services, stack.State);
+        var change = new Change
+        {
+            RequestId = requestId, Operations = { new Operation { PutStack = PutOf(stack, caller) }, made },
+        };
+        var consent = stack.Consent with { Facts = stack.Facts };
+        var result = await proposals.ProposeAsync(change, caller.Actor, consent, cancellation);
         return result.Refusal is { } refusal ? throw Refusals.Of(refusal) : new()
         {
             Revision = result.Revision, Actions = { actions }, Warnings = { stack.Warnings }, Files = stack.Files,
@@ -132,7 +165,7 @@ internal sealed class StackCalls(
         };
     }
 
-    private Change ChangeOf(ResolvedStack stack, string requestId, Caller caller)
+    private static PutStack PutOf(ResolvedStack stack, Caller caller)
     {
         var put = new PutStack
         {
@@ -140,13 +173,12 @@ internal sealed class StackCalls(
             ExpectedRevision = stack.State.Stacks.GetValueOrDefault(stack.Spec.Name)?.Revision ?? 0,
             Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
             DockerSpecs = { stack.DockerSpecs }, Origin = stack.Reverts ? stack.EarlierOrigin : caller.Login?.Run,
-            Preview = stack.Preview, PreviewData = stack.PreviewData,
+            Preview = stack.Preview, PreviewData = stack.PreviewData, Project = stack.Project,
         };
         if (stack.State.FormatLevel >= FormatLevel.Fourth)
             (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);
         if (stack is { State.FormatLevel: >= FormatLevel.Fourth, ExpectedEdit: { } expected })
             put.ExpectedEdit = expected;
-        var made = images.RecordMade(stack.Spec.Services, stack.State);
-        return new() { RequestId = requestId, Operations = { new Operation { PutStack = put }, made } };
+        return put;
     }
 }

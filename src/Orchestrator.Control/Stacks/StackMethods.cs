@@ -16,6 +16,7 @@ internal static class StackMethods
         var resolver =
             new StackResolver(parts.Store, images, new(relay, parts.Key, parts.Time), parts.Key, parts.Leader);
         var stacks = new StackCalls(parts.Store, parts.Proposals, images, resolver);
+        parts.Proposals.Gate.AskNode = (node, volumes, stop) => NodeFindings.SurveyAsync(relay, node, volumes, stop);
         BindStacks(api, parts, stacks);
         BindParts(api, new(parts.Store, parts.Proposals, resolver, stacks));
         BindServices(api, new(parts.Store, parts.Proposals, parts.Leader));
@@ -26,8 +27,11 @@ internal static class StackMethods
         return stacks;
     }
 
-    public static void Lead(LeaderWork work) =>
-        work.AddLoop(new AutoscalingLoop(work.Store, work.Proposals, work.Uses, work.Clock, work.Logger).RunAsync);
+    public static void Lead(LeaderWork work)
+    {
+        var autoscaling = new AutoscalingLoop(work.Store, work.Proposals, work.Uses, work.Clock, work.Logger);
+        work.AddLoop("autoscaling", autoscaling.RunAsync);
+    }
 
     private static void BindStacks(MethodBinder api, ServerParts parts, StackCalls stacks)
     {
@@ -40,6 +44,8 @@ internal static class StackMethods
         api.Unary<ApplyStackRequest, ApplyStackResponse>("Api/ApplyStack", stacks.ApplyAsync);
         api.Unary<RevertStackRequest, ApplyStackResponse>("Api/RevertStack", stacks.RevertAsync);
         api.Unary<RemoveStackRequest, RemoveStackResponse>("Api/RemoveStack", stacks.RemoveAsync);
+        api.Unary<GetStackHomeRequest, StackHome>("Api/GetStackHome", stacks.GetHomeAsync);
+        api.Unary<RenameStack, Stack>("Api/RenameStack", stacks.RenameAsync);
         api.Unary<ListAppliesRequest, StackHistory>("Api/ListApplies", stacks.ListAppliesAsync);
         api.Unary<ExportStackRequest, ExportStackResponse>("Api/ExportStack", texts.ExportAsync);
         api.Unary<ComposeProject, CheckComposeResponse>("Api/CheckCompose", texts.CheckAsync);
@@ -50,6 +56,7 @@ internal static class StackMethods
         api.Stream<Nothing, ClusterUpdate>("Api/WatchCluster", watches.WatchClusterAsync);
         api.Unary<Nothing, ListPoliciesResponse>("Api/ListPolicies", policies.ListAsync);
         api.Unary<UpdatePolicyRequest, PolicyStatus>("Api/UpdatePolicy", policies.UpdateAsync);
+        api.Unary<UpdatePolicyRequest, PolicyStatus>("Api/PlanDemand", policies.PlanAsync);
     }
 
     private static void BindParts(MethodBinder api, StackParts parts)

@@ -71,7 +71,13 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         StackResolver.Validate(whole, state);
         var sent = request.DockerSpecs.IntersectBy(spec.Services.Select(service => service.Name), each => each.Key)
             .Where(each => each.Value.Length <= DockerSpecLengthMost && state.FormatLevel >= FormatLevel.Fourth);
-        return resolved.Part with { Spec = whole, State = state, DockerSpecs = sent.ToDictionary() };
+        return resolved.Part with
+        {
+            Spec = whole,
+            State = state,
+            DockerSpecs = sent.ToDictionary(),
+            Consent = new Consent(request.Accept),
+        };
     }
 
     private static ulong RevisionOf(ClusterState state, string stack) =>

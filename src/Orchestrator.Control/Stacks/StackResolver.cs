@@ -14,6 +14,7 @@ using Orchestrator.Model.Planning;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
@@ -48,11 +49,11 @@ internal sealed class StackResolver(
         var state = store.State;
         LevelRules.Reduce(spec, state.FormatLevel);
         KeptVolumes.Resolve(state, spec);
-        SecretOrder.Keep(state, spec);
+        StoredOrder.Keep(state, spec);
         var contents = StackSecrets.Seal(
             spec, state, key, caller.Rights.Has(Right.Secrets, Rights.Cluster), isPart, stored.Keeps);
         RefuseAny(stored.KeepVersions(spec, state));
-        warnings.AddRange([.. PartedData.Warnings(state, spec), .. CheckRoutes(spec, state, contents)]);
+        warnings.AddRange(CheckRoutes(spec, state, contents));
         if (hints.KeepsStored && state.Services.Values.Any(service => service.Stack == spec.Name && service.Stopped))
             warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
         warnings.AddRange([.. StandbyRules.Warnings(spec, state), .. IsolationFindings.Warnings(state, spec)]);
@@ -71,6 +72,10 @@ internal sealed class StackResolver(
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
+            Facts = new RiskFacts
+            {
+                CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
+            },
         };
     }
 

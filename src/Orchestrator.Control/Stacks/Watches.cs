@@ -26,7 +26,7 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
         WatchStackResponse? sent = null;
         for (var state = store.State; ; state = await NextAsync(state, s_stackPause, stop.Token))
         {
-            var seen = Seen(state, request.Stack);
+            var seen = ServiceCounts.OfStack(state, request.Stack);
             // Every change of the cluster raises the revision, even if it does not concern the stack.
             sent?.Revision = seen.Revision;
             if (!seen.Equals(sent))
@@ -67,7 +67,8 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
         for (StackVerdict? sent = null; sent is null or { State: VerdictState.Waiting };)
         {
             await Task.Delay(sent is null ? TimeSpan.Zero : s_tick, time, stop.Token);
-            var verdict = judge.Judge(Seen(store.State, request.Stack), time.GetElapsedTime(began)).ToMessage();
+            var seen = ServiceCounts.OfStack(store.State, request.Stack);
+            var verdict = judge.Judge(seen, time.GetElapsedTime(began)).ToMessage();
             if (!verdict.Equals(sent))
                 yield return sent = verdict;
         }
@@ -76,19 +77,6 @@ internal sealed class Watches(ReplicatedStore store, Leader leader, TimeProvider
     public static TimeSpan? LimitOf(long timeoutMs) => timeoutMs is < 0 or > int.MaxValue
         ? throw Refusals.Invalid($"timeoutMs is {timeoutMs}; it must be 0 to {int.MaxValue}")
         : timeoutMs == 0 ? null : TimeSpan.FromMilliseconds(timeoutMs);
-
-    internal static WatchStackResponse Seen(ClusterState state, string stack)
-    {
-        var services = state.Services.Values.Where(s => s.Stack == stack && s.Run is null).ToList();
-        return new WatchStackResponse
-        {
-            Revision = state.Revision,
-            Exists = state.Stacks.ContainsKey(stack),
-            StackRevision = state.Stacks.GetValueOrDefault(stack)?.Revision ?? 0,
-            Services = { services.Select(s => Services.ProgressOf(state, s)) },
-            Replicas = { services.SelectMany(s => state.ReplicasOf(s.Id).All) },
-        };
-    }
 
     private StackJudge CreateJudge(AwaitStackRequest request)
     {
