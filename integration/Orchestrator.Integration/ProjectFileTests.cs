@@ -20,7 +20,9 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
 
         await WriteAsync(null, ("app.conf", "two"), ("www/new", "page"), ("data/seed", "second"));
         var plan = await lab.OrcAsync("plan", "-f", $"{Project}/compose.yaml");
-        (await ApplyAsync()).Succeeded();
+        var refused = await ApplyAsync();
+        Assert.Equal((1, "one"), (refused.ExitCode, await InsideAsync("cat /app.conf")));
+        await AcceptAsync(refused);
         var updated = await InsideAsync("cat /app.conf /www/new /data/seed");
         (await lab.OrcAsync("rollout", "undo", $"{Name}/web", "--wait")).Succeeded();
 
@@ -111,7 +113,10 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
             (await lab.OrcAsync("volume", "ls", "-o", "json")).Output.Contains("PATH_CHANGED_FILE"));
         await WriteAsync(null, ("state", "newer"), ("key", "other"));
 
-        Assert.Contains($"/state was changed on {node}", (await ApplyAsync()).Error, StringComparison.Ordinal);
+        var refused = await ApplyAsync();
+        await AcceptAsync(refused);
+
+        Assert.Contains($"/state was changed on {node}", refused.Error, StringComparison.Ordinal);
         Assert.Equal("writtenother", await InsideAsync("cat /state /key"));
         await lab.RemoveStackAsync(Name);
         await Wait.UntilAsync("the removal of the key", async () =>
@@ -137,6 +142,12 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
     }
 
     private Task<CommandResult> ApplyAsync() => lab.OrcAsync("apply", "-f", $"{Project}/compose.yaml");
+
+    private async Task AcceptAsync(CommandResult refused)
+    {
+        var risk = refused.Error.Split("--accept ")[^1].Trim();
+        (await lab.OrcAsync("apply", "-f", $"{Project}/compose.yaml", "--accept", risk)).Succeeded();
+    }
 
     private async Task<string> InsideAsync(string script) =>
         (await lab.OrcAsync("exec", $"{Name}/web", "sh", "-ec", script)).Succeeded();

@@ -85,7 +85,7 @@ internal sealed class FileDeliveries(
                 return;
             var used = _users.Values.SelectMany(files => files).ToList();
             foreach (var files in released.Where(f => !used.Exists(other => other.Version == f.Version)))
-                FileTree.Delete(Path.Combine(memory, files.Version));
+                FileTree.DeleteLeftover(Path.Combine(memory, files.Version));
             foreach (var files in released.Where(f => !used.Exists(other => other.Path == f.Path)))
                 if (files.Delivery == Delivery.WritableFile)
                     paths.RemoveUnchanged(files.Path);
@@ -100,7 +100,7 @@ internal sealed class FileDeliveries(
         var used = _users.Values.SelectMany(files => files).Select(files => files.Version).ToHashSet();
         foreach (var copy in Directory.Exists(memory) ? Directory.GetDirectories(memory) : [])
             if (!used.Contains(Path.GetFileName(copy)))
-                FileTree.Delete(copy);
+                FileTree.DeleteLeftover(copy);
     }
 
     public void Dispose() => _turn.Dispose();
@@ -167,7 +167,7 @@ internal sealed class FileDeliveries(
         }
         finally
         {
-            FileTree.Delete(unfinished);
+            FileTree.DeleteLeftover(unfinished);
         }
     }
 }

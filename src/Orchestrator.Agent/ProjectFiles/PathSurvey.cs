@@ -23,6 +23,9 @@ internal sealed class PathSurvey(
             if (finding != NodePath.PathOwn && request.Directories.TryGetValue(path, out var question))
                 facts.Directory = await ExamineDirectoryAsync(path, question);
         }
+        foreach (var name in request.Surveyed)
+            if (directories.Survey(name) is { } survey)
+                response.Surveys[name] = survey;
         return response;
     }
 

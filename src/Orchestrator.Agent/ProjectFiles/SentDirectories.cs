@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
@@ -14,9 +15,12 @@ namespace Orchestrator.Agent.ProjectFiles;
 /// <summary>Records which files the cluster has put into writable directories, and brings these to new versions.
 /// A directory without a record is never changed.</summary>
 /// <param name="records">The directory for the records.</param>
-/// <param name="mounted">Knows the directories in which services write.</param>
-internal sealed class SentDirectories(string records, PathStore mounted)
+/// <param name="volumes">Knows the directories in which services write.</param>
+internal sealed class SentDirectories(string records, VolumeStore volumes)
 {
+    // A tree with more entries counts as data, so that the answer never takes long.
+    private const int SurveyedMost = 50_000;
+
     private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
 
     /// <summary>Records the files with which a directory is about to be filled.</summary>
@@ -45,14 +49,29 @@ internal sealed class SentDirectories(string records, PathStore mounted)
     {
         var plan = PlanOf(path, tree, record);
         var facts = new DirectoryFacts { Version = VersionOf(record, path), Changed = plan.FindChanged() ?? "" };
-        if (offered is null || facts.Changed.Length > 0)
+        if (offered is null)
             return facts;
         var edits = plan.Edits(offered.Files, [""]);
+        facts.HasEdits = facts.Changed.Length > 0 && edits.All(edit => tree.ContentOf(edit.Key) == edit.Value.Content);
+        if (facts.Changed.Length > 0)
+            return facts;
+        facts.RemovedCount = plan.RemovedFiles(edits).Count();
         (facts.Obstacle, facts.EditCount) = (plan.FindObstacle(edits) ?? "", edits.Count);
         facts.Edits.Add(plan.Describe(edits).Take(FileLimits.EditsShown));
         facts.Skipped.Add(plan.Skipped(offered.Files));
         return facts;
     });
+
+    /// <summary>Tells whether a volume or a path has data. Returns null if its directory is missing.</summary>
+    public DataSurvey? Survey(string name)
+    {
+        if (volumes.Identify(name) is null || volumes.PathOf(name) is var path && !Directory.Exists(path))
+            return null;
+        var sent = With(path, (tree, record) => PlanOf(path, tree, record).FindChanged() is not null
+            ? new DataSurvey { IsData = true } : new DataSurvey { IsEmpty = HasOnly(tree, record.Files.Keys) });
+        using var whole = SharedTree.Open(path);
+        return sent ?? new DataSurvey { IsEmpty = HasOnly(whole, []) };
+    }
 
     public bool HasRecord(string path) => Load(path) is not null;
 
@@ -71,6 +90,7 @@ internal sealed class SentDirectories(string records, PathStore mounted)
             if (plan.FindChanged() is not null || plan.FindObstacle(edits) is not null
                 || edits.Keys.Any(tree.IsOpenForWriting))
                 return record;
+            KeepRemoved(path, tree, [.. plan.RemovedFiles(edits)]);
             // After a crash, the directory has neither the old version nor the new one.
             SetVersion(path, record, sources, "");
             var update = new DirectoryUpdate(tree, record, () => Save(path, record));
@@ -78,6 +98,21 @@ internal sealed class SentDirectories(string records, PathStore mounted)
                 SetVersion(path, record, sources, version);
             return record;
         });
+
+    // Programs and images often make empty directories, which are no data.
+    private static bool HasOnly(SharedTree tree, ICollection<string> sent)
+    {
+        var open = new Stack<string>(tree.EntriesOf(""));
+        for (var count = 0; open.TryPop(out var name); count++)
+        {
+            var isDirectory = tree.StatusOf(name)?.Kind == FileKind.Directory;
+            if (count > SurveyedMost || !(isDirectory || sent.Contains(name)))
+                return false;
+            foreach (var inner in isDirectory ? tree.EntriesOf(name) : [])
+                open.Push(inner);
+        }
+        return true;
+    }
 
     private static bool Edit(
         DirectoryUpdate update, DirectoryPlan plan, IReadOnlyDictionary<string, ListedFile> edits, byte[] archive)
@@ -110,6 +145,17 @@ internal sealed class SentDirectories(string records, PathStore mounted)
 
     private static string Within(string path, string source) => source[path.Length..].TrimStart('/');
 
+    private void KeepRemoved(string path, SharedTree tree, List<string> names)
+    {
+        if (names.Count == 0)
+            return;
+        volumes.ReplacedFiles.KeepPart(path, "an apply has deleted these files", directory =>
+        {
+            using var kept = SharedTree.Open(directory);
+            new MissingFiles(tree, kept).Copy(names);
+        });
+    }
+
     private void SetVersion(string path, SentDirectory record, IReadOnlyList<string> sources, string version)
     {
         foreach (var source in sources)
@@ -120,7 +166,7 @@ internal sealed class SentDirectories(string records, PathStore mounted)
     private DirectoryPlan PlanOf(string path, SharedTree tree, SentDirectory record) => new(
         record.Files, tree.ContentOf, tree.EntriesOf,
         [
-            .. mounted.All.Where(inner => inner.Path != path && DataPaths.IsWithin(inner.Path, path))
+            .. volumes.Paths.All.Where(inner => inner.Path != path && DataPaths.IsWithin(inner.Path, path))
                 .Select(inner => Within(path, inner.Path)),
         ]);
 
@@ -155,7 +201,7 @@ internal sealed class SentDirectories(string records, PathStore mounted)
     private void Save(string path, SentDirectory record)
     {
         DurableFile.MakeDirectory(records);
-        DurableFile.Write(FileOf(path), record.ToByteArray());
+        AtomicFile.Write(FileOf(path), record.ToByteArray());
     }
 
     private string FileOf(string path) =>

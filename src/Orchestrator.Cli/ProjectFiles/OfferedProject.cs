@@ -107,6 +107,7 @@ internal sealed class OfferedProject
         if (_archives.Values.Sum(other => (long)other.Length) + archive.Length > FileLimits.StackBytesMost)
             throw new IOException($"the stack's files have more than {Amount.Bytes(FileLimits.StackBytesMost)}");
         _archives[offered.Path] = archive;
+        offered.HasCipherText = CipherText.IsIn(archive);
         if (offered.Delivery == Delivery.WritableDirectory)
             AddListing(offered, archive);
         offered.Digest = ByteString.CopyFrom(SHA256.HashData(archive));

@@ -36,9 +36,13 @@ internal static class MountWriter
             : mount.Source;
         var options = Options([If(mount.ReadOnly, "ro"), If(mount.NoCopy, "nocopy"), mount.Propagation]);
         var isShort = mount is { Subpath: "", Shared: false } && mount.CreateHostPath == (mount.Type == MountType.Bind)
+            && !HasOwnBackupKey(mount)
             && !(source + mount.Target).Contains(':') && (source.Length > 0 || options.Length == 0);
         return isShort ? Text(If(source.Length > 0, $"{source}:") + mount.Target + options) : Long(mount, source);
     }
+
+    private static bool HasOwnBackupKey(MountSpec mount) =>
+        mount.NoBackup && mount is not { Type: MountType.Volume, Source.Length: > 0 };
 
     private static YamlMapping Long(MountSpec mount, string source)
     {
@@ -50,6 +54,7 @@ internal static class MountWriter
             { "target", mount.Target },
             { "read_only", mount.ReadOnly },
             { "x-orc-shared", mount.Shared },
+            { "x-orc-backup", HasOwnBackupKey(mount) ? False : null },
             {
                 "bind",
                 new Section { { "propagation", mount.Propagation }, { "create_host_path", mustExist ? False : null } }

@@ -72,6 +72,7 @@ internal static class StackWriter
         { "name", If(volume.ExternalName != volume.Name, volume.ExternalName) + volume.Id },
         { "driver_opts", Map(volume.DriverOptions) },
         { "labels", Map(volume.Labels) },
+        { "x-orc-backup", volume.NoBackup ? False : null },
         { "x-orc-ephemeral", volume.Ephemeral },
         { "x-orc-standby", volume.Standby is { } standby ? Standby(standby) : null },
     }.Node;

@@ -87,9 +87,12 @@ internal sealed class EnvironmentFile
 
     private void TakeFromEnvironment(string name)
     {
+        var at = Here;
         ReadLine();
         if (_lookup(name) is { } value)
             Set(name, value);
+        else
+            _report.NoteUnset(at, name, name, $"{name}=");
     }
 
     private void ReadValue(string name)
@@ -152,7 +155,10 @@ internal sealed class EnvironmentFile
         if (expansion.Error is { } error)
             _report.Error(at, name, error);
         foreach (var unset in expansion.Unset)
+        {
             _report.Warn(at, name, $"the variable {unset} is not set, so an empty text is used");
+            _report.NoteUnset(at, name, unset, expansion.Value);
+        }
         Set(name, expansion.Value);
     }
 

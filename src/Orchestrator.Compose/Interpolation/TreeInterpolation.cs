@@ -20,10 +20,16 @@ internal sealed class TreeInterpolation(Func<string, string?> lookup, Report rep
         var expansion = Template.Expand(scalar.Value, lookup);
         if (expansion.Error is { } error)
             report.Error(scalar.At, path, error);
+        if (scalar.Value.StartsWith("$PWD", StringComparison.Ordinal)
+            || scalar.Value.StartsWith("${PWD", StringComparison.Ordinal))
+            report.Notes.TextsWithDirectory.Add(expansion.Value);
         foreach (var name in expansion.Unset)
+        {
             report.Warn(scalar.At, path,
                 $"the variable {name} is not set, so an empty text is used; to give it a default value, write "
                 + $"${{{name}:-default}}");
+            report.NoteUnset(scalar.At, path, name, expansion.Value);
+        }
         return ReferenceEquals(expansion.Value, scalar.Value) ? scalar : new YamlScalar(scalar.At, expansion.Value, plain: false) { Mark = scalar.Mark };
     }
 

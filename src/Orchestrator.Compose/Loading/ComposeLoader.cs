@@ -3,8 +3,11 @@ using Orchestrator.Compose.Interpolation;
 using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Stacks;
+using Orchestrator.Compose.Values;
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Loading;
 
@@ -78,6 +81,9 @@ public static class ComposeLoader
                 ProjectPaths = draft.BindSources.FindSent(draft.KeepsStored),
                 KeepsStored = draft.KeepsStored,
                 FromRegistry = draft.FromRegistry,
+                Facts = new ProjectFacts { Unset = { report.Notes.Unset } },
+                Directory = DataPaths.Normalize(NodePaths.Of(".", Path.GetFullPath(request.Directory))),
+                RelativePaths = report.Notes.RelativePaths,
             };
     }
 

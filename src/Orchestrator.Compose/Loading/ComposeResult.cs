@@ -18,6 +18,15 @@ public sealed record ComposeResult(StackSpec? Spec, IReadOnlyList<Diagnostic> Er
     /// <summary>True if the file has <c>x-orc-keep</c> at its top level, as an exported one has.</summary>
     public bool KeepsStored { get; init; }
 
+    /// <summary>The facts that the cluster needs beside the spec.</summary>
+    public ProjectFacts Facts { get; init; } = new ProjectFacts();
+
+    /// <summary>The directory of the compose file, in the form that it would have on the nodes.</summary>
+    public string Directory { get; init; } = "";
+
+    /// <summary>The paths in the spec that begin at <see cref="Directory"/>.</summary>
+    public IReadOnlySet<string> RelativePaths { get; init; } = new HashSet<string>();
+
     /// <summary>The merged files; null if there are errors.</summary>
     public ComposeDocument? Document { get; init; }
 }

@@ -27,6 +27,7 @@ internal sealed class BindSources
         var (written, project) = (mount.Source, Path.GetFullPath(item.PathOf(".")));
         var local = Path.GetFullPath(item.PathOf(written));
         mount.Source = NodePaths.Of(written, local);
+        item.Report.Notes.NotePath(written, mount.Source);
         var source = DataPaths.Of(mount);
         if (source is not null && !written.StartsWith('/'))
             _relative.Add(source);

@@ -40,6 +40,7 @@ internal static class DriverOptionsReader
     {
         var path = NodePaths.Of(device, Path.GetFullPath(field.PathOf(device)));
         field.Warn($"uses the directory {path} of the node, which must exist on every node that uses the volume");
+        field.Report.Notes.NotePath(device, path);
         volume.DriverOptions["device"] = path;
     }
 

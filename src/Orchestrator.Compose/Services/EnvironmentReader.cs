@@ -26,7 +26,10 @@ internal static class EnvironmentReader
                 service.Container.Environment[key] =
                     TemplateReader.CheckVariable(at, known, at.Key.Length > 0 ? "" : key);
             else if (service.UnsetVariables.TryAdd(key, at))
+            {
                 service.Container.Environment.Remove(key);
+                at.Report.NoteUnset(at.Node.At, at.Path, key, $"{key}=");
+            }
         }
     }
 

@@ -21,6 +21,7 @@ internal static class MountReader
         { "source", (f, m) => m.Source = f.Text("a volume or a path") ?? "" },
         { "target", (f, m) => m.Target = f.Text("an absolute path") ?? "" },
         { "read_only", (f, m) => m.ReadOnly = f.Flag() ?? false },
+        { "x-orc-backup", (f, m) => m.NoBackup = f.Flag() == false },
         { "x-orc-shared", (f, m) => m.Shared = f.Flag() ?? false },
         { "x-orc-send", (f, _) => f.Flag() },
         { "consistency", (f, _) => f.Warn("has no effect: the container sees the node's own files") },
@@ -93,6 +94,8 @@ internal static class MountReader
             item.Refuse("a bind mount needs a source; add `source:` with a path of the node");
         if (mount is { Shared: true, Type: not MountType.Bind })
             item.Refuse($"x-orc-shared cannot be used with `type: {type}`; it is for the path of a bind mount");
+        if (mount is { NoBackup: true, Type: MountType.Volume, Source.Length: > 0 })
+            item.Refuse($"x-orc-backup belongs to the volume; move it to `volumes: {mount.Source}:` at the top level");
         if (mount.Type == MountType.Tmpfs && mount.Source.Length > 0)
             item.Refuse("a tmpfs cannot have a source; leave `source` out");
         mount.CreateHostPath &= mount.Type == MountType.Bind;
@@ -179,7 +182,7 @@ internal static class MountReader
                 + "or write a path with ./ or / for a bind mount");
             return;
         }
-        (mount.Ephemeral, mount.Standby) = (volume.Ephemeral, volume.Standby);
+        (mount.Ephemeral, mount.Standby, mount.NoBackup) = (volume.Ephemeral, volume.Standby, volume.NoBackup);
         mount.DriverOptions.Add(volume.DriverOptions);
         mount.VolumeId = volume.Id;
         if (volume.ExternalName.Length > 0)

@@ -15,6 +15,7 @@ internal static class VolumeReader
         { "driver", (f, _) => f.OneOf("local") },
         { "driver_opts", DriverOptionsReader.Read },
         { "labels", (f, v) => KeyValues.ReadLabels(f, v.Labels) },
+        { "x-orc-backup", (f, v) => v.NoBackup = f.Flag() == false },
         { "x-orc-ephemeral", (f, v) => v.Ephemeral = f.Flag() ?? false },
         { "x-orc-standby", StandbyReader.Read },
     };

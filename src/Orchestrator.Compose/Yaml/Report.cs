@@ -12,6 +12,8 @@ internal sealed record Report(string File)
 
     public OwnKeys OwnKeys { get; init; } = OwnKeys.None;
 
+    public LoadNotes Notes { get; } = new LoadNotes();
+
     public int ErrorCount => _errors.Count;
 
     public bool HasErrors => ErrorCount > 0;
@@ -25,6 +27,10 @@ internal sealed record Report(string File)
     public void Error(Position at, string field, string message) => _errors.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
 
     public void Warn(Position at, string field, string message) => _warnings.Add(new Diagnostic(at.Origin?.File ?? File, at.Line, at.Column, field, message));
+
+    /// <param name="text">The value in which the variable has become empty.</param>
+    public void NoteUnset(Position at, string field, string variable, string text) =>
+        Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text);
 
     /// <summary>
     /// Registers a compose file. Messages are sorted by file in the order of these calls. Messages about other files

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.ProjectFiles;
@@ -27,8 +28,8 @@ internal static class NodeFindings
         Func<Node, Dictionary<string, DirectoryQuestion>> directoriesOf, CancellationToken cancellation)
     {
         var answers = new ConcurrentDictionary<string, ExaminePathsResponse>(StringComparer.Ordinal);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(paths.Values.Any(way => way >= Delivery.WritableFile) ? s_patienceForData : s_patience);
+        using var limit = new TimeLimit(
+            paths.Values.Any(way => way >= Delivery.WritableFile) ? s_patienceForData : s_patience, cancellation);
         await Parallel.ForEachAsync(
             state.Nodes.Values.Where(node => paths.Count > 0 && BuildNodes.FindObstacle(node) is null),
             new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellation },
@@ -39,6 +40,16 @@ internal static class NodeFindings
                     answers[node.Id] = answer;
             });
         return new NodeAnswers(answers);
+    }
+
+    /// <summary>Asks one node whether some volumes have data.</summary>
+    public static async Task<IDictionary<string, DataSurvey>> SurveyAsync(
+        NodeRelay relay, Node node, IEnumerable<string> volumes, CancellationToken cancellation)
+    {
+        using var limit = new TimeLimit(s_patienceForData, cancellation);
+        var answer = BuildNodes.FindObstacle(node) is not null ? null
+            : await AskAsync(relay, node, new ExaminePathsRequest { Surveyed = { volumes } }, limit.Token);
+        return (answer ?? new ExaminePathsResponse()).Surveys;
     }
 
     private static async Task<ExaminePathsResponse?> AskAsync(

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Risks;
 
 namespace Orchestrator.Control.ProjectFiles;
 
@@ -14,8 +15,12 @@ internal sealed class ResolvedFiles
 
     public ProjectAnswer Answer { get; } = new();
 
-    public void Add(string path, SendingDecision decision)
+    public List<PathEdits> Edits { get; } = [];
+
+    public void Add(OfferedPath offered, SendingDecision decision)
     {
+        var path = offered.Path;
+        Edits.Add(new PathEdits(path, offered.Digest.ToBase64(), decision.Stuck, decision.RemovedCount));
         Warnings.AddRange(decision.Warnings);
         Answer.Awaited.Add(decision.Awaited);
         Answer.Missed.MergeFrom(decision.Missed);

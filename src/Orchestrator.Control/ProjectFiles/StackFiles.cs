@@ -90,7 +90,7 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
             throw Refusals.Invalid(string.Join('\n', errors));
         SentMounts.Set(spec, source => decisions.Where(d => d.Path.Sources.Contains(source))
             .Select(d => versions.FilesOf(d.Path, source, d.Decision, OfferedVersion(d.Path))).FirstOrDefault());
-        decisions.ForEach(d => resolved.Add(d.Path.Path, d.Decision));
+        decisions.ForEach(d => resolved.Add(d.Path, d.Decision));
         foreach (var (path, decision) in decisions)
             if (decision.Files is { } files && files.Version == VersionOf(state, spec.Name, path))
                 Store(spec.Name, path, files, state, resolved);

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.ProjectFiles;
@@ -56,13 +57,12 @@ internal sealed class UploadsEndpoint(
     private async Task<UploadFilesResponse> UploadInTurnAsync(
         IAsyncStreamReader<UploadFilesRequest> requests, ServerCallContext context)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        limit.CancelAfter(s_longest);
-        await _turns.WaitAsync(limit.Token);
+        using var limit = new TimeLimit(s_longest, context.CancellationToken);
+        await limit.RunAsync("the wait for other uploads", _turns.WaitAsync);
         try
         {
-            var (version, blob) = await ReceiveAsync(requests, context, limit.Token);
-            await StoreAsync(version, blob, Caller.Of(context), limit.Token);
+            var (version, blob) = await limit.RunAsync("the upload", token => ReceiveAsync(requests, context, token));
+            await limit.RunAsync("the upload", token => StoreAsync(version, blob, Caller.Of(context), token));
             return new();
         }
         finally

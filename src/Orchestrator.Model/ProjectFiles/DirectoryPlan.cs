@@ -67,6 +67,11 @@ public sealed class DirectoryPlan(
     public IEnumerable<string> Skipped(IReadOnlyDictionary<string, ListedFile> offered) =>
         _beganEmpty.Where(directory => offered.Keys.Any(name => IsBelow(name, directory)));
 
+    /// <summary>Returns the files and links that the edits delete.</summary>
+    public IEnumerable<string> RemovedFiles(IReadOnlyDictionary<string, ListedFile> edits) =>
+        edits.Where(edit => edit.Value.Content is "" or Directory).Select(edit => edit.Key)
+            .Where(name => sent.GetValueOrDefault(name) is { Content: not Directory });
+
     public bool IsMounted(string name) => mounted.Contains(name, StringComparer.Ordinal);
 
     /// <summary>Returns a line for each edit. Hidden files come last, because `.git` would fill a short list.</summary>

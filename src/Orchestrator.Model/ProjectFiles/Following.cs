@@ -43,7 +43,9 @@ public sealed class Following(
         var behind = Followers.FindAll(Lacks);
         return new SendingDecision(files, [.. Warnings(isNew).Distinct(StringComparer.Ordinal)])
         {
+            Stuck = [.. Stuck(isNew).Distinct(StringComparer.Ordinal)],
             Edits = isNew ? EditsOf(behind) : [],
+            RemovedCount = behind.Select(node => FactsOf(node)!.RemovedCount).DefaultIfEmpty().Max(),
             Awaited = [.. behind.Select(KeyOf)],
             Missed = _holders.Where(node => (Lacks(node) || IsSilent(node)) && RunsOffered(node)).DistinctBy(KeyOf)
                 .ToDictionary(KeyOf, WhyMissed, StringComparer.Ordinal),
@@ -71,7 +73,13 @@ public sealed class Following(
     private bool HasNoEdits() =>
         _holders.TrueForAll(node => IsEqual(node) && FactsOf(node)!.Version == current!.Version);
 
-    private bool Lacks(Node node) => FactsOf(node) is { } facts && facts.Version != offered!.Version && !IsEqual(node);
+    private bool Lacks(Node node) =>
+        FactsOf(node) is { HasEdits: false } facts && facts.Version != offered!.Version && !IsEqual(node);
+
+    // A restore may have brought older files, or ended the node's record of those that were sent.
+    private bool HasOtherFiles(Node node) => current is not null && IsData(node)
+        && state.Volumes.GetValueOrDefault(offer.Path)?.Copies
+            .Any(copy => copy.NodeId == node.Id && copy.RestoredRevision > 0) == true;
 
     private bool RunsOffered(Node node) => state.ReplicasOn(node.Id).All.Values
         .Where(replica => replica.State() == ReplicaState.Running).SelectMany(replica => replica.Spec.Container.Mounts)
@@ -100,10 +108,17 @@ public sealed class Following(
     private static string InTheWay(Node node, DirectoryFacts facts) => $"on {node.Hostname}, {facts.Obstacle}; remove "
         + "it on this machine or with `orc exec`, or add `x-orc-send: false` to send nothing";
 
+    private IEnumerable<string> Stuck(bool isNew) => Answering
+        .Where(node => answers.FindingOf(node, offer.Path) != NodePath.PathOwn && IsData(node))
+        .Where(node => Lacks(node) || (isNew && current is not null && FactsOf(node) is null)).Select(WhyMissed)
+        .Concat(Followers.SelectMany(Skipped).Select(Sending.BeganEmpty));
+
     private IEnumerable<string> Warnings(bool isNew)
     {
+        bool IsBehind(Node node) => !IsData(node) ? Lacks(node) && RunsOffered(node)
+            : Lacks(node) || HasOtherFiles(node) || (isNew && FactsOf(node) is null);
         foreach (var node in Answering.Where(node => answers.FindingOf(node, offer.Path) != NodePath.PathOwn))
-            if (IsData(node) ? Lacks(node) || (isNew && FactsOf(node) is null) : Lacks(node) && RunsOffered(node))
+            if (IsBehind(node))
                 yield return WhyMissed(node);
         foreach (var path in Followers.SelectMany(Skipped))
             yield return Sending.BeganEmpty(path);

@@ -11,6 +11,8 @@ namespace Orchestrator.Model.ProjectFiles;
 /// <param name="answers">The answers of the nodes.</param>
 public sealed class Sending(ClusterState state, string stack, OfferedPath offer, string? version, NodeAnswers answers)
 {
+    internal const string GitRoot = "/srv/orc-git";
+
     internal const string Copy = "the files of this machine are not sent there, but `orc cp` copies them";
 
     private readonly List<NodePath> _findings =
@@ -40,13 +42,21 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
 
     private bool IsOnAllNodes => _findings.Count > 0 && _findings.TrueForAll(path => path == NodePath.PathOwn);
 
-    public SendingDecision Decide() => IsOnAllNodes && Current is null ? With(null)
+    // No machine has files of its own below the root of Git sources, so containers have written them.
+    private bool IsFromGit => DataPaths.IsWithin(offer.Path, GitRoot);
+
+    private bool HasArrived => state.Volumes.GetValueOrDefault(offer.Path)?.Copies
+        .Any(copy => copy.Arrival.Length > 0) == true;
+
+    private bool IsLeftToNodes => IsOnAllNodes && Current is null && !(IsFromGit && IsMountedOnDisk);
+
+    public SendingDecision Decide() => IsLeftToNodes ? With(null)
         : IsDirectory ? DecideDirectory() : DecideVersion();
 
     private SendingDecision DecideVersion()
     {
         if (Offered is { } offered)
-            return With(offered);
+            return Current is null || Current.Equals(offered) ? With(offered) : WithEdit(offered);
         if (offer.Problem.Length > 0)
             return Current is null && IsOnSomeNode ? With(null, NotSent) : Refused(NotSent);
         return Current is not null ? Refused($"{offer.Path} is no longer on this machine; put it back")
@@ -58,7 +68,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     {
         var follows = state.FormatLevel >= FormatLevel.Fourth;
         if (IsFilled && Seed is null && IsMountedOnDisk)
-            return With(null, version is null || IsOnSomeNode ? null : BeganEmpty(offer.Path));
+            return version is null || (IsOnSomeNode && !IsFromGit) ? With(null) : WithoutArrival();
         if (IsFilled && Seed is not null && !follows)
             return With(Seed, version is null || version == Seed.Version || IsOnSomeNode ? null : TooEarly);
         if (follows && Following.Holders(state, offer).Any())
@@ -71,6 +81,19 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
             return With(Offered, FindOverlap() ?? $"{offer.Path} has files on the cluster; edits and new files arrive "
                 + "only if these were sent for this path, and no container has changed one");
         return With(Offered) with { Edits = Seed is null ? FirstFiles() : [] };
+    }
+
+    private SendingDecision WithEdit(SentFiles offered) =>
+        With(offered) with { Stuck = Rewritten is { } rewritten ? [$"{offer.Place}: {rewritten}"] : [] };
+
+    // Git keeps an empty directory only with a placeholder, which nobody needs on the node.
+    private SendingDecision WithoutArrival()
+    {
+        var decision = With(null, BeganEmpty(offer.Path));
+        var hasFiles = offer.Listing?.Files.Any(entry => entry.Value.Content != DirectoryPlan.Directory
+            && entry.Key.Split('/')[^1] is not (".gitkeep" or ".gitignore" or ".keep")) != false;
+        // A move or a restore may have brought the very files that this machine has.
+        return decision with { Stuck = hasFiles && (IsFromGit || !HasArrived) ? [decision.Warnings[^1]] : [] };
     }
 
     private string? FindOverlap() => state.Nodes.Values
@@ -88,7 +111,14 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
         : decision with
         {
             Warnings = [.. With(null).Warnings, .. decision.Warnings.Select(text => $"{offer.Place}: {text}")],
+            Stuck = [.. decision.Stuck.Select(text => $"{offer.Place}: {text}")],
         };
+
+    private string? OwnPath => Describe(NodePath.PathOwn, names =>
+        $"uses the path {offer.Path} that exists on {names}; the files of this machine are not copied there");
+
+    private string? Rewritten => Describe(NodePath.PathRewritten, names => $"{offer.Path} was changed on {names}, and "
+        + $"is not overwritten; to replace it, delete it there and run `orc volume rm --force {offer.Path}`");
 
     private string NotSent => $"{offer.Path} cannot be sent to the nodes: {offer.Problem}; to use the nodes' own path, "
         + "add `x-orc-send: false`";
@@ -103,10 +133,8 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     {
         string?[] warnings =
         [
-            Describe(NodePath.PathOwn, names => $"uses the path {offer.Path} that exists on {names}; the files of "
-                + "this machine are not copied there"),
-            Describe(NodePath.PathRewritten, names => $"{offer.Path} was changed on {names}, and is not overwritten; "
-                + $"to replace it, delete it there and run `orc volume rm --force {offer.Path}`"),
+            IsFilled && (IsFromGit || (version is null && IsMountedOnDisk)) ? null : OwnPath,
+            Rewritten,
             warning,
         ];
         return new(files, [.. warnings.OfType<string>().Select(text => $"{offer.Place}: {text}")]);

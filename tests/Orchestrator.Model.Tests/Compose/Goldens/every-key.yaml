@@ -109,7 +109,7 @@ services:
     healthcheck: { disable: true }
     stop_grace_period: 0s
 volumes:
-  data: { driver: local, labels: [keep=1], x-orc-ephemeral: true }
+  data: { driver: local, labels: [keep=1], x-orc-ephemeral: true, x-orc-backup: false }
   shared: { external: true, name: the-shared-one }
   media: { driver_opts: { type: nfs, o: "addr=10.0.0.5,rw", device: ":/media" } }
 networks:

@@ -64,6 +64,20 @@ public sealed class FollowingTests
     }
 
     [Fact]
+    public void An_apply_without_edits_tells_that_a_restore_has_brought_other_files()
+    {
+        Say(new DirectoryFacts { Version = "v1", Changed = "a.conf", HasEdits = true });
+        Assert.Empty(Decide("v1").Warnings);
+        _nodes.Cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("other"))));
+        _nodes.Cluster.Settle();
+
+        _nodes.Cluster.Do(new Operation { PutVolume = new PutVolume { Name = Config, NodeId = _node, Arrival = "r" } });
+        Mount(Config, Delivery.WritableDirectory, "v1");
+
+        Assert.Contains($"is data on {_node}", Assert.Single(Decide("v1").Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_edit_that_cannot_be_sent_is_refused()
     {
         _nodes.Say(_node, Config, NodePath.PathDelivered, null);

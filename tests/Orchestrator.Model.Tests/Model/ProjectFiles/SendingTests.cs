@@ -11,6 +11,8 @@ public sealed class SendingTests
 
     private readonly FakeCluster _cluster = new();
 
+    private string _path = "/p/x";
+
     // A source with a dot is a file, and "/p/gone" is missing. A bar divides the services.
     [Theory]
     [InlineData("/p/a.conf:ro /p/b.conf", "/p/a.conf ReadOnlyFile, /p/b.conf WritableFile")]
@@ -67,6 +69,21 @@ public sealed class SendingTests
         Assert.Contains("because it began empty", Assert.Single(decision.Warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/p/x", NodePath.PathDelivered, true)]
+    [InlineData("/p/x", Own, false)]
+    [InlineData("/srv/orc-git/shop/x", NodePath.PathDelivered, true)]
+    [InlineData("/srv/orc-git/shop/x", Own, true)]
+    public void Files_for_a_directory_that_began_empty_are_stuck_unless_it_may_be_the_machines_own(
+        string path, NodePath finding, bool isStuck)
+    {
+        _path = path;
+        _cluster.AddNode("a");
+        _cluster.Apply(Specs.Service("db").Bind(path));
+
+        Assert.Equal(isStuck, Decide(Delivery.WritableDirectory, "v2", finding).Stuck.Count > 0);
+    }
+
     private static ServiceSpec Service(string mounts) => mounts.Split(' ').Aggregate(
         Specs.Service("web"), (spec, mount) => spec.Bind(mount.Split(':')[0], mount.Contains(':')));
 
@@ -74,7 +91,7 @@ public sealed class SendingTests
     {
         var offer = new OfferedPath
         {
-            Path = "/p/x", Delivery = delivery, Place = "compose.yaml:3", Problem = version is null ? "it is huge" : "",
+            Path = _path, Delivery = delivery, Place = "compose.yaml:3", Problem = version is null ? "it is huge" : "",
         };
         var stack = _cluster.State.Stacks.Keys.FirstOrDefault() ?? "shop";
         var answers = new Dictionary<string, ExaminePathsResponse>();

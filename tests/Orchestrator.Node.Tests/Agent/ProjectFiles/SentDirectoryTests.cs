@@ -20,14 +20,57 @@ public sealed class SentDirectoryTests : IDisposable
 
     private string Config => $"{_top}/config";
 
-    private PathStore Mounted => new($"{_top}/mounted");
+    private VolumeStore Volumes => new VolumeStore($"{_top}/volumes");
 
     // Each use reads the records again, as a restarted agent does.
-    private SentDirectories Directories => new($"{_top}/records", Mounted);
+    private SentDirectories Directories => new($"{_top}/records", Volumes);
 
     private string RecordFile => Directory.GetFiles($"{_top}/records").Single();
 
     public void Dispose() => FileTree.Delete(_top);
+
+    [Theory]
+    [InlineData("", true, false)]
+    [InlineData("cache/ cache/empty/", true, false)]
+    [InlineData("d/own=x", false, false)]
+    [InlineData("a=changed", false, true)]
+    public void A_survey_counts_only_what_containers_have_written(string written, bool isEmpty, bool isData)
+    {
+        Fill(First);
+        Write(written);
+
+        Assert.Equal(new DataSurvey { IsEmpty = isEmpty, IsData = isData }, Directories.Survey(Config));
+        Assert.Null(Directories.Survey($"{_top}/missing"));
+    }
+
+    [Fact]
+    public void Deleted_files_become_replaced_files_and_return_beside_the_newer_ones()
+    {
+        Fill(First);
+        Assert.Equal(5, Directories.Examine(Config, ListingOf("a=2"))!.RemovedCount);
+        Update("a=2");
+        Write("b=own");
+
+        var kept = Assert.Single(Volumes.ReplacedFiles.List());
+        using (var from = SharedTree.Open(Volumes.ReplacedFiles.PathOf(kept.Id)))
+        using (var to = SharedTree.Open(Config))
+            new MissingFiles(from, to).CopyAll();
+
+        Assert.Equal((Config, true), (kept.Volume, kept.IsPart));
+        Assert.Equal(Sorted("a=2 b=own d/ d/c=1 e/ e/f=1 g=1 l>a"), Tree());
+    }
+
+    [Fact]
+    public void A_directory_that_is_data_tells_when_somebody_has_copied_the_edits()
+    {
+        Fill("a=1 state=1");
+        Write("state=2");
+        Assert.False(Directories.Examine(Config, ListingOf("a=2 state=1"))!.HasEdits);
+
+        Write("a=2");
+
+        Assert.True(Directories.Examine(Config, ListingOf("a=2 state=1"))!.HasEdits);
+    }
 
     [Fact]
     public void Changed_new_and_removed_files_arrive_and_can_be_taken_back()
@@ -126,7 +169,7 @@ public sealed class SentDirectoryTests : IDisposable
     public void An_inner_mount_updates_only_its_part_and_one_that_began_empty_gets_nothing()
     {
         Fill("a=1 d/ d/c=1 db/");
-        Mounted.Note($"{Config}/db");
+        Volumes.Paths.Note($"{Config}/db");
         const string next = "a=2 d/ d/c=2 db/ db/row=2";
 
         Directories.Update(Config, [$"{Config}/d"], next, Pack(next));

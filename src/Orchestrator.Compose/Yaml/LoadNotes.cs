@@ -1,0 +1,36 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Specs;
+
+namespace Orchestrator.Compose.Yaml;
+
+/// <summary>Collects the facts about a project that its spec no longer shows.</summary>
+internal sealed class LoadNotes
+{
+    private const int UnsetMost = 500, TextLengthMost = 1000;
+
+    public List<UnsetVariable> Unset { get; } = [];
+
+    /// <summary>The absolute forms of the paths that depend on the place of the project.</summary>
+    public HashSet<string> RelativePaths { get; } = new HashSet<string>(StringComparer.Ordinal);
+
+    /// <summary>The values in which the variable PWD was expanded.</summary>
+    public List<string> TextsWithDirectory { get; } = [];
+
+    /// <param name="written">The path in the compose file.</param>
+    /// <param name="path">Its form on the nodes.</param>
+    public void NotePath(string written, string path)
+    {
+        var isRelative = written is not ['/' or '~', ..] && !Path.IsPathRooted(written);
+        if (isRelative || TextsWithDirectory.Exists(text => text.StartsWith(written, StringComparison.Ordinal)))
+            RelativePaths.Add(DataPaths.Normalize(path));
+    }
+
+    public void NoteUnset(string name, string place, string field, string text)
+    {
+        if (Unset.Count < UnsetMost)
+            Unset.Add(new UnsetVariable
+            {
+                Name = name, Place = place, Field = field, Text = text[..Math.Min(text.Length, TextLengthMost)],
+            });
+    }
+}

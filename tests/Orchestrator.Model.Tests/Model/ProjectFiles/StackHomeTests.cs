@@ -1,0 +1,87 @@
+using System.Text;
+using Orchestrator.Compose;
+using Orchestrator.Compose.Loading;
+using Orchestrator.Model;
+using Orchestrator.Model.Stacks;
+using Orchestrator.Tests.Model.Risks;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.ProjectFiles;
+
+/// <summary>The relative paths of a stack mean the same directories, from wherever it is applied.</summary>
+public sealed class StackHomeTests
+{
+    private const string Home = "/home/ann/shop";
+
+    private readonly RiskyCluster _shop = new RiskyCluster();
+
+    [Theory]
+    [InlineData("./data", "/builds/7/shop", "./data", $"{Home}/data")]
+    [InlineData("${PWD}/data", "/builds/7/shop", "${PWD}/data", $"{Home}/data")]
+    [InlineData("../media", "/builds/7/shop", "../media", "/home/ann/media")]
+    [InlineData(".", "/builds/7/shop", ".", Home)]
+    [InlineData("./data", $"{Home}/deploy", "../data", $"{Home}/data")]
+    public void Another_directory_means_the_same_data(string first, string directory, string second, string path)
+    {
+        foreach (var isRecorded in new[] { false, true })
+        {
+            _shop.Do(Put(Home, first, isRecorded));
+
+            var put = Put(directory, second);
+
+            Assert.Equal(path, SourceOf(put));
+            Assert.Empty(_shop.Examine(put));
+        }
+    }
+
+    [Fact]
+    public void A_new_path_begins_at_the_home_and_an_absolute_one_stays()
+    {
+        _shop.Do(Put(Home, "./data"));
+
+        Assert.Equal($"{Home}/db", SourceOf(Put("/builds/shop", "./db")));
+        Assert.Equal("/builds/shop/data", SourceOf(Put("/builds/shop", "/builds/shop/data")));
+    }
+
+    [Fact]
+    public void An_absolute_path_gives_no_home()
+    {
+        _shop.Do(Put(Home, "/srv/pg/data"));
+
+        var put = Put(Home, "./data");
+
+        Assert.Equal($"{Home}/data", SourceOf(put));
+        Assert.Single(_shop.Examine(put));
+    }
+
+    [Fact]
+    public void The_home_outlives_a_removal_and_a_rename()
+    {
+        _shop.Do(Put(Home, "./data"));
+        _shop.Do(new Operation { RemoveStack = new() { Name = "shop" } });
+        var put = Put("/builds/shop", "./data");
+        Assert.Equal($"{Home}/data", SourceOf(put));
+
+        _shop.Do(put);
+        _shop.Do(new Operation { RenameStack = new RenameStack { Name = "shop", To = "store" } });
+
+        Assert.Equal(Home, StackHomes.Of(_shop.Cluster.State, "store").Path);
+    }
+
+    private static string SourceOf(Operation put) => put.PutStack.Spec.Services[0].Container.Mounts[0].Source;
+
+    private Operation Put(string directory, string source, bool isRecorded = true)
+    {
+        var text = Encoding.UTF8.GetBytes($"services: {{db: {{image: app, volumes: ['{source}:/data']}}}}");
+        var request = new ComposeRequest(
+            directory, path => path.EndsWith(".yaml", StringComparison.Ordinal) ? new MemoryStream(text) : null,
+            new Dictionary<string, string> { ["PWD"] = directory })
+        { Files = ["compose.yaml"], StackName = "shop" };
+        var state = _shop.Cluster.State;
+        var project = ProjectHome.Move(ComposeLoader.Load(request), StackHomes.Of(state, "shop"));
+        var put = Specs.Put(project.Spec!);
+        if (isRecorded)
+            put.PutStack.Project = new() { Home = StackHomes.After(state, project.Spec!, project.Facts.Home) };
+        return put;
+    }
+}
