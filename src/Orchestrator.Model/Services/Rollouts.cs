@@ -127,7 +127,18 @@ internal static class Rollouts
         network(NetworkNames.IdOf(service.Stack, attachment)) is { } on
             ? VirtualIps.Choose(service, attachment, on, service.VirtualIps.GetValueOrDefault(on.Id), others).Refusal : null;
 
-    public static ServiceVersion? LastGood(Service service) => service.History.LastOrDefault(v => v.Good);
+    public static ServiceVersion? LastGood(Service service) => service.History.LastOrDefault(v => v.Good && !v.Undone);
+
+    /// <summary>Marks the versions that the services of a stack had before it returned to an earlier apply.</summary>
+    public static void NoteUndone(Draft draft, IEnumerable<Service> before)
+    {
+        foreach (var old in before.Where(_ => draft.Level >= FormatLevel.Fifth))
+            if (draft.Service(old.Id)?.Clone() is { History: [.., var left] } next && left.Version == old.Version)
+            {
+                left.Undone = true;
+                draft.Put(next);
+            }
+    }
 
     public static Refusal? Set(Draft draft, SetRollout set)
     {
@@ -244,10 +255,24 @@ internal static class Rollouts
     {
         if (version == service.Version)
             return Refuse.Conflict($"service {service.Id}: it is at version {version} already");
-        var to = version != 0 ? service.History.LastOrDefault(v => v.Version == version) : LastGood(service) ?? service.History.LastOrDefault();
+        var to = version != 0 ? service.History.LastOrDefault(v => v.Version == version) : FindUsual(service);
+        if (to is null && version == 0 && service.History.Count > 0)
+            return Refuse.Conflict(
+                $"service {service.Id}: its earlier versions were undone or have failed; name one{Kept(service)}");
         if (to is null)
             return Refuse.NotFound($"service {service.Id}: {(version == 0 ? "it has no earlier version" : $"version {version} is not kept")}{Kept(service)}");
-        return MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "");
+        if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "")) is { } refusal)
+            return refusal;
+        service.History[^1].Undone = draft.Level >= FormatLevel.Fifth;
+        return null;
+    }
+
+    // A second undo in a row returns the service to the version that the first undo has left, as in Swarm.
+    private static ServiceVersion? FindUsual(Service service)
+    {
+        if (service.History is [.., { Good: true, Undone: true } last] && service.Rollout.RolledBack == last.Version)
+            return last;
+        return LastGood(service) ?? (service.History.Any(v => v.Undone) ? null : service.History.LastOrDefault());
     }
 
     // A version with other demands gets the present ones. Its new revision keeps its old replicas from staying.

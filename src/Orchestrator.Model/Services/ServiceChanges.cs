@@ -24,7 +24,7 @@ internal static class ServiceChanges
             Stopped = !starts && draft.Services.Any(other => other.Stack == stack && other.Stopped),
         };
         spec = Autoscaler.Keep(known?.Spec, StackDemands.Raise(draft, stack, spec));
-        if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec)
+        if (known is null || SpecDifference.ReplacesReplicas(known.Spec, spec, draft.Level)
             || (draft.Level < FormatLevel.Fourth && DiffersInNewFields(known.Spec, spec)))
         {
             if (known is not null && IsFirstVersionUp(draft, known))
@@ -42,6 +42,8 @@ internal static class ServiceChanges
             return refusal;
         if (!next.Equals(known))
             draft.Put(next);
+        if (draft.Level >= FormatLevel.Fifth && known is not null && !spec.HasLimitsOf(known.Spec))
+            ReplicaLimits.Follow(draft, next);
         return null;
     }
 

@@ -38,6 +38,15 @@ public static class IsolationLevels
 
     public static bool HasEgressList(this ServiceSpec spec) => (spec.Egress ?? spec.DemandedEgress) is not null;
 
+    /// <summary>Returns the paths of a node whose owners an isolated container needs mapped.</summary>
+    public static IEnumerable<string> HostPaths(this ContainerSpec container) => container.Mounts
+        .Where(mount => mount is { Type: MountType.Bind, Files: null }).Select(mount => mount.Source);
+
+    /// <summary>Returns whether both have the same level and the same egress lists.</summary>
+    public static bool HasLimitsOf(this ServiceSpec spec, ServiceSpec other) => ReferenceEquals(spec, other)
+        || (spec.IsolationLevel() == other.IsolationLevel() && Equals(spec.Egress, other.Egress)
+            && Equals(spec.DemandedEgress, other.DemandedEgress));
+
     /// <summary>Returns the keys of a service that an earlier release would ignore.</summary>
     public static IEnumerable<string> KeysOf(ServiceSpec spec)
     {

@@ -11,6 +11,12 @@ internal static class SpecDifference
         !OfTheReplica(before).Equals(OfTheReplica(after)) || BeginsToKeep(before, after)
         || LeaseOf(before) != LeaseOf(after);
 
+    /// <summary>From format level 5, running replicas also take an edit of their egress list.</summary>
+    public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after, int level) =>
+        level >= FormatLevel.Fifth && before.Egress is not null && after.Egress is not null
+            ? ReplacesReplicas(before, new ServiceSpec(after) { Egress = before.Egress })
+            : ReplacesReplicas(before, after);
+
     private static (long, long) LeaseOf(ServiceSpec spec) =>
         (StableIdentity.FenceAfterMs(spec), StableIdentity.LeaseMs(spec));
 
@@ -45,7 +51,8 @@ internal static class SpecDifference
             container.PullPolicy = "";
             container.UnnamedVolumes.Clear();
             foreach (var mount in container.Mounts)
-                (mount.Ephemeral, mount.Shared, mount.Standby) = (false, false, mount.Standby is null ? null : new());
+                (mount.Ephemeral, mount.Shared, mount.NoBackup, mount.Standby) =
+                    (false, false, false, mount.Standby is null ? null : new());
         }
         var hostPorts = part.Ports.Where(p => p.Mode == PortMode.Host).ToList();
         part.Ports.Clear();

@@ -8,6 +8,9 @@ public static class StableIdentity
 {
     public const long FenceAfterMsMin = 10_000, FenceAfterMsMax = 86_400_000;
 
+    /// <summary>The key in <see cref="MountSpec.KeptVolumes"/> for the slots that have none of their own.</summary>
+    public const int AllSlots = 0;
+
     private const long FenceAfterMsDefault = 20_000, GraceMsDefault = 10_000, GraceMsMin = 500;
 
     // After the lease of a replica has ended, the leader waits for this time before it replaces the replica. A busy
@@ -77,7 +80,7 @@ public static class StableIdentity
     /// <summary>Returns a mount of the spec with the slot's own volume.</summary>
     public static MountSpec MountOf(ServiceSpec spec, MountSpec mount, int slot)
     {
-        if (mount.KeptVolumes.TryGetValue(slot, out var kept))
+        if (mount.KeptVolumes.TryGetValue(slot, out var kept) || mount.KeptVolumes.TryGetValue(AllSlots, out kept))
         {
             var earlier = new MountSpec(mount) { Source = kept, External = true, VolumeId = "" };
             earlier.KeptVolumes.Clear();

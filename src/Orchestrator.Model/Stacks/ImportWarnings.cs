@@ -14,7 +14,7 @@ public static class ImportWarnings
         where known is not null
         let replica = state.ReplicasOf(known.Id).All
             .FirstOrDefault(r => r.Desired == DesiredState.DesiredRunning && r.MayBeImporting())
-        where replica is not null && SpecDifference.ReplacesReplicas(known.Spec, spec)
+        where replica is not null && SpecDifference.ReplacesReplicas(known.Spec, spec, state.FormatLevel)
         select $"service {spec.Name}: this change stops {ReplicaText.Name(replica)}, which writes data and was never "
             + $"healthy, so an import or a migration may stay incomplete; `orc logs {known.Id}` shows what it does";
 }

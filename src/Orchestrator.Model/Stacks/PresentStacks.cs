@@ -12,25 +12,32 @@ public static class PresentStacks
     /// lack the newest one.</returns>
     public static StackSpec Of(ClusterState state, string name)
     {
+        var present = WithVersions(state, name);
+        var behind = present.Services.SelectMany(SecretsIn)
+            .Concat(present.Secrets.Select(secret => (secret.Kind, secret.Name, secret.Version)))
+            .Where(secret => state.Secrets.GetValueOrDefault(secret.Version) is { Newest: false })
+            .Select(secret => (secret.Kind, secret.Name)).ToHashSet();
+        foreach (var secret in present.Secrets.Where(secret => secret.ExternalName.Length > 0))
+            secret.Version = behind.Contains((secret.Kind, secret.Name)) ? secret.Version : "";
+        return present;
+    }
+
+    /// <summary>Returns the stack in the form of an apply, in which each secret has its version.</summary>
+    internal static StackSpec WithVersions(ClusterState state, string name)
+    {
         var applied = state.Stacks.GetValueOrDefault(name)?.Spec ?? new StackSpec();
         var services = applied.Services.Select(listed => SpecOf(state, name, listed)).OfType<ServiceSpec>()
             .Select(StackDemands.WithoutDemands).ToList();
         // A service that was rolled back can use objects that the stack no longer lists.
         var networks = services.SelectMany(service => service.Networks).Select(used => NetworkOf(state, name, used));
         var secrets = services.SelectMany(SecretsIn).Select(used => SecretOf(state, used)).OfType<SecretSpec>();
-        var present = new StackSpec
+        return new StackSpec
         {
             Name = name, Services = { services }, Volumes = { VolumesOf(applied, services) },
             Preview = applied.Preview,
             Networks = { applied.Networks.UnionBy(networks, network => network.Name) },
             Secrets = { applied.Secrets.UnionBy(secrets, secret => (secret.Kind, secret.Name)) },
         }.Clone();
-        var behind = secrets.Concat(applied.Secrets)
-            .Where(secret => state.Secrets.GetValueOrDefault(secret.Version) is { Newest: false })
-            .Select(secret => (secret.Kind, secret.Name)).ToHashSet();
-        foreach (var secret in present.Secrets.Where(secret => secret.ExternalName.Length > 0))
-            secret.Version = behind.Contains((secret.Kind, secret.Name)) ? secret.Version : "";
-        return present;
     }
 
     internal static IEnumerable<(SecretKind Kind, string Name, string Version)> SecretsIn(ServiceSpec service) =>
@@ -82,6 +89,7 @@ public static class PresentStacks
             if (volume is null)
                 volumes.Add(volume = new VolumeSpec { Name = mount.Source });
             (volume.Id, volume.Ephemeral, volume.Standby) = (mount.VolumeId, mount.Ephemeral, mount.Standby);
+            volume.NoBackup = mount.NoBackup;
             volume.ExternalName = mount.External ? mount.Source : "";
             volume.DriverOptions.Clear();
             volume.DriverOptions.Add(mount.DriverOptions);

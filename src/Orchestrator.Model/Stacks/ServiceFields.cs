@@ -143,9 +143,11 @@ internal static class ServiceFields
         + (mount.ReadOnly ? ":ro" : "") + (mount.TmpfsSizeBytes > 0 ? " " + Amount.Bytes(mount.TmpfsSizeBytes) : "")
         + (mount.TmpfsMode != 0 ? Text($" mode {mount.TmpfsMode}") : "") + (mount.CreateHostPath ? " create" : "")
         + (mount.Ephemeral ? " ephemeral" : "") + (mount.NoCopy ? " nocopy" : "") + (mount.Shared ? " shared" : "")
+        + (mount.NoBackup ? " without backups" : "")
         + (mount.Standby is null ? "" : $" (standby: {StandbySpecs.Describe(mount.Standby)})")
         + string.Concat(mount.TmpfsOptions.Select(option => $" {option}"))
-        + string.Concat(mount.KeptVolumes.OrderBy(k => k.Key).Select(k => Text($" (slot {k.Key} keeps {k.Value})")))
+        + string.Concat(mount.KeptVolumes.OrderBy(k => k.Key).Select(k => k.Key == StableIdentity.AllSlots
+            ? $" (keeps {k.Value})" : Text($" (slot {k.Key} keeps {k.Value})")))
         + (mount.Propagation.Length > 0 ? " " + mount.Propagation : "") + (mount.VolumeId.Length > 0 ? " name " + mount.VolumeId : "");
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

@@ -30,30 +30,28 @@ internal static class StackChanges
             return Refuse.Conflict($"stack {spec.Name}: it is at revision {known?.Revision ?? 0}, not {put.ExpectedRevision}: somebody changed it meanwhile; "
                 + "look at the plan again");
         spec = UpdateRecords.Refresh(spec, draft.Service, put.Reverts);
+        if (put is { Reverts: false, AppliedBy.Length: > 0 })
+            StackHistories.NoteRunning(draft, spec.Name);
         var reverted = put.Reverts ? ServicesOf(draft, spec.Name) : [];
         if (SecretChanges.PutOf(draft, put) is { } refusal)
             return refusal;
         if (put.ChecksVolumeNames && draft.Level >= FormatLevel.Second
             && VolumeOwners.Refuse(draft, spec, known?.Spec) is { } taken)
             return taken;
-        draft.Put(new Stack
-        {
-            Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone(),
-            MadeOfParts = put.Parts.Count > 0 ? known?.MadeOfParts != false : put.Reverts && known?.MadeOfParts == true,
-            Series = StackHistories.ContinueSeries(known, put, draft.NowMs),
-            Preview = PreviewChanges.RecordAfter(draft, known, put),
-            Origins = { ApplyOrigins.After(draft, known, put) },
-            DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
-        });
+        if (VolumeRenames.Follow(draft, spec) is { } renamed)
+            return renamed;
+        draft.Put(RecordOf(draft, put, spec, known, StackRenames.End(draft, put)));
         if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
         if (put.Reverts && draft.Level >= FormatLevel.Fourth)
             foreach (var service in spec.Services)
                 Rollouts.ReturnIfUnfinished(draft, spec.Name, StackDemands.Raise(draft, spec.Name, service));
         RemoveUnlisted(draft, spec);
+        HostnameChanges.Inherit(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec, starts: !put.IsEdit)) is { } obstacle)
             return obstacle;
         UpdateRecords.NoteRevert(draft, reverted);
+        Rollouts.NoteUndone(draft, reverted);
         Adoption.Claim(draft, spec.Name);
         PathFindings.Put(draft, put);
         PreviewChanges.ReleaseCertificates(draft, known);
@@ -81,6 +79,19 @@ internal static class StackChanges
 
     public static Refusal? Expire(Draft draft, string name) =>
         draft.Stack(name)?.Preview?.EndsMs <= draft.NowMs ? Remove(draft, name) : null;
+
+    /// <param name="former">The stack whose place this one takes after a rename.</param>
+    private static Stack RecordOf(Draft draft, PutStack put, StackSpec spec, Stack? known, Stack? former) => new Stack
+    {
+        Name = spec.Name, CreatedMs = known?.CreatedMs ?? draft.NowMs, UpdatedMs = draft.NowMs, Spec = spec.Clone(),
+        MadeOfParts = put.Parts.Count > 0 ? known?.MadeOfParts != false : put.Reverts && known?.MadeOfParts == true,
+        Series = StackHistories.ContinueSeries(known, put, draft.NowMs),
+        Preview = PreviewChanges.RecordAfter(draft, known, put),
+        Origins = { ApplyOrigins.After(draft, known, put) },
+        Project = draft.Level >= FormatLevel.Fifth ? put.Project ?? (known ?? former)?.Project : null,
+        RenamedTo = known?.RenamedTo ?? "", FormerNames = { StackRenames.NamesAfter(known, former) },
+        DockerSpecs = { draft.Level >= FormatLevel.Fourth ? KeepDockerSpecs(known, put) : [] },
+    };
 
     // Updates of images do not count, because the apply keeps their digests.
     private static bool IsUnchangedSince(Stack? stack, ulong revision) => revision == stack?.Revision

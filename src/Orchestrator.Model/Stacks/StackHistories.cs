@@ -1,3 +1,5 @@
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Stacks;
@@ -5,6 +7,9 @@ namespace Orchestrator.Model.Stacks;
 /// <summary>Keeps the last applies of each stack, with the secrets that they use.</summary>
 internal static class StackHistories
 {
+    /// <summary>The user of an entry that shows what ran, because that was not the last apply.</summary>
+    public const string RunningUser = "cluster:running";
+
     private const int AppliesMost = 10, PartsMost = 2000, SeriesGapMs = 30_000;
 
     /// <summary>`docker stack deploy` sends each object once, and does not say when it is done. So a series ends with a
@@ -14,6 +19,21 @@ internal static class StackHistories
             && nowMs - before.UpdatedMs <= SeriesGapMs && !series.Parts.Intersect(put.Parts).Any()
             ? new(series) { Parts = { put.Parts } } : new() { User = put.AppliedBy, Parts = { put.Parts } };
 
+    /// <summary>Call this before a change of the stack. If a rollback or a removal has changed its services since the
+    /// last apply, they get an entry, to which a rollback of this change returns.</summary>
+    public static void NoteRunning(Draft draft, string name)
+    {
+        if (draft.Level < FormatLevel.Fifth || draft.Histories.GetValueOrDefault(name)?.Applies is not [.., var last]
+            || last.Spec.Services.All(listed => RunsAsListed(draft, name, listed)) || last.User == RunningUser)
+            return;
+        var entry = new StackApply
+        {
+            Stack = name, Number = last.Number + 1, Revision = draft.Revision - 1, AtMs = draft.NowMs,
+            User = RunningUser, Spec = PresentStacks.WithVersions(draft.Before, name),
+        };
+        draft.Put(name, new StackHistory { Applies = { draft.Histories[name].Applies, entry } });
+    }
+
     public static void Add(Draft draft, Stack? before, Stack stack, PutStack put)
     {
         var applies = draft.Histories.GetValueOrDefault(stack.Name)?.Applies.ToList()
@@ -21,7 +41,7 @@ internal static class StackHistories
         if (applies is [.., var same] && !same.Spec.Equals(stack.Spec) && draft.Level >= FormatLevel.Fourth
             && RecordedPlatforms.AreAlike(same.Spec, stack.Spec))
             applies[^1] = new StackApply(same) { Spec = stack.Spec };
-        if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec))
+        if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec) || last.User == RunningUser)
         {
             if (stack.Series is { HasApply: true })
                 applies[^1] = ApplyOf(stack, applies[^1].Number, put);
@@ -31,6 +51,10 @@ internal static class StackHistories
         }
         draft.Put(stack.Name, new StackHistory { Applies = { applies.TakeLast(AppliesMost) } });
     }
+
+    private static bool RunsAsListed(Draft draft, string stack, ServiceSpec listed) =>
+        draft.Service(ServiceIds.Of(stack, listed.Name)) is { Removing: false } service
+        && !SpecDifference.ReplacesReplicas(service.Spec.WithoutDemands(), listed);
 
     private static StackApply ApplyOf(Stack stack, int number, PutStack put) => new StackApply
     {

@@ -23,8 +23,32 @@ public static class StackPlan
             WithStart(
                 ServiceAction(state, known.GetValueOrDefault(s.Name), s),
                 starts ? known.GetValueOrDefault(s.Name) : null));
+        var followers = FindFollowers(state, spec, known);
+        planned = planned.Select(action => followers.TryGetValue(action.Name, out var reason)
+            && action.Verb is PlannedVerb.Unchanged or PlannedVerb.Update
+                ? new PlannedAction(action) { Verb = PlannedVerb.Replace, Fields = { reason } } : action);
         return InOrder(planned.Concat(Removed("service", known.Keys, spec.Services.Select(s => s.Name))));
     }
+
+    /// <summary>Returns the services whose replicas are replaced because those of another one are, with the reason.
+    /// </summary>
+    private static Dictionary<string, string> FindFollowers(
+        ClusterState state, StackSpec spec, Dictionary<string, Service> known)
+    {
+        var followers = new Dictionary<string, string>();
+        var replaced = new Queue<string>(spec.Services.Where(each => known.TryGetValue(each.Name, out var service)
+            && SpecDifference.ReplacesReplicas(service.Spec, each, state.FormatLevel)).Select(each => each.Name));
+        while (replaced.TryDequeue(out var name))
+            foreach (var other in spec.Services.Where(each => known.ContainsKey(each.Name)))
+                if (FindTie(other, name) is { } reason && followers.TryAdd(other.Name, reason))
+                    replaced.Enqueue(other.Name);
+        return followers;
+    }
+
+    private static string? FindTie(ServiceSpec spec, string other) =>
+        SidecarLinks.OwnersOf(spec).Contains(other) ? $"it is a sidecar of {other}"
+        : spec.DependsOn.Any(dependency => dependency.Restart && dependency.Service == other)
+            ? $"it restarts after the update of {other}" : null;
 
     private static PlannedAction WithStart(PlannedAction action, Service? known) => known?.Stopped != true ? action
         : new PlannedAction(action)
@@ -41,9 +65,16 @@ public static class StackPlan
         // The first apply after an upgrade records the platforms, which is no change for the user.
         if (SpecPlatforms.Without(known.Spec).Equals(SpecPlatforms.Without(spec)))
             return Action(PlannedVerb.Unchanged, "service", spec.Name, []);
-        var replaces = SpecDifference.ReplacesReplicas(known.Spec, spec) || MovesReplicas(state, known, spec);
+        var replaces = SpecDifference.ReplacesReplicas(known.Spec, spec, state.FormatLevel)
+            || MovesReplicas(state, known, spec) || RestartsForLists(state, known, spec);
         return Action(replaces ? PlannedVerb.Replace : PlannedVerb.Update, "service", spec.Name, ServiceFields.Differences(known.Spec, spec));
     }
+
+    // An agent of an earlier release cannot change the list of a running replica.
+    private static bool RestartsForLists(ClusterState state, Service known, ServiceSpec spec) =>
+        !spec.HasLimitsOf(known.Spec) && !ReplicaLimits.RunsToItsEnd(state, known)
+        && state.ReplicasOf(known.Id).All.Any(replica => replica.IsLive() && replica.IsPlaced()
+            && !ReplicaLimits.TakesLists(replica, spec, state.Nodes.GetValueOrDefault(replica.NodeId)));
 
     private static bool MovesReplicas(ClusterState state, Service known, ServiceSpec spec)
     {
@@ -96,6 +127,8 @@ public static class StackPlan
         if (!Equals(known.Standby, spec.Standby))
             fields.Add(
                 $"x-orc-standby: {StandbySpecs.Describe(known.Standby)} -> {StandbySpecs.Describe(spec.Standby)}");
+        if (known.NoBackup != spec.NoBackup)
+            fields.Add($"x-orc-backup: {(spec.NoBackup ? "true -> false" : "false -> true")}");
         if (known.Ephemeral != spec.Ephemeral)
             fields.Add(
                 $"x-orc-ephemeral: {(known.Ephemeral ? "true" : "false")} -> {(spec.Ephemeral ? "true" : "false")}");

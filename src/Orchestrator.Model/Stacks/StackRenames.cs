@@ -1,0 +1,89 @@
+using Orchestrator.Model.Backups;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>Renames a stack in two steps. The first gives its volumes their new names, while the stack runs on. The
+/// first apply under the new name then removes the old stack in the same change.</summary>
+public static class StackRenames
+{
+    private const int FormerNamesMost = 10;
+
+    public static Stack? FindFormer(IEnumerable<Stack> stacks, string name) =>
+        stacks.FirstOrDefault(stack => stack.RenamedTo == name && name.Length > 0);
+
+    internal static Refusal? Begin(Draft draft, RenameStack rename)
+    {
+        if (draft.Level < FormatLevel.Fifth)
+            return Refuse.Conflict(LevelErrors.TooEarly("orc stack rename"));
+        if (draft.Stack(rename.Name) is not { Preview: null } stack)
+            return Refuse.NotFound($"stack {rename.Name}: there is no such stack, or it is a preview");
+        if (!Names.IsGood(rename.To))
+            return Refuse.Invalid($"stack {ShortText.Line(rename.To, 100)}: the name must be {Names.Accepted}");
+        if (draft.Stacks.Any(other => other != stack && (other.Name == rename.To || other.RenamedTo == rename.To)))
+            return Refuse.Conflict($"stack {rename.To} exists already; choose another name, or remove it first");
+        foreach (var volume in Renames(draft, stack, rename.To).ToList())
+            if (VolumeRenames.Apply(draft, volume) is { } refusal)
+                return refusal;
+        if (draft.Accounts.Policies.TryGetValue(stack.Name, out var policy)
+            && !draft.Accounts.Policies.ContainsKey(rename.To))
+            draft.Accounts = draft.Accounts with
+            {
+                Policies = draft.Accounts.Policies.Add(rename.To, new StackPolicy(policy) { Stack = rename.To }),
+            };
+        draft.Amend(new Stack(stack) { RenamedTo = rename.To == stack.Name ? "" : rename.To });
+        return null;
+    }
+
+    /// <summary>Removes the stack whose place a new one takes, and returns it. A part cannot stand for a whole stack.
+    /// </summary>
+    internal static Stack? End(Draft draft, PutStack put)
+    {
+        var name = put.Spec.Name;
+        if (put.Parts.Count > 0 || draft.Stack(name) is not null || FindFormer(draft.Stacks, name) is not { } former)
+            return null;
+        StackChanges.Remove(draft, former.Name);
+        foreach (var path in draft.Volumes.Where(v => v.Stack == former.Name && DataPaths.IsPath(v.Name)).ToList())
+            draft.Edit(path.Name).Stack = name;
+        FollowingSchedules.RenameStack(draft, former.Name, name);
+        return former;
+    }
+
+    internal static IEnumerable<string> NamesAfter(Stack? known, Stack? former) =>
+        former?.FormerNames.Append(former.Name).TakeLast(FormerNamesMost) ?? known?.FormerNames ?? [];
+
+    // A volume with `name:` in the file keeps that name, as it would with Docker.
+    private static IEnumerable<RenameVolume> Renames(Draft draft, Stack stack, string to)
+    {
+        var present = stack.RenamedTo.Length > 0 ? stack.RenamedTo : stack.Name;
+        var slots = draft.Volumes.Where(volume => volume.Stack == stack.Name).SelectMany(v => v.Slots()).Distinct();
+        var names = from slot in slots
+                    from spec in stack.Spec.Services
+                    from pair in UsualNames(present, spec, slot).Zip(UsualNames(to, spec, slot))
+                    where pair.First is not null && pair.First != pair.Second
+                    select pair;
+        return from pair in names.Distinct()
+               let volume = VolumeRenames.Find(draft.Volumes, pair.First!) ?? draft.Volume(pair.First!)
+               where volume is not null
+               select new RenameVolume { Name = volume.Name, To = pair.Second };
+    }
+
+    // The volumes with the names of the other identity count, too, because a slot may have kept one of them.
+    private static IEnumerable<string?> UsualNames(string stack, ServiceSpec spec, int slot) =>
+    [
+        .. from mount in spec.Container.Mounts
+           from isStable in (bool[])[false, true]
+           let plain = WithoutKept(mount)
+           select VolumeNames.OfSlot(stack, new ServiceSpec(spec) { StableIdentity = isStable }, plain, slot),
+        .. spec.Container.UnnamedVolumes.Select(path => VolumeNames.OfSlot(stack, spec.Name, slot, path)),
+    ];
+
+    private static MountSpec WithoutKept(MountSpec mount)
+    {
+        var plain = mount.Clone();
+        plain.KeptVolumes.Clear();
+        return plain;
+    }
+}
