@@ -15,8 +15,8 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
     {
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
-        var all = All(store.State, work).FindAll(
-            found => request.Volume.Length == 0 || found.Files.Volume == VolumeLookup.NameOf(request.Volume));
+        var name = VolumeLookup.NameOf(store.State, request.Volume);
+        var all = All(store.State, work).FindAll(found => name.Length == 0 || found.Files.Volume == name);
         // A mistyped name must not look like a volume of which nothing is kept.
         if (all.Count == 0 && request.Volume.Length > 0)
             VolumeLookup.Volume(store.State, request.Volume);
@@ -29,7 +29,7 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
         var work = await leader.CurrentAsync(cancellation);
         var found = Find(store.State, work, request.Id);
         if (request.Volume.Length > 0)
-            CheckVolume(found.Files, request.Volume);
+            CheckVolume(store.State, found.Files, request.Volume);
         await new VolumeStreams(work.Streams).AskAsync(found.Node, Removal(found.Files), cancellation);
         return Show([found]);
     }
@@ -56,9 +56,9 @@ internal sealed class ReplacedCatalog(ReplicatedStore store, Leader leader)
             : throw Refusals.NotFound(
                 $"no connected node has the replaced files '{id}'; `orc volume replaced` lists them");
 
-    public static void CheckVolume(ReplacedFiles files, string volume, string advice = "")
+    public static void CheckVolume(ClusterState state, ReplacedFiles files, string volume, string advice = "")
     {
-        if (files.Volume != VolumeLookup.NameOf(volume))
+        if (files.Volume != VolumeLookup.NameOf(state, volume))
             throw Refusals.Invalid(
                 $"the replaced files {files.Id} are those of volume {files.Volume}, and not of {volume}{advice}");
     }

@@ -10,30 +10,58 @@ namespace Orchestrator.Control.Volumes;
 /// <param name="Replaces">The node whose copy is replaced, or null if there is none.</param>
 internal sealed record RestorePlace(string Volume, Node Node, Node? Replaces)
 {
-    /// <summary>Chooses the node for the data of a backup.</summary>
+    /// <summary>Chooses the node for the data of a backup. The name may be VOLUME@NODE, as that of a schedule.
+    /// </summary>
     public static RestorePlace Of(ClusterState state, SnapshotVolumeRequest request)
     {
-        var volume = VolumeLookup.Find(state, request.Name);
-        if (request.Node.Length == 0)
-            return volume is null ? throw Refusals.Precondition(
-                $"the cluster has no volume '{request.Name}' yet; say on which node to create it, with --node NODE")
-                : InPlace(VolumeLookup.Copy(state, request.Name, ""));
-        var node = Ready(Lookup.Node(state, request.Node));
-        return volume is null ? new(VolumeLookup.NameOf(request.Name), node, null)
-            : new(volume.Name, node, ReplacedBy(state, volume, node));
+        var (name, at) = (request.Name, request.Name.LastIndexOf('@'));
+        return at > 0 && VolumeLookup.Find(state, name) is null && VolumeLookup.Find(state, name[..at]) is not null
+            ? Of(state, name[..at], name[(at + 1)..], request.Node) : Of(state, name, "", request.Node);
     }
+
+    /// <param name="from">Names the node of the copy if the volume has several, and may be empty.</param>
+    /// <param name="to">Names the node that gets the data. If it is empty, that is the node of the copy.</param>
+    public static RestorePlace Of(ClusterState state, string name, string from, string to)
+    {
+        var volume = VolumeLookup.Find(state, name);
+        if (to.Length == 0 && state.Nodes.Values.Any(n => n.Hostname == from && n.Status == NodeStatus.NodeReady))
+            to = from;
+        if (to.Length == 0)
+            return volume is null ? throw Refusals.Precondition(
+                $"the cluster has no volume '{name}' yet; say on which node to create it, with --node NODE")
+                : InPlace(VolumeLookup.Copy(state, name, from));
+        var node = Ready(Lookup.Node(state, to));
+        return volume is null ? new(VolumeLookup.NameOf(name), node, null)
+            : new(volume.Name, node, ReplacedBy(state, volume, from, node));
+    }
+
+    /// <summary>Returns the operation that makes the received files the volume, and ends its hold.</summary>
+    public Operation Switch(string arrival) => Replaces is { } old && old.Id != Node.Id
+        ? new Operation
+        {
+            ReleaseVolume = new ReleaseVolume { Name = Volume, NodeId = old.Id, MovedTo = Node.Id, Arrival = arrival },
+        }
+        : new Operation { PutVolume = new PutVolume { Name = Volume, NodeId = Node.Id, Arrival = arrival } };
 
     /// <summary>
     /// Returns the node whose copy of the volume is replaced when the backup is restored on the given node. This is the
     /// given node, or another one that is not reachable. Returns null if nothing uses a copy.
     /// </summary>
-    private static Node? ReplacedBy(ClusterState state, Volume volume, Node node)
+    private static Node? ReplacedBy(ClusterState state, Volume volume, string from, Node node)
     {
         var copies = volume.Copies.Where(c => !c.LeftBehind).ToList();
+        var lost = copies.Select(c => VolumeLookup.NodeOf(state, c)).Where(n => n.Status != NodeStatus.NodeReady)
+            .ToList();
+        var named = lost.Find(each => from.Length > 0 && (each.Hostname == from || each.Id == from));
         if (copies.Exists(c => c.NodeId == node.Id))
-            return node;
-        if (copies.Select(c => VolumeLookup.NodeOf(state, c)).Where(n => n.Status != NodeStatus.NodeReady).ToList() is [var lost])
-            return lost;
+            return named is null ? node : throw Refusals.Precondition(
+                $"node {node.Hostname} has another copy of volume {volume.Name}; choose a node without one");
+        if ((named ?? (lost is [var only] ? only : null)) is { } replaced)
+            return replaced;
+        if (lost.Count > 1 && copies.Exists(c => c.Users.Count > 0))
+            throw Refusals.Precondition(
+                $"volume {volume.Name} has lost several copies; write "
+                + string.Join(" or ", lost.Select(each => $"{volume.Name}@{each.Hostname}")));
         if (copies.TrueForAll(c => c.Users.Count == 0))
             return null;
         var (_, _, holder) = VolumeLookup.Copy(state, volume.Name, "");

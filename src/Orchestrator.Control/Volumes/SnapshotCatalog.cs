@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -27,7 +28,7 @@ internal sealed class SnapshotCatalog(ReplicatedStore store, Leader leader)
             throw Refusals.NotFound($"volume {request.Name} has no snapshot '{request.Snapshot}' on a connected node");
         var (streams, name) = (new VolumeStreams((await leader.CurrentAsync(cancellation)).Streams), request.Name);
         foreach (var (node, snapshot) in found)
-            await streams.AskAsync(node, Removal(VolumeLookup.NameOf(name), snapshot.Name), cancellation);
+            await streams.AskAsync(node, Removal(VolumeLookup.NameOf(store.State, name), snapshot.Name), cancellation);
         return Show(found);
     }
 
@@ -60,8 +61,7 @@ internal sealed class SnapshotCatalog(ReplicatedStore store, Leader leader)
     private static async Task<IEnumerable<KeptSnapshot>> AskAsync(
         LeaderWork work, Node node, string volume, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         try
         {
             var call = new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeListSnapshots };
@@ -70,7 +70,7 @@ internal sealed class SnapshotCatalog(ReplicatedStore store, Leader leader)
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw Refusals.Precondition($"node {node.Hostname} does not list its snapshots; try again");
+            throw Refusals.Precondition($"node {node.Hostname} does not list its snapshots within {limit}; try again");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class StandbyMove(
     /// <returns>False if the owner can make no snapshots, so that it must send its files in the usual way.</returns>
     public async Task<bool> TryAsync(MoveVolumeRequest request, Node to, Caller caller, CancellationToken cancellation)
     {
-        if (StandbyGroups.Find(store.State, VolumeLookup.NameOf(request.Name)) is not { } group
+        if (StandbyGroups.Find(store.State, VolumeLookup.NameOf(store.State, request.Name)) is not { } group
             || facts().ProblemOn(group.OwnerId, group) is not null)
             return false;
         VolumeLookup.CheckRight(caller, Right.Operate, group);

@@ -1,6 +1,7 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -70,8 +71,7 @@ internal sealed class VolumeHold : IAsyncDisposable
 
     private static async Task AwaitUnusedAsync(ReplicatedStore store, string volume, Node node, TimeSpan patience, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        using var limit = new TimeLimit(patience, cancellation);
         var state = store.State;
         try
         {
@@ -103,13 +103,6 @@ internal sealed class VolumeHold : IAsyncDisposable
         {
             ReleaseVolume = new ReleaseVolume { Name = _volume, NodeId = _nodeId, MovedTo = nodeId, Arrival = arrival },
         });
-        _released = true;
-    }
-
-    /// <summary>Completes a restore: the volume now uses the data that the same node has received.</summary>
-    public async Task ReplaceAsync(string arrival)
-    {
-        await _proposals.ProposeAsync(new Operation { PutVolume = new PutVolume { Name = _volume, NodeId = _nodeId, Arrival = arrival } });
         _released = true;
     }
 

@@ -2,7 +2,9 @@ using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -32,8 +34,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
     }
 
     /// <summary>
-    /// Removes a volume. The files are deleted before the record. After a crash in between, the cluster shows an empty
-    /// volume, which can be removed again.
+    /// Removes a volume. Its files become replaced files before the record goes. After a crash in between, the cluster
+    /// shows an empty volume, which can be removed again.
     /// </summary>
     public async Task<RemoveClusterVolumeResponse> RemoveAsync(
         RemoveClusterVolumeRequest request, Caller caller, CancellationToken cancellation)
@@ -41,33 +43,31 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
         var (volume, copy, node) = VolumeLookup.Copy(store.State, request.Name, request.Node);
+        RefuseAmbiguous(store.State, volume, request.Node);
         var isUp = node.Status == NodeStatus.NodeReady;
         if (!isUp && !request.Force)
-            throw Refusals.Precondition(WhyForce(volume, copy, node));
+            throw Refusals.Precondition(WhyForce(store.State, volume, copy, node));
         RefuseUsed(Show(store.State, volume, copy), isUp);
         var obstacle = DataRules.WhyNotDelete(store.State, volume, node.Id);
         if (obstacle is not null && !request.Force)
             throw Refusals.Precondition(obstacle.ToString());
-        // The cluster can be wrong about which files are old, so these stay for a while. A user who names no node may
-        // have meant the old files, and not the volume.
-        var keepsFiles = copy.LeftBehind || obstacle is { NeedsDecision: true }
+        // The snapshots may belong to another copy. A user who names no node may have meant the old files.
+        var keepsSnapshots = copy.LeftBehind || obstacle is { NeedsDecision: true }
             || (request.Node.Length == 0 && volume.Copies.Count > 1);
         // If the node has lost the files, the standby's snapshots are all that is left, so they stay for some days.
         var isLost = work.Sessions.Standbys().On(node.Id, volume.Name) is { HasFiles: false } && !copy.LeftBehind;
         // An agent of an earlier release knows no paths, and has no record of one to remove.
         if (isUp && !(DataPaths.IsPath(volume.Name) && VolumeStreams.IsOfEarlierRelease(node)))
-            await RemoveFilesAsync(work, volume, node, keepsFiles, cancellation);
+            await RemoveFilesAsync(work, volume, node, cancellation);
         // A removed node may still have old data of a volume, which the cluster can no longer delete. The user confirms
         // with --force that these files are gone, so they are not reported as left over.
         var isPath = DataPaths.IsPath(volume.Name);
         var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
         var forget = new ForgetVolume { Name = volume.Name, NodeId = node.Id, Force = request.Force, LeavesFiles = leavesFiles };
         await new VolumeProposals(proposals, work, caller.Actor).ProposeAsync(new Operation { ForgetVolume = forget });
-        if (isUp && !isLost && !keepsFiles
+        if (isUp && !isLost && !keepsSnapshots
             && (copy.Standby is not null || !store.State.Volumes.ContainsKey(volume.Name)))
             await SnapshotCatalog.RemoveAllAsync(store.State, work, volume.Name);
-        if (!keepsFiles && !request.Force && copy.Identity is { } identity)
-            await ReplacedCatalog.RemoveAllAsync(store.State, work, volume.Name, identity);
         return new RemoveClusterVolumeResponse
         {
             Left = isPath ? $"the files stay in {volume.Name} on {node.Hostname}, because the directory is yours"
@@ -77,14 +77,28 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         };
     }
 
-    private static async Task RemoveFilesAsync(
-        LeaderWork work, Volume volume, Node node, bool keepsFiles, CancellationToken cancellation)
+    // A new machine may have the hostname of a lost one, and a backup of the lost one's volume.
+    private static void RefuseAmbiguous(ClusterState state, Volume volume, string node)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_removal);
+        var named = volume.Copies.Where(copy => VolumeLookup.NodeOf(state, copy).Hostname == node)
+            .Select(copy => $"--node {copy.NodeId} ({(copy.LeftBehind ? "old files" : "the volume")})").ToList();
+        if (named.Count > 1)
+            throw Refusals.Precondition(
+                $"volume {volume.Name} is on {named.Count} nodes that are called {node}; choose one with "
+                + string.Join(" or ", named));
+    }
+
+    private static async Task RemoveFilesAsync(
+        LeaderWork work, Volume volume, Node node, CancellationToken cancellation)
+    {
+        using var limit = new TimeLimit(s_removal, cancellation);
         try
         {
-            var call = new VolumeCall { Name = volume.Name, Verb = VolumeVerb.VolumeRemove, KeepsFiles = keepsFiles };
+            var call = new VolumeCall
+            {
+                Name = volume.Name, Verb = VolumeVerb.VolumeRemove, KeepsFiles = true,
+                IsRemoval = volume.On(node.Id) is { LeftBehind: false },
+            };
             await new VolumeStreams(work.Streams).AskAsync(node, call, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -93,7 +107,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         }
     }
 
-    private static string WhyForce(Volume volume, VolumeCopy copy, Node node) => copy switch
+    private static string WhyForce(ClusterState state, Volume volume, VolumeCopy copy, Node node) => copy switch
     {
         { Standby.NodeId.Length: > 0 } =>
             $"volume {volume.Name} is on {node.Hostname}, which is down; `orc volume failover {volume.Name}` continues "
@@ -107,7 +121,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
             + "files there",
         _ =>
             $"volume {volume.Name} was on {node.Hostname}, which was removed from the cluster. Restore a backup with "
-            + $"`orc volume restore {volume.Name} FILE --node NODE`, or use --force to give up the data and let its "
+            + $"{RestoreAdvice.For(state, volume, copy)}, or use --force to give up the data and let its "
             + "services begin with an empty volume",
     };
 
@@ -125,6 +139,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
     private static ClusterVolume Show(ClusterState state, Volume volume, VolumeCopy copy) => new()
     {
         Name = volume.Name,
+        KnownAs = volume.KnownAs,
+        RestoreAdvice = copy.RemovedNode.Length > 0 ? RestoreAdvice.For(state, volume, copy) : "",
         Stack = volume.Stack,
         Copy = copy,
         Hostname = VolumeLookup.NodeOf(state, copy).Hostname,
@@ -136,8 +152,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
 
     private static async Task MeasureAsync(VolumeStreams streams, ClusterState state, ClusterVolume volume, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         try
         {
             var call = new VolumeCall { Name = volume.Name, Verb = VolumeVerb.VolumeMeasure };
@@ -149,7 +164,7 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            volume.Problem = "it takes too long to measure";
+            volume.Problem = $"it takes longer than {limit} to measure";
         }
     }
 }

@@ -3,6 +3,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -13,9 +14,12 @@ internal static class VolumeLookup
 {
     /// <summary>Finds a volume by "shop_data", "shop/data" or the path of a bind mount, or returns null.</summary>
     public static Volume? Find(ClusterState state, string name) =>
-        state.Volumes.GetValueOrDefault(NameOf(name));
+        state.Volumes.GetValueOrDefault(NameOf(name)) ?? VolumeRenames.Find(state.Volumes.Values, NameOf(name));
 
-    /// <summary>Returns the name that a volume has on the nodes.</summary>
+    /// <summary>Returns the name that a volume has on the nodes, also after a rename.</summary>
+    public static string NameOf(ClusterState state, string name) => Find(state, name)?.Name ?? NameOf(name);
+
+    /// <summary>Returns the usual form of a name.</summary>
     public static string NameOf(string name) =>
         DataPaths.IsPath(name) ? DataPaths.Normalize(name) : name.Replace('/', '_');
 

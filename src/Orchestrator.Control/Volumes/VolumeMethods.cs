@@ -16,6 +16,8 @@ internal static class VolumeMethods
         api.Stream<SnapshotVolumeRequest, VolumeData>("Api/SnapshotVolume", transfers.SnapshotAsync);
         api.Duplex<RestoreVolumeRequest, VolumeProgress>("Api/RestoreVolume", transfers.RestoreAsync);
         api.Stream<MoveVolumeRequest, VolumeProgress>("Api/MoveVolume", transfers.MoveAsync);
+        api.Stream<RenameVolumeRequest, VolumeProgress>(
+            "Api/RenameVolume", new VolumeRenaming(parts.Store, parts.Proposals, parts.Leader).RunAsync);
         BindStandbys(api, parts);
         BindRecovery(api, parts, transfers);
     }
@@ -27,7 +29,7 @@ internal static class VolumeMethods
             work.AddFirstStep(cancellation => work.Proposals.ProposeAsync(held, cancellation));
         var transfers = work.Keep(new RunningTransfers());
         var requests = work.Keep(new SnapshotRequests(work.Clock));
-        work.AddLoop(new StandbyLoop(
+        work.AddLoop("standbys", new StandbyLoop(
             work.Store, work.Proposals, work.Sessions, transfers, requests, work.Clock, work.Logger).RunAsync);
     }
 

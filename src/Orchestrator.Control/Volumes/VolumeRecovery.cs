@@ -6,6 +6,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Volumes;
 
@@ -24,8 +25,13 @@ internal sealed class VolumeRecovery(
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
         var (node, files) = ReplacedCatalog.Find(store.State, work, request.Id);
-        ReplacedCatalog.CheckVolume(files, request.Name, "; --to puts them into another volume");
+        ReplacedCatalog.CheckVolume(store.State, files, request.Name, "; --to puts them into another volume");
         var target = request.To.Length > 0 ? VolumeLookup.CheckTarget(request.To, files.Volume) : files.Volume;
+        if (files.IsPart && request.To.Length == 0)
+        {
+            await PutBackAsync(work, node, files, new TransferProgress(responses), cancellation);
+            return;
+        }
         if (DataPaths.IsPath(target))
         {
             var tar = ReadAsync(work, node, files, cancellation);
@@ -37,6 +43,18 @@ internal sealed class VolumeRecovery(
         var parts = request.To.Length > 0 ? [PartOf(files, target)]
             : Together(work, node, files).ConvertAll(each => PartOf(each, each.Volume));
         await rewind.RestoreAsync(parts, request.Stop, responses, caller, cancellation);
+    }
+
+    // These files are only a part of their directory, so they must not take its place.
+    private async Task PutBackAsync(
+        LeaderWork work, Node node, ReplacedFiles files, TransferProgress progress, CancellationToken cancellation)
+    {
+        if (store.State.Volumes.GetValueOrDefault(files.Volume)?.On(node.Id) is { LeftBehind: true })
+            throw Refusals.Precondition(
+                $"{files.Volume} is no longer on {node.Hostname}; --to VOLUME puts these files into a volume");
+        var call = new VolumeCall { Name = files.Volume, ReplacedId = files.Id, Verb = VolumeVerb.VolumePutBack };
+        await new VolumeStreams(work.Streams).AskAsync(node, call, cancellation);
+        await progress.EndAsync($"has its deleted files again on {node.Hostname}", new VolumeSum(), "", cancellation);
     }
 
     // A volume that exists stays on its node. Any other one is made where the files are.

@@ -132,19 +132,8 @@ internal sealed class VolumeRewind(ReplicatedStore store, Proposals proposals, L
             await streams.AskAsync(
                 node, new() { Name = volume, Verb = VolumeVerb.VolumeMeasure, Unused = true }, cancellation);
         }
-        await holds.EndAsync([.. parts.Select(part => Switch(part.Place, part.Arrival))]);
+        await holds.EndAsync([.. parts.Select(part => part.Place.Switch(part.Arrival))]);
     }
-
-    private static Operation Switch(RestorePlace place, string arrival) =>
-        place.Replaces is { } old && old.Id != place.Node.Id
-            ? new()
-            {
-                ReleaseVolume = new()
-                {
-                    Name = place.Volume, NodeId = old.Id, MovedTo = place.Node.Id, Arrival = arrival,
-                },
-            }
-            : new() { PutVolume = new() { Name = place.Volume, NodeId = place.Node.Id, Arrival = arrival } };
 
     private static Task<string?[]> TellAsync(VolumeStreams streams, List<RestorePart> parts, VolumeVerb verb) =>
         Task.WhenAll(parts.Select(part => VolumeTransfers.TryAskAsync(

@@ -1,9 +1,10 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
@@ -45,6 +46,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var to = Target(volume, request.To);
         if (DataRules.WhyNotStart(store.State, volume, copy) is { NeedsDecision: true } doubt)
             throw Refusals.Precondition(doubt.ToString());
+        await CheckRisksAsync(volume.Name, from, to, new Consent(request.Accept), stop.Token);
         var handover = new StandbyMove(store, changes, work.Sessions.Standbys, progress);
         if (copy.Standby is not null && await handover.TryAsync(request, to, caller, stop.Token))
             return;
@@ -52,7 +54,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         if (from.Status != NodeStatus.NodeReady)
             throw Refusals.Precondition(
                 $"volume {volume.Name} cannot be moved, because its node {from.Hostname} is down; wait for the node, "
-                + $"or restore a backup with `orc volume restore {volume.Name} FILE --node {to.Hostname}`");
+                + $"or restore a backup with {RestoreAdvice.For(store.State, volume, copy, to.Hostname)}");
         await progress.BeginAsync($"copies from {from.Hostname} to {to.Hostname}", stop.Token);
         using var transfer = work.Get<RunningTransfers>().Begin(store.State);
         var (streams, arrival) = (new VolumeStreams(work.Streams), transfer.NewArrival());
@@ -115,63 +117,44 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         Caller caller, CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
-        var changes = new VolumeProposals(proposals, work, caller.Actor);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
-        await store.ReadBarrierAsync(stop.Token);
-        var place = RestorePlace.Of(store.State, start);
-        PathTransfers.Check(store.State, place.Volume, place.Replaces, place.Node);
-        var progress = new TransferProgress(responses);
+        await store.ReadBarrierAsync(cancellation);
+        var (place, progress) = (RestorePlace.Of(store.State, start), new TransferProgress(responses));
         if (start.OnlyChecks)
         {
-            await TryRestoreAsync(work, place, progress, stop.Token);
+            PathTransfers.Check(store.State, place.Volume, place.Replaces, place.Node);
+            await new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress)
+                .TryAsync(place, cancellation);
             return;
         }
-        await progress.BeginAsync($"writes to {place.Node.Hostname}", stop.Token);
-        await using var hold = place.Replaces is { } old
-            ? await HoldAsync(changes, place.Volume, old, "is being restored", start.Stop, stop.Token) : null;
-        var streams = new VolumeStreams(work.Streams);
-        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
-        var arrival = transfer.NewArrival();
-        var sum = await DeclinedOnFailureAsync(work, place.Node, place.Volume, arrival, async () =>
-        {
-            var written = await ReceiveAsync(streams, place, arrival, tar, progress, stop.Token);
-            await (hold is null ? RecordArrivalAsync(changes, place, arrival)
-                : place.Replaces == place.Node ? hold.ReplaceAsync(arrival)
-                : hold.MoveAsync(place.Node.Id, arrival));
-            return written;
-        });
-        await FinishArrivalAsync(streams, place.Node, place.Volume, arrival);
-        await progress.EndAsync($"is on {place.Node.Hostname}", sum, "", stop.Token);
+        var sum = await RestoreAsync([new RestoredTar(place, tar)], start.Stop, progress, caller, cancellation);
+        await progress.EndAsync($"is on {place.Node.Hostname}", sum, "", cancellation);
     }
 
-    // The node examines its place when a tar arrives. So it gets an empty one, which is then declined.
-    private async Task TryRestoreAsync(
-        LeaderWork work, RestorePlace place, TransferProgress progress, CancellationToken cancellation)
+    /// <inheritdoc cref="VolumeRestore.RunAsync"/>
+    public async Task<VolumeSum> RestoreAsync(
+        IReadOnlyList<RestoredTar> tars, bool stops, TransferProgress progress, Caller caller,
+        CancellationToken cancellation)
     {
-        const int emptyTarBytes = 1024;
-        VolumeData[] tar =
-            [new VolumeData { Tar = ByteString.CopyFrom(new byte[emptyTarBytes]) }, new VolumeData { End = true }];
-        var streams = new VolumeStreams(work.Streams);
-        using var transfer = work.Get<RunningTransfers>().Begin(store.State);
-        var arrival = transfer.NewArrival();
-        try
-        {
-            await ReceiveAsync(streams, place, arrival, tar.ToAsyncEnumerable(), progress, cancellation);
-        }
-        finally
-        {
-            var decline = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeDecline, Arrival = arrival };
-            await TryAskAsync(streams, place.Node, decline);
-        }
+        var work = await leader.CurrentAsync(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, work.Lost);
+        foreach (var (volume, node, replaced) in tars.Select(tar => tar.Place))
+            PathTransfers.Check(store.State, volume, replaced, node);
+        return await new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress)
+            .RunAsync(tars, stops, stop.Token);
+    }
+
+    // The replicas that follow the volume may leave other ones behind, which have no name.
+    private Task CheckRisksAsync(string volume, Node from, Node to, Consent consent, CancellationToken cancellation)
+    {
+        var hold = new HoldVolume { Name = volume, NodeId = from.Id, Reason = "is being moved", Stop = true };
+        var move = new ReleaseVolume { Name = volume, NodeId = from.Id, MovedTo = to.Id, Arrival = "trial" };
+        Operation[] operations = [new Operation { HoldVolume = hold }, new Operation { ReleaseVolume = move }];
+        return proposals.Gate.CheckAsync(new Change { Operations = { operations } }, consent, cancellation);
     }
 
     private Task<VolumeHold> HoldAsync(
         VolumeProposals changes, string volume, Node node, string reason, bool stop, CancellationToken cancellation) =>
         VolumeHold.TakeAsync(changes, store, volume, node, reason, stop, cancellation);
-
-    private static Task RecordArrivalAsync(VolumeProposals changes, RestorePlace place, string arrival) =>
-        changes.ProposeAsync(
-        new Operation { PutVolume = new PutVolume { Name = place.Volume, NodeId = place.Node.Id, Arrival = arrival } });
 
     private Node Target(Volume volume, string name)
     {
@@ -184,31 +167,10 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
                 + "no replica could run there with the volume");
     }
 
-    private async Task<VolumeSum> ReceiveAsync(
-        VolumeStreams streams, RestorePlace place, string arrival, IAsyncEnumerable<VolumeData> tar,
-        TransferProgress progress, CancellationToken cancellation)
-    {
-        var write = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeWrite, Arrival = arrival };
-        write.Replaces = PathTransfers.Replaces(store.State, place.Volume, place.Node);
-        using var target = await streams.OpenAsync(place.Node, write, cancellation);
-        var answer = VolumeStreams.AnswerAsync(place.Node, target, cancellation);
-        await using var pieces = tar.GetAsyncEnumerator(cancellation);
-        while (!answer.IsCompleted && await pieces.MoveNextAsync())
-        {
-            var data = pieces.Current;
-            await progress.ReportAsync(data, cancellation);
-            if (data.KindCase is VolumeData.KindOneofCase.Tar or VolumeData.KindOneofCase.End)
-                await VolumeStreams.WriteAsync(place.Node, target, data, cancellation);
-            if (data.KindCase == VolumeData.KindOneofCase.End)
-                break;
-        }
-        return (await answer).Sum ?? throw Refusals.Precondition($"node {place.Node.Hostname} did not say what it wrote");
-    }
-
     // If the transfer fails, removes the data that the new node has received, because it takes space. If this server is
     // no longer the leader, the data stays. A later leader may have completed the move, and the data would then be the
     // volume itself.
-    private static async Task<VolumeSum> DeclinedOnFailureAsync(
+    public static async Task<VolumeSum> DeclinedOnFailureAsync(
         LeaderWork work, Node node, string volume, string arrival, Func<Task<VolumeSum>> transfer)
     {
         try
@@ -224,7 +186,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
 
     // Tells the node to use the received copy as the volume's data now. If this fails, the node does so itself when the
     // first replica starts.
-    private static Task<string?> FinishArrivalAsync(VolumeStreams streams, Node node, string volume, string arrival) =>
+    public static Task<string?> FinishArrivalAsync(VolumeStreams streams, Node node, string volume, string arrival) =>
         TryAskAsync(streams, node, new VolumeCall { Name = volume, Verb = VolumeVerb.VolumeSettle, Arrival = arrival });
 
     /// <returns>The reason why the old files still exist, or an empty text if they were removed.</returns>
@@ -247,7 +209,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
     /// <returns>The error, or null if the call succeeded.</returns>
     public static async Task<string?> TryAskAsync(VolumeStreams streams, Node node, VolumeCall call)
     {
-        using var limit = new CancellationTokenSource(s_patience);
+        using var limit = new TimeLimit(s_patience);
         try
         {
             await streams.AskAsync(node, call, limit.Token);
@@ -259,7 +221,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         }
         catch (OperationCanceledException)
         {
-            return $"node {node.Hostname} does not answer";
+            return $"node {node.Hostname} does not answer within {limit}";
         }
     }
 }

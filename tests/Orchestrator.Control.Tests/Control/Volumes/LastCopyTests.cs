@@ -26,7 +26,7 @@ public sealed class LastCopyTests
     }
 
     [Fact]
-    public async Task A_removed_volume_takes_its_snapshots_and_its_own_replaced_files_along()
+    public async Task A_removed_volume_takes_its_snapshots_along_and_leaves_replaced_files()
     {
         await using var cluster = await StartAsync();
         await cluster.ReportCopyAsync("b");
@@ -38,10 +38,10 @@ public sealed class LastCopyTests
 
         await RemoveAsync(cluster, "a");
 
-        Assert.False(Assert.Single(cluster["a"].Got(VolumeVerb.VolumeRemove)).KeepsFiles);
+        Assert.True(Assert.Single(cluster["a"].Got(VolumeVerb.VolumeRemove)).KeepsFiles);
         Assert.Equal(
             new VolumeCall { Name = Data, Verb = VolumeVerb.VolumeRemoveSnapshot }, cluster["b"].Calls.Single());
-        Assert.Equal("own", Assert.Single(cluster["c"].Calls).ReplacedId);
+        Assert.Empty(cluster["c"].Calls);
     }
 
     [Fact]
@@ -112,6 +112,23 @@ public sealed class LastCopyTests
         Assert.Contains("`orc volume failover shop_data`", await RefusalAsync(() => RemoveNodeAsync(force: false)));
         await RemoveNodeAsync(force: true);
         Assert.DoesNotContain("d", cluster.State.Nodes.Keys);
+    }
+
+    [Fact]
+    public async Task A_removal_asks_which_node_is_meant_if_a_new_one_has_the_name_of_a_lost_one()
+    {
+        await using var cluster = await StartAsync(losesOwner: true);
+        await cluster.LoseOwnerAsync();
+        await cluster.Api.RemoveNodeAsync(new RemoveNodeRequest { Node = "a", Force = true }, cancellationToken: Stop);
+        var machine = new PutNode { Id = "new", Hostname = "a", Description = Tests.Model.Specs.Node(4, 4096) };
+        await cluster.DoAsync(
+            new Operation { PutNode = machine },
+            new Operation { PutVolume = new PutVolume { Name = Data, NodeId = "new", Arrival = "restore" } });
+
+        var refusal = await RefusalAsync(() => RemoveAsync(cluster, "a", force: true));
+
+        Assert.Contains("is on 2 nodes that are called a; choose one with", refusal, StringComparison.Ordinal);
+        Assert.Contains("--node new (the volume)", refusal, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Orchestrator.Control.Backups;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
@@ -54,6 +55,14 @@ internal sealed class StandbyCluster : IAsyncDisposable
         await Wait.UntilAsync(() => cluster.Group.Record.NodeId == "b");
         await cluster.JoinAsync("c");
         return cluster;
+    }
+
+    /// <summary>Starts a server that has no agent yet.</summary>
+    public static async Task<StandbyCluster> StartAloneAsync(RestoreOptions? restore = null)
+    {
+        var servers = new ServerGroup { Heartbeat = new(HeartbeatRule.Default.Period, TimeSpan.FromMinutes(10)) };
+        await servers.AddAsync(servers.Options() with { Restore = restore });
+        return new StandbyCluster(servers);
     }
 
     public static async Task<string> RefusalAsync(Func<Task> call) =>
@@ -129,7 +138,7 @@ internal sealed class StandbyCluster : IAsyncDisposable
 
     public async Task JoinAsync(string node, bool connects = true, string process = "")
     {
-        var description = Specs.Node(4, 4096).With(d => d.KeepsStandbys = true);
+        var description = Specs.Node(4, 4096).With(d => (d.KeepsStandbys, d.KnowsPreviews) = (true, true));
         if (connects)
         {
             var register =

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
@@ -10,7 +11,12 @@ namespace Orchestrator.Tests.Control.Volumes;
 /// <summary>The agent's side of a session. It records the leader's requests for volumes, and answers them.</summary>
 internal sealed class StorageAgent : IAsyncDisposable
 {
-    private static readonly VolumeData s_sum = new VolumeData { Sum = new VolumeSum { Files = 1 } };
+    private static readonly ByteString EmptyTar = ByteString.CopyFrom(new byte[1024]);
+
+    private static readonly VolumeData s_sum = new VolumeData
+    {
+        Sum = new VolumeSum { Files = 1, Sha256 = Convert.ToHexStringLower(SHA256.HashData(EmptyTar.Span)) },
+    };
 
     private readonly Dispatcher.DispatcherClient _client;
     private readonly AsyncDuplexStreamingCall<AgentMessage, ServerMessage> _session;
@@ -97,9 +103,9 @@ internal sealed class StorageAgent : IAsyncDisposable
         VolumeVerb.VolumeIdentify => [new VolumeData { Found = Found }],
         VolumeVerb.VolumeRead =>
         [
-            new VolumeData { SizeBytes = 3 }, new VolumeData { Tar = ByteString.CopyFromUtf8("tar") },
-            new VolumeData { End = true }, s_sum,
+            new VolumeData { SizeBytes = 3 }, new VolumeData { Tar = EmptyTar }, new VolumeData { End = true }, s_sum,
         ],
+        VolumeVerb.VolumeCopy => [new VolumeData { Copied = true }],
         _ => [s_sum],
     };
 }

@@ -1,0 +1,94 @@
+using System.Runtime.CompilerServices;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>Reads volumes of one node as they all are at one moment. A database may have its log in a second one.
+/// </summary>
+internal sealed class JointSnapshot(
+    LeaderWork work, VolumeProposals changes, IReadOnlyList<SnapshotVolumeRequest> requests)
+{
+    private const string Reason = "is being backed up";
+
+    private readonly VolumeStreams _streams = new VolumeStreams(work.Streams);
+
+    /// <summary>Returns the tar of each volume, which must be read before the next one.</summary>
+    /// <param name="copied">Called if the node has copies of its own, so that the volumes may change again.</param>
+    public IAsyncEnumerable<IAsyncEnumerable<VolumeData>> ReadAsync(Action? copied, CancellationToken cancellation) =>
+        requests is not [var only] ? ReadSeveralAsync(copied, cancellation)
+            : new[] { new VolumeSnapshots(work.Store, changes, work.Streams).ReadAsync(only, copied, cancellation) }
+                .ToAsyncEnumerable();
+
+    private async IAsyncEnumerable<IAsyncEnumerable<VolumeData>> ReadSeveralAsync(
+        Action? copied, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var found = requests.Select(each => VolumeLookup.Copy(work.Store.State, each.Name, each.Node)).ToList();
+        var (node, stops) = (found[0].Node, requests.Any(request => request.Stop));
+        using var transfer = work.Get<RunningTransfers>().Begin(work.Store.State);
+        var orders = found.ConvertAll(each => new CopiedVolume
+        {
+            Name = each.Volume.Name, Arrival = each.Copy.Arrival, NewArrival = transfer.NewArrival(),
+        });
+        await using var holds = new VolumeHolds(changes, work.Store);
+        if (stops)
+            await holds.TakeAsync(orders.Select(order => order.Name), node, Reason, stop: true, cancellation);
+        try
+        {
+            var hasCopies = await TryCopyAsync(node, orders, cancellation);
+            if (hasCopies)
+                await ReleaseAsync(holds, copied);
+            else if (!stops)
+                await holds.TakeAsync(orders.Select(order => order.Name), node, Reason, stop: false, cancellation);
+            foreach (var order in orders)
+                yield return ReadAsync(node, hasCopies ? ReadCopy(order) : ReadUnused(order), cancellation);
+        }
+        finally
+        {
+            await Task.WhenAll(orders.Select(order => VolumeTransfers.TryAskAsync(_streams, node, Decline(order))));
+        }
+    }
+
+    /// <returns>False if the node cannot make the copies, but needs none, because no replica uses the volumes.
+    /// </returns>
+    private async Task<bool> TryCopyAsync(Node node, List<CopiedVolume> orders, CancellationToken cancellation)
+    {
+        try
+        {
+            var call = new VolumeCall { Verb = VolumeVerb.VolumeCopy, IsBrief = true, Copied = { orders } };
+            return (await _streams.AskAsync(node, call, cancellation)).Copied
+                ? true : throw Refusals.Precondition($"node {node.Hostname} stopped answering before it was done");
+        }
+        catch (NodeRefusalException)
+            when (!orders.Exists(order => VolumeNames.Users(work.Store.State.ReplicasOn(node.Id), order.Name).Any()))
+        {
+            return false;
+        }
+    }
+
+    private static async Task ReleaseAsync(VolumeHolds holds, Action? copied)
+    {
+        await holds.DisposeAsync();
+        copied?.Invoke();
+    }
+
+    private async IAsyncEnumerable<VolumeData> ReadAsync(
+        Node node, VolumeCall read, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using var source = await _streams.OpenAsync(node, read, cancellation);
+        await foreach (var data in VolumeStreams.ReadAsync(node, source, cancellation))
+            yield return data;
+    }
+
+    private static VolumeCall ReadUnused(CopiedVolume order) =>
+        new VolumeCall { Name = order.Name, Arrival = order.Arrival, Unused = true };
+
+    // The copy of a path lies beside the volumes, and not in that path. So these two calls use the name of the copy.
+    private static VolumeCall ReadCopy(CopiedVolume order) =>
+        new VolumeCall { Name = order.NewArrival, Arrival = order.NewArrival, ReadsArrival = true };
+
+    private static VolumeCall Decline(CopiedVolume order) =>
+        new VolumeCall { Name = order.NewArrival, Arrival = order.NewArrival, Verb = VolumeVerb.VolumeDecline };
+}

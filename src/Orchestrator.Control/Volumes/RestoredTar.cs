@@ -1,0 +1,12 @@
+using Orchestrator.Model;
+
+namespace Orchestrator.Control.Volumes;
+
+/// <summary>An archive, and the volume that gets its files.</summary>
+internal sealed record RestoredTar(RestorePlace Place, IAsyncEnumerable<VolumeData> Tar)
+{
+    /// <summary>Returns the rest of a sentence whose subject is the first volume.</summary>
+    public static string Describe(IReadOnlyList<RestoredTar> all) =>
+        $"is on {all[0].Place.Node.Hostname}" + (all.Count == 1 ? ""
+            : $", together with {string.Join(", ", all.Skip(1).Select(each => each.Place.Volume))}");
+}
