@@ -14,7 +14,7 @@ internal static class CopyCall
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var orders = call.Copied.Select(each => new CopyOrder(each.Name, each.Arrival, each.NewArrival, each.Snapshot));
-        var copies = new LocalCopies(engine, [.. orders]);
+        var copies = new LocalCopies(engine, [.. orders]) { IsBrief = call.IsBrief };
         var copying = Task.Run(() => copies.MakeAsync(stop.Token), CancellationToken.None);
         try
         {

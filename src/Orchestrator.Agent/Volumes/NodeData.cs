@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -49,14 +50,15 @@ internal sealed class NodeData(
 
     public async Task RunAsync(CancellationToken stop)
     {
+        // An earlier attempt may have subscribed.
+        volumes.ReplacedFiles.Changed -= NoteChange;
         volumes.ReplacedFiles.Changed += NoteChange;
         for (var readMs = long.MinValue; ;)
         {
             var isDue = _changed.Reader.TryRead(out _) || time.NowMs() >= readMs + ReadMs;
             readMs = isDue ? time.NowMs() : readMs;
             await Task.Run(() => Tend(isDue), stop);
-            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            pause.CancelAfter(TimeSpan.FromMilliseconds(TendMs));
+            using var pause = new TimeLimit(TimeSpan.FromMilliseconds(TendMs), time, stop);
             await ((Task)_changed.Reader.WaitToReadAsync(pause.Token).AsTask())
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
@@ -114,5 +116,6 @@ internal sealed class NodeData(
     {
         Id = record.Id, Volume = record.Volume, ReplacedMs = record.AtMs, Reason = record.Reason,
         Identity = FileIdentities.IdentityOf(record.Stamp), SizeBytes = _sizes.GetValueOrDefault(record.Id),
+        IsPart = record.IsPart,
     };
 }

@@ -1,5 +1,5 @@
 using Orchestrator.Engine.Volumes;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Volumes;
@@ -37,7 +37,7 @@ internal static class StoredVolumes
         {
             known = File.Exists(volumes.NodeIdsFile) ? File.ReadAllLines(volumes.NodeIdsFile) : [];
             if (!known.Contains(nodeId))
-                DurableFile.Write(volumes.NodeIdsFile, System.Text.Encoding.UTF8.GetBytes(
+                AtomicFile.Write(volumes.NodeIdsFile, System.Text.Encoding.UTF8.GetBytes(
                     string.Concat(known.TakeLast(FormerIdsMost).Append(nodeId).Select(id => id + "\n"))));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Google.Protobuf;
 using Grpc.Core;
+using Orchestrator.Agent.ProjectFiles;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Archives;
 using Orchestrator.Engine.Containers;
@@ -86,15 +87,26 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         var replaced = engine.Volumes.ReplacedFiles;
         if (call.Verb == VolumeVerb.VolumeRead)
             return await replaced.ReadAsync(call.ReplacedId, ReadDirectoryAsync);
+        if (call.Verb == VolumeVerb.VolumePutBack)
+            return await replaced.ReadAsync(call.ReplacedId, files => Task.Run(() => PutBack(files, call), stopping));
         if (call.Verb == VolumeVerb.VolumeRemove && await Task.Run(() => replaced.Delete(call.ReplacedId), stopping))
             return new VolumeData { Sum = new VolumeSum() };
         throw new ContainerException($"the replaced files {call.ReplacedId} are being read; try again");
     }
 
+    private VolumeData PutBack(string files, VolumeCall call)
+    {
+        using var from = SharedTree.Open(files);
+        using var to = SharedTree.Open(engine.Volumes.PathOf(call.Name));
+        new MissingFiles(from, to).CopyAll();
+        return new VolumeData { Sum = new VolumeSum() };
+    }
+
     private void Remove(VolumeCall call)
     {
         if (call.KeepsFiles)
-            engine.Volumes.SetAside(call.Name, "the volume has continued on another node");
+            engine.Volumes.SetAside(
+                call.Name, call.IsRemoval ? "the volume was removed" : "the volume has continued on another node");
         else
             engine.Volumes.Remove(call.Name);
     }

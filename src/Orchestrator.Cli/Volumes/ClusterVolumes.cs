@@ -59,10 +59,11 @@ internal static class ClusterVolumes
         {
             if (removes)
                 await RemoveAsync(session, volume.Name, volume.Copy.NodeId, force: false, cancellation);
-            session.Out.WriteLine($"{volume.Name} on {volume.Hostname}");
+            session.Out.WriteLine($"{NameOf(volume)} on {volume.Hostname}");
         }
         session.Error.WriteLine($"{unused.Count} {(removes ? "removed" : "that no service needs")}, {Amount.Bytes(unused.Sum(v => v.SizeBytes))}"
-            + (removes || unused.Count == 0 ? "" : "; --force removes them"));
+            + (removes || unused.Count == 0 ? "" : "; --force removes them")
+            + (removes && unused.Count > 0 ? "; `orc volume replaced` has their files for a day" : ""));
         return ExitCode.Done;
     }
 
@@ -73,7 +74,7 @@ internal static class ClusterVolumes
             [.. first, .. withSizes ? (string[])[size] : [], users, .. withStandbys ? (string[])[standby] : []];
         var table = new Table(Row(["VOLUME", "NODE", "SINCE"], "SIZE", "USED BY", "STANDBY"));
         foreach (var v in volumes)
-            table.Add(Row([v.Name, v.Hostname, Text.Age(v.Copy.CreatedMs)], Size(v), Users(v), Standby(v.Standby)));
+            table.Add(Row([NameOf(v), v.Hostname, Text.Age(v.Copy.CreatedMs)], Size(v), Users(v), Standby(v.Standby)));
         return table;
     }
 
@@ -114,6 +115,9 @@ internal static class ClusterVolumes
         return here;
     }
 
+    private static string NameOf(ClusterVolume volume) =>
+        volume.KnownAs.Length > 0 ? $"{volume.KnownAs} (was {volume.Name})" : volume.Name;
+
     private static string Standby(StandbyStatus? status) => status is null ? ""
         : (status.Hostname.Length > 0 ? status.Hostname : "none")
             + (status.HasLagMs ? $", {Amount.Time(status.LagMs)} behind" : "")
@@ -127,6 +131,7 @@ internal static class ClusterVolumes
         { Copy.RemovedNode.Length: > 0 } => "(its node was removed: services wait for the machine, or for a backup)",
         { Doubt.Length: > 0 } when volume.Standby?.Problem != volume.Doubt => $"({volume.Doubt})",
         { Copy.LeftBehind: true } => "(old files: the volume is elsewhere, or was given up)",
+        { Copy.CopiedTo.Length: > 0 } => $"(old files: a rename has copied them to {volume.Copy.CopiedTo})",
         { Copy.Held.Length: > 0 } => $"({volume.Copy.Held})",
         { UsedBy.Count: > 0 } => string.Join(", ", volume.UsedBy),
         { Services.Count: > 0 } => $"({string.Join(", ", volume.Services)} will come back to it)",

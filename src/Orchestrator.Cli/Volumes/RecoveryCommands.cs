@@ -41,7 +41,7 @@ internal static class RecoveryCommands
             Description = "list only the files of this volume", Arity = ArgumentArity.ZeroOrOne,
         };
         var remove = Flag.Text("--rm", "ID", "delete these files now");
-        var command = new Command("replaced", "List the files that moves, failovers and restores have replaced")
+        var command = new Command("replaced", "List the files that the cluster has replaced or deleted")
         {
             volume, remove,
         };

@@ -21,20 +21,47 @@ internal sealed class TransferView(Session session, string volume)
         }
         finally
         {
-            if (session.Streams.Terminal && last is not null)
-                session.Error.Write("\r\u001b[2K");
+            ClearLine();
         }
-        if (last?.Sum is not { } sum)
+        if (last?.Sum is null)
             throw new RefusedException($"{volume}: the connection ended before the server reported the result; "
                 + "`orc volume ls` shows where the volume is");
-        // The sum is empty if the volume continues from a snapshot, because the agent then copies no files.
-        session.Out.WriteLine($"{volume} {Text.OneLine(last.Step)}{(sum.Equals(new()) ? "" : $": {Words(sum)}")}");
-        if (last.Left.Length > 0)
-            session.Warn([last.Left]);
+        ShowEnd(last, session.Out);
+    }
+
+    /// <summary>Shows a message of a call that transfers several things.</summary>
+    public void ShowOne(VolumeProgress now)
+    {
+        Show(now);
+        if (now.Sum is null)
+            return;
+        ClearLine();
+        ShowEnd(now, session.Json ? session.Error : session.Out);
+    }
+
+    /// <summary>Returns the view for the next thing of such a call.</summary>
+    public TransferView Next(string subject)
+    {
+        ClearLine();
+        return new TransferView(session, subject);
     }
 
     /// <summary>Returns text such as "1204 files, 3.1 MiB".</summary>
     public static string Words(VolumeSum sum) => string.Create(CultureInfo.InvariantCulture, $"{sum.Files} {(sum.Files == 1 ? "file" : "files")}, {Amount.Bytes(sum.Bytes)}");
+
+    private void ClearLine()
+    {
+        if (session.Streams.Terminal && _step.Length > 0)
+            session.Error.Write("\r\u001b[2K");
+    }
+
+    // The sum is empty if the volume continues from a snapshot, because the agent then copies no files.
+    private void ShowEnd(VolumeProgress last, TextWriter output)
+    {
+        output.WriteLine($"{volume} {Text.OneLine(last.Step)}{(last.Sum.Equals(new()) ? "" : $": {Words(last.Sum)}")}");
+        if (last.Left.Length > 0)
+            session.Warn([last.Left]);
+    }
 
     private void Show(VolumeProgress now)
     {

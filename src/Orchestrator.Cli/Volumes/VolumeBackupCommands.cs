@@ -77,14 +77,18 @@ internal static class VolumeBackupCommands
         var to = Flag.Text("--to", "VOLUME", "write the files into this volume instead");
         var node = Flag.Text("--node", "NODE", "target node, if the volume is new or its node is lost");
         var stop = Flag.Switch("--stop", "stop the replicas that use the volume meanwhile");
-        return shell.On(
-            new Command("restore", "Replace the files of a volume with a backup") { volume, backup, to, node, stop },
-            async (session, parse, cancellation) =>
+        var alone = Flag.Switch("--alone", "leave out the other volumes that were saved at the same moment");
+        var command = new Command("restore", "Replace the files of a volume with a backup")
+        {
+            volume, backup, to, node, stop, alone,
+        };
+        return shell.On(command, async (session, parse, cancellation) =>
         {
             var request = new RestoreVolumeBackupRequest
             {
                 Schedule = NameOf(parse.GetRequiredValue(volume)), Backup = parse.GetValue(backup) ?? "",
                 To = parse.GetValue(to) ?? "", Node = parse.GetValue(node) ?? "", Stop = parse.GetValue(stop),
+                Alone = parse.GetValue(alone),
             };
             using var call = session.Api.RestoreVolumeBackup(request, cancellationToken: cancellation);
             await new TransferView(session, parse.GetValue(to) ?? request.Schedule.Volume)
@@ -97,7 +101,8 @@ internal static class VolumeBackupCommands
     {
         var table = new Table("BACKUP", "MADE");
         foreach (var backup in answer.Backups)
-            table.Add(backup.Name, $"{Text.Age(backup.AtMs, time)} ago");
+            table.Add(
+                backup.Name, $"{Text.Age(backup.AtMs, time)} ago{(backup.IsForeign ? " by another cluster" : "")}");
         return table;
     }
 

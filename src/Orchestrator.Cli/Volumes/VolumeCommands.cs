@@ -17,7 +17,7 @@ internal static class VolumeCommands
         VolumeTransferCommands.Snapshot(shell), VolumeTransferCommands.Restore(shell),
         StandbyCommands.History(shell), StandbyCommands.Failover(shell), RecoveryCommands.Keep(shell),
         RecoveryCommands.Replaced(shell), RecoveryCommands.Recover(shell), VolumeBackupCommands.Create(shell),
-        Make(shell),
+        RenameCommand.Create(shell), Make(shell),
     };
 
     private static Command Make(Shell shell)

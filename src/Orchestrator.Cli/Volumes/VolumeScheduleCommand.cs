@@ -75,6 +75,7 @@ internal sealed class VolumeScheduleCommand
         if (!asked.Off && schedule.Incremental && !answer.Incremental)
             throw new RefusedException(
                 "the cluster runs an earlier release, so it has scheduled whole backups; upgrade it, and try again");
+        session.Warn(answer.Warnings);
         if (!asked.Off || session.Json)
             return Show(session, answer);
         session.Out.WriteLine($"{VolumeSchedules.NameOf(answer)} gets no more backups; those that exist stay");

@@ -6,30 +6,35 @@ using Orchestrator.Backups;
 using Orchestrator.Cli.Backups;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
+using Orchestrator.Execution;
 using Orchestrator.Model;
-using Orchestrator.Transport;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Cli.Volumes;
 
 /// <summary>Implements the commands that move, save and restore volumes of the cluster.</summary>
 internal static class VolumeTransferCommands
 {
-    private const int PieceBytes = 256 * 1024;
+    private const int PieceBytes = 256 * 1024, HeadBytes = 16;
 
     public static Command Move(Shell shell)
     {
         var (volume, stop) = (Volume(), Stop());
         var to = new Argument<string>("NODE") { Description = "hostname or id of the new node" };
         var from = Flag.Text("--from", "NODE", "present node, if the volume is on several nodes");
+        var risks = new RiskOption();
         return shell.On(
             new Command("move", "Move a volume to another node, together with the replicas that use it")
-            { volume, to, from, stop }, async (session, parse, cancellation) =>
+            { volume, to, from, stop, risks.Option }, async (session, parse, cancellation) =>
         {
             var name = parse.GetRequiredValue(volume);
             var request = new MoveVolumeRequest { Name = name, To = parse.GetRequiredValue(to), From = parse.GetValue(from) ?? "", Stop = parse.GetValue(stop) };
-            using var call = session.Api.MoveVolume(request, cancellationToken: cancellation);
-            await new TransferView(session, name).ShowAsync(call.ResponseStream, cancellation);
-            return ExitCode.Done;
+            return await risks.CallAsync(session, parse, request.Accept, async () =>
+            {
+                using var call = session.Api.MoveVolume(request, cancellationToken: cancellation);
+                await new TransferView(session, name).ShowAsync(call.ResponseStream, cancellation);
+                return ExitCode.Done;
+            }, cancellation);
         });
     }
 
@@ -100,9 +105,16 @@ internal static class VolumeTransferCommands
         using var backup = password is not null || (tar is { CanSeek: true } && VolumeBackupFile.IsOne(tar))
             ? VolumeBackupFile.Open(input, await BackupCommand.ReadPasswordAsync(session, password, cancellation))
             : null;
-        var size = backup is null && tar is { CanSeek: true } ? tar.Length : 0;
-        await RestoreAsync(session, start, backup?.Tar ?? input, size, cancellation);
+        var size = backup is null && tar is { CanSeek: true } && !IsCompressed(tar) ? tar.Length : 0;
+        await RestoreAsync(session, start, backup?.Tar ?? ArchiveCompression.Decompress(input), size, cancellation);
         return ExitCode.Done;
+    }
+
+    private static bool IsCompressed(FileStream file)
+    {
+        var head = new byte[HeadBytes];
+        RandomAccess.Read(file.SafeFileHandle, head, 0);
+        return ArchiveCompression.IsCompressed(head);
     }
 
     /// <param name="size">The size of the tar, or 0 if it is unknown.</param>
@@ -119,22 +131,10 @@ internal static class VolumeTransferCommands
     private static async Task<VolumeSum> ReceiveAsync(
         IAsyncStreamReader<VolumeData> data, string path, CancellationToken cancellation)
     {
-        var unfinished = path + ".part";
-        try
-        {
-            VolumeSum sum;
-            await using (var file = File.Create(unfinished))
-            {
-                sum = await ReceiveAsync(data, file, cancellation);
-                file.Flush(flushToDisk: true);
-            }
-            UserFile.Rename(unfinished, path);
-            return sum;
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
+        using var file = new AtomicFile(path, AtomicFile.Usual, path + ".part");
+        var sum = await ReceiveAsync(data, file.Content, cancellation);
+        file.Commit();
+        return sum;
     }
 
     private static async Task<VolumeSum> ReceiveAsync(IAsyncStreamReader<VolumeData> data, Stream output, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -90,7 +91,7 @@ public sealed class DeliveredPaths
         }
         finally
         {
-            FileTree.Delete(aside);
+            FileTree.DeleteLeftover(aside);
         }
     }
 
@@ -147,7 +148,7 @@ public sealed class DeliveredPaths
     private void Save(DeliveryRecord record)
     {
         DurableFile.MakeDirectory(_records);
-        DurableFile.Write(
+        AtomicFile.Write(
             Path.Combine(_records, PathStore.RecordNameOf(record.Path)),
             JsonSerializer.SerializeToUtf8Bytes(record, VolumeJson.Default.DeliveryRecord));
         _all[record.Path] = record;

@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using Orchestrator.Engine.Volumes.Pool;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -27,6 +28,7 @@ public static class FileTree
             .Sum(f => (long)(FileSystem.Status(f)?.Size ?? 0));
 
     /// <summary>Deletes a directory with its content. Does nothing if it does not exist.</summary>
+    /// <exception cref="IOException">A part of it stays.</exception>
     public static void Delete(string directory)
     {
         if (!Directory.Exists(directory))
@@ -39,8 +41,21 @@ public static class FileTree
         {
             // .NET cannot delete files whose names are not UTF-8, and a container may have created such files. So use
             // rm.
-            using var remove = Process.Start("rm", ["-rf", "--", directory]);
-            remove.WaitForExit();
+            PoolTool.Run("rm", "-rf", "--", directory);
+        }
+    }
+
+    /// <summary>Deletes a directory that nothing uses any more. A failure is only logged, because the caller's own
+    /// result matters more.</summary>
+    public static void DeleteLeftover(string directory)
+    {
+        try
+        {
+            Delete(directory);
+        }
+        catch (IOException e)
+        {
+            BackgroundWork.Report(e);
         }
     }
 

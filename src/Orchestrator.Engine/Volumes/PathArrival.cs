@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Engine.Archives;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -27,7 +28,7 @@ public sealed class PathArrival(string path, string id)
     public static bool IsEmpty(string path) => Directory.Exists(path)
         && Directory.EnumerateFileSystemEntries(path).Select(Path.GetFileName).All(name => IsNoData(name!));
 
-    public void Delete() => FileTree.Delete(Place);
+    public void Delete() => FileTree.DeleteLeftover(Place);
 
     internal static void DeleteUnfinished(string path)
     {
@@ -56,7 +57,7 @@ public sealed class PathArrival(string path, string id)
         }
         finally
         {
-            FileTree.Delete(unfinished);
+            FileTree.DeleteLeftover(unfinished);
         }
     }
 
@@ -72,7 +73,7 @@ public sealed class PathArrival(string path, string id)
             foreach (var name in target.List().Where(name => !IsArrival(ByteName.FromBytes(name))))
                 target.Move(name, old);
             target.SyncFileSystem();
-            DurableFile.Write(Path.Combine(Place, Emptied), []);
+            AtomicFile.Write(Path.Combine(Place, Emptied), []);
         }
         foreach (var name in fresh.List())
             fresh.Move(name, target);

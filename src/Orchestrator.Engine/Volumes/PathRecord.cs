@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Volumes;
 
@@ -29,5 +29,5 @@ public sealed record PathRecord(string Path, ulong Inode, long CreatedAtUnixMs, 
     }
 
     internal void Save(string file) =>
-        DurableFile.Write(file, JsonSerializer.SerializeToUtf8Bytes(this, VolumeJson.Default.PathRecord));
+        AtomicFile.Write(file, JsonSerializer.SerializeToUtf8Bytes(this, VolumeJson.Default.PathRecord));
 }

@@ -48,8 +48,8 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
         if (!Path.Exists(path) || (PathArrival.IsEmpty(path) && !IsKnown(path)))
             throw new ContainerException(
                 $"the data of {path} should be on this machine, but it is missing, perhaps because a disk is not "
-                + $"mounted; bring it back, restore a backup with `orc volume restore {path}`, or give it up with "
-                + $"`orc volume rm --force {path}`");
+                + $"mounted; bring it back, restore it with `orc volume backup restore {path}` or `orc volume restore "
+                + $"{path}`, or give it up with `orc volume rm --force {path}`");
     }
 
     internal void Stamp(string path, string arrival, DataStamp stamp)

@@ -6,4 +6,6 @@ namespace Orchestrator.Engine.Volumes;
 /// <param name="AtMs">The cluster's time at which they were replaced.</param>
 /// <param name="Reason">A few words for users.</param>
 /// <param name="Stamp">The identity that they had, or null if they had none.</param>
-public sealed record ReplacedRecord(string Id, string Volume, long AtMs, string Reason, DataStamp? Stamp);
+/// <param name="IsPart">True if these are only some files of the volume.</param>
+public sealed record ReplacedRecord(
+    string Id, string Volume, long AtMs, string Reason, DataStamp? Stamp, bool IsPart = false);

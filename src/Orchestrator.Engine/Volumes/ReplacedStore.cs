@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Orchestrator.Engine.Volumes.Pool;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes;
@@ -100,14 +101,33 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
                 Delete(record.Id);
     }
 
-    /// <summary>Keeps a directory that has its files in <c>_data</c>, and is beside the volumes.</summary>
-    internal void Keep(string directory, string volume, string reason, DataStamp? stamp)
+    /// <summary>Keeps some files of a volume. They are on the disk when the method returns.</summary>
+    /// <param name="write">Puts the files into an empty directory.</param>
+    /// <exception cref="IOException">The files cannot be kept.</exception>
+    public void KeepPart(string volume, string reason, Action<string> write)
     {
-        var record = new ReplacedRecord(
-            RandomNumberGenerator.GetHexString(IdLength, lowercase: true), volume, nowMs(), reason, stamp);
+        var directory = Directory.CreateDirectory(Path.Combine(root, $".{Guid.NewGuid():N}.new"), Private).FullName;
         try
         {
-            DurableFile.Write(
+            write(Directory.CreateDirectory(Path.Combine(directory, Data)).FullName);
+            DurableFile.FlushFileSystem(directory);
+            Keep(directory, volume, reason, null, isPart: true);
+        }
+        catch (IOException)
+        {
+            FileTree.DeleteLeftover(directory);
+            throw;
+        }
+    }
+
+    /// <summary>Keeps a directory that has its files in <c>_data</c>, and is beside the volumes.</summary>
+    internal void Keep(string directory, string volume, string reason, DataStamp? stamp, bool isPart = false)
+    {
+        var record = new ReplacedRecord(
+            RandomNumberGenerator.GetHexString(IdLength, lowercase: true), volume, nowMs(), reason, stamp, isPart);
+        try
+        {
+            AtomicFile.Write(
                 Path.Combine(directory, RecordName),
                 JsonSerializer.SerializeToUtf8Bytes(record, VolumeJson.Default.ReplacedRecord));
         }
@@ -129,7 +149,7 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
         if (TryMove(files, Path.Combine(directory, Data)) || TryCopy(files, Path.Combine(directory, Data)))
             Keep(directory, volume, reason, stamp);
         else
-            FileTree.Delete(directory);
+            FileTree.DeleteLeftover(directory);
     }
 
     private static bool TryMove(string from, string to)

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Volumes;
 
@@ -44,7 +44,9 @@ public sealed record VolumeInfo(
     }
 
     internal void Save(string directory) =>
-        DurableFile.Write(Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(this, VolumeJson.Default.VolumeInfo));
+        AtomicFile.Write(
+            Path.Combine(directory, FileName),
+            JsonSerializer.SerializeToUtf8Bytes(this, VolumeJson.Default.VolumeInfo));
 
     private static VolumeInfo Unknown(string directory) =>
         new(new DateTimeOffset(Directory.GetCreationTimeUtc(directory)).ToUnixTimeMilliseconds(), new Dictionary<string, string>());

@@ -132,12 +132,15 @@ public sealed partial class VolumeStore
 
     private string ExplainMissing(string name) => Find(name) is not null && !IsPooled(name)
         ? $"the files of volume {name} on this machine are not those that the cluster knows, perhaps because the disk "
-            + $"was rolled back; restore a backup with `orc volume restore {name}`, or continue with these files by "
-            + $"`orc volume keep {name}`"
+            + $"was rolled back; {AdviseRestore(name)}, or continue with these files by `orc volume keep {name}`"
         : $"the data of volume {name} should be on this machine, but it is missing, perhaps because the disk was "
-            + $"replaced; restore a backup with `orc volume restore {name}`, or give up the data with `orc volume "
+            + $"replaced; {AdviseRestore(name)}, or give up the data with `orc volume "
             + $"rm --force {name}`. If it has a standby, use `orc volume failover {name}` instead"
             + (Snapshots.List(name) is [] ? "" : $", or `orc volume restore {name} --at 0s` for its newest snapshot");
+
+    // A node does not know whether the volume has a schedule.
+    private static string AdviseRestore(string name) =>
+        $"restore a backup with `orc volume backup restore {name}`, or an archive with `orc volume restore {name}`";
 
     private void Receive(string name, string arrival)
     {
@@ -174,7 +177,7 @@ public sealed partial class VolumeStore
             }
             finally
             {
-                FileTree.Delete(arriving);
+                FileTree.DeleteLeftover(arriving);
             }
         }
 

@@ -134,7 +134,7 @@ public sealed partial class VolumeStore
         Unmount(directory);
         if (SubvolumeIn(directory) is { } subvolume)
             VolumePool.DeleteSubvolume(subvolume);
-        FileTree.Delete(directory);
+        FileTree.DeleteLeftover(directory);
     }
 
     private static void Unmount(string directory)

@@ -127,7 +127,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
         }
         finally
         {
-            FileTree.Delete(unfinished);
+            FileTree.DeleteLeftover(unfinished);
         }
     }
 

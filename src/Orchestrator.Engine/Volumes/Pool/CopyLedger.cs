@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Volumes.Pool;
 
@@ -75,7 +75,7 @@ public sealed class CopyLedger(string path)
     {
         if (_isShuttingDown)
             copies = copies.ToImmutableDictionary(c => c.Key, c => c.Value with { IsBeforeShutdown = true });
-        DurableFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(copies, LedgerJson.Default.Copies));
+        AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(copies, LedgerJson.Default.Copies));
         _copies = copies;
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Engine.Volumes.Pool;
 
@@ -9,6 +10,9 @@ internal sealed class PoolTool : IDisposable
     private const string Aftermath = "ERROR: failed to read stream from kernel";
     private static readonly string[] s_places = ["/usr/local/sbin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
+    // The time to copy or delete a tree grows with its size.
+    private static readonly TimeSpan ToolTimeout = TimeSpan.FromMinutes(10), TreeTimeout = TimeSpan.FromDays(1);
+
     private readonly Process _process;
     private readonly Task<string> _error;
     private readonly string _name;
@@ -16,19 +20,8 @@ internal sealed class PoolTool : IDisposable
     /// <exception cref="IOException">The program cannot be started.</exception>
     public PoolTool(string name, params string[] arguments)
     {
-        _name = name == "btrfs" ? $"btrfs {arguments[0]}" : name;
-        var start = new ProcessStartInfo(Find(name) ?? name, arguments)
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
-        try
-        {
-            _process = Process.Start(start)!;
-        }
-        catch (System.ComponentModel.Win32Exception e)
-        {
-            throw new IOException(e.Message, e);
-        }
+        _name = TitleOf(name, arguments);
+        _process = new OutsideProgram(Find(name) ?? name, arguments).Start();
         _error = ReadErrorAsync();
     }
 
@@ -44,10 +37,10 @@ internal sealed class PoolTool : IDisposable
     /// <exception cref="IOException">The program has failed.</exception>
     public static string Run(string name, params string[] arguments)
     {
-        using var tool = new PoolTool(name, arguments);
-        var output = tool._process.StandardOutput.ReadToEnd();
-        tool.AwaitSuccessAsync(CancellationToken.None).GetAwaiter().GetResult();
-        return output.Trim();
+        var timeout = name is "cp" or "rm" ? TreeTimeout : ToolTimeout;
+        var result = new OutsideProgram(Find(name) ?? name, arguments).TryRun(timeout);
+        return result.ExitCode == 0 ? result.Text.Trim()
+            : throw new PoolToolException($"{TitleOf(name, arguments)} failed: {Shorten(result.LastWords)}");
     }
 
     /// <exception cref="PoolToolException">The program has failed.</exception>
@@ -66,6 +59,8 @@ internal sealed class PoolTool : IDisposable
         Output.Dispose();
         _process.Dispose();
     }
+
+    private static string TitleOf(string name, string[] arguments) => name == "btrfs" ? $"btrfs {arguments[0]}" : name;
 
     private async Task<string> ReadErrorAsync()
     {

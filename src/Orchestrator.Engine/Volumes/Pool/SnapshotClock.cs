@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes.Pool;
@@ -41,7 +42,7 @@ public sealed class SnapshotClock(string path, TimeProvider machine)
         var offsetMs = NowMs - WallMs;
         if (Math.Abs(offsetMs - Interlocked.Read(ref _savedMs)) <= ToleranceMs)
             return;
-        DurableFile.Write(path, Encoding.UTF8.GetBytes(offsetMs.ToString(CultureInfo.InvariantCulture)));
+        AtomicFile.Write(path, Encoding.UTF8.GetBytes(offsetMs.ToString(CultureInfo.InvariantCulture)));
         Interlocked.Exchange(ref _savedMs, offsetMs);
     }
 

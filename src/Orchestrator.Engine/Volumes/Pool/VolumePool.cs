@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Engine.Volumes.Pool;
@@ -158,8 +159,7 @@ public sealed class VolumePool(string directory, long fixedBytes = 0)
     /// <summary>Waits until the kernel has freed the room of the deleted subvolumes, or the time is over.</summary>
     public async Task AwaitFreedAsync(TimeSpan patience, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        using var limit = new TimeLimit(patience, cancellation);
         Sync();
         using var waiting = new PoolTool("btrfs", "subvolume", "sync", directory);
         await waiting.AwaitSuccessAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -121,7 +121,7 @@ function Remove({ volume: { name, hostname, copy, services, usedBy } }: { volume
       <p>
         {name.startsWith("/")
           ? "The cluster forgets that this directory has data, so services may start elsewhere without it."
-          : `All its files on ${hostname} are lost. Stored backups stay.`}
+          : `Its files stay on ${hostname} for a day, where orc volume recover finds them. Stored backups stay.`}
       </p>
       {users.length > 0 && <Notice tone="warn">It has the data of {users.join(", ")}.</Notice>}
       <CheckField label="Also if its machine is down, or a service then starts with an empty volume" name="force" />

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readPlan, readSchedule, showPlan, toPlanWords } from "./plans";
+import { readClusterPlan, readPlan, readSchedule, showPlan, toPlanWords } from "./plans";
 
 test("a plan that is shown is read back unchanged", () => {
   for (const schedule of ["@every 6h", "0 3 * * *"]) {
-    const plan = { place: "s3://b/p", schedule, keep: 3, endpoint: "https://s3", region: "eu" };
-    assert.deepEqual(readPlan(showPlan(plan)).plan, plan);
+    const ofVolume = { place: "s3://b/p", schedule, keep: 3, endpoint: "https://s3", region: "eu" };
+    const ofCluster = { ...ofVolume, everything: true, incremental: true };
+    assert.deepEqual(readPlan(showPlan(ofCluster)).plan, ofVolume);
+    assert.deepEqual(readClusterPlan(showPlan(ofCluster)).plan, ofCluster);
   }
 });
 

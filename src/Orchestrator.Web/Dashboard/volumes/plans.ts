@@ -23,6 +23,12 @@ export function readPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
   return { plan, password, accessKey, secretKey, sessionToken };
 }
 
+export function readClusterPlan(values: Values): RequestOf<"Api/ScheduleBackups"> {
+  const { plan, ...credentials } = readPlan(values);
+  const everything = !!values.all;
+  return { ...credentials, plan: { ...plan, everything, incremental: everything && !!values.incremental } };
+}
+
 export function readSchedule(volume: string, node: string, values: Values): RequestOf<"Api/ScheduleVolumeBackups"> {
   const { plan, ...credentials } = readPlan(values);
   const [before, after] = [splitCommand(values.before ?? ""), splitCommand(values.after ?? "")];
@@ -41,7 +47,8 @@ export function deletesBackups(values: Values, plan?: Message<"BackupPlan">): bo
 
 export function showPlan(plan?: Message<"BackupPlan">): Values {
   const { place = "", schedule = "daily", keep = 14, endpoint = "", region = "" } = plan ?? {};
-  return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, endpoint, region };
+  const scope = plan?.everything && { all: "on", incremental: plan.incremental ? "on" : "" };
+  return { place, at: schedule.replace(/^@/, ""), keep: `${keep}`, endpoint, region, ...scope };
 }
 
 /** The commands before and after a backup often have a password, so they stay out, too. */
@@ -62,6 +69,7 @@ export function toPlanWords(values: Values): string[] {
       after: values.after && "COMMAND",
       service,
       stop: !!stop,
+      all: !!values.all,
       incremental: !!values.incremental,
       timeout: Number(hours) && Number(hours) !== usualHours ? `${Math.round(Number(hours) * 60)}m` : "",
     }),

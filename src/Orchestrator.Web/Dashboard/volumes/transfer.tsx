@@ -1,5 +1,6 @@
 import { streamApi } from "../api/client";
 import { clusterStore } from "../api/cluster";
+import { withConsent } from "../api/risks";
 import type { Message, RequestOf } from "../api/types";
 import { Action, Outcome } from "../ui/Action";
 import type { Values } from "../ui/Form";
@@ -22,13 +23,15 @@ export async function transfer<M extends Transfer>(
   const stay = (event: Event) => event.preventDefault();
   const seen: { last?: Message<"VolumeProgress"> } = {};
   addEventListener("beforeunload", stay);
-  await streamApi(method, request, new AbortController().signal, (answer) => {
+  const take = (answer: unknown) => {
     seen.last = answer as Message<"VolumeProgress">;
     const { step, bytes } = seen.last;
     report(
       `${volume} ${showControls(step)}${Number(bytes) ? `: ${formatBytes(Number(bytes))}` : ""}. Keep this tab open.`,
     );
-  }).finally(() => removeEventListener("beforeunload", stay));
+  };
+  const send = (sent: RequestOf<M>) => streamApi(method, sent, new AbortController().signal, take);
+  await withConsent(request, send).finally(() => removeEventListener("beforeunload", stay));
   if (!seen.last?.sum) throw new Error("the connection ended before the result; this page shows where the volume is");
   const { step, sum, left } = seen.last;
   return new Outcome(

@@ -86,7 +86,7 @@ public sealed class ByteNameTests : IDisposable
 
         await WholeTree.TakeAsync(To, new MemoryStream(old.ToArray()), Stop);
         using var again = new MemoryStream();
-        await WholeTree.PackAsync(To, again, Stop);
+        await WholeTree.PackAsync(To, again, Stop, needsText: true);
 
         Assert.Equal([0, 255, 10], ExtendedAttributes.Get(Path.Combine(To, "café"), "user.mark"));
         await using var reader = new TarReader(new MemoryStream(again.ToArray()));
