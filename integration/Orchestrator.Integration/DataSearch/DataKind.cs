@@ -14,4 +14,7 @@ internal enum DataKind
 
     /// <summary>A writable bind mount.</summary>
     Directory,
+
+    /// <summary>A volume without a name.</summary>
+    Unnamed,
 }

@@ -37,17 +37,18 @@ public sealed class DataSearchTests
 
     private static async Task<bool> PassesAsync(int seed, bool printsTrace)
     {
-        var (story, clock) = (Story.Of(seed), Stopwatch.StartNew());
+        var (story, edits, clock) = (Story.Of(seed), EditStory.Of(seed), Stopwatch.StartNew());
         var logs = Directory.CreateDirectory(Path.Combine(SourceTree.Root, $"out/test-results/data-{seed}")).FullName;
         await using var trace = TextWriter.Synchronized(new StreamWriter($"{logs}/trace.txt") { AutoFlush = true });
-        await using var lab = new Lab { ServerCount = 1, WorkerCount = story.Workers };
-        var run = new StoryRun(lab, story, text =>
+        await using var lab = new Lab { ServerCount = 1, WorkerCount = edits is null ? story.Workers : 2 };
+        void Trace(string text)
         {
             var line = FormattableString.Invariant($"{DateTime.UtcNow:HH:mm:ss.f} {text}");
             trace.WriteLine(line);
             if (printsTrace)
                 Console.WriteLine(line);
-        });
+        }
+        IStoryRun run = edits is null ? new StoryRun(lab, story, Trace) : new EditRun(lab, edits, Trace);
         TestCommands.SetLimit(s_seedLimit);
         var error = await Record.ExceptionAsync(run.RunAsync);
         var took = $"seed {seed}, {(int)clock.Elapsed.TotalSeconds} s";
@@ -58,10 +59,19 @@ public sealed class DataSearchTests
         }
         TestCommands.KillAll();
         await trace.WriteLineAsync(error.ToString());
-        await run.SaveLogsAsync(logs);
+        await SaveLogsAsync(lab, logs);
         var reason = error is FindingException ? error.Message : $"the lab has failed: {error.Message}";
         Console.WriteLine($"{took}: FAILED in step {run.StepNumber}: {reason.ReplaceLineEndings(" ")} (see {logs})");
         return false;
+    }
+
+    private static async Task SaveLogsAsync(Lab lab, string directory)
+    {
+        await lab.ScriptAsync("save-logs", directory);
+        var volumes = await new Client(lab, _ => { }).AskAsync("volume", "ls");
+        await File.WriteAllTextAsync(Path.Combine(directory, "volumes.txt"), volumes.Output + volumes.Error);
+        if (new Journal(lab, _ => { }).FilePath is var journal && File.Exists(journal))
+            File.Copy(journal, Path.Combine(directory, "journal.txt"), overwrite: true);
     }
 
     private static int? Number(string variable) => Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text

@@ -1,7 +1,7 @@
 namespace Orchestrator.Integration.DataSearch;
 
-/// <summary>Plays a story in a new lab, and judges the records after each step.</summary>
-internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
+/// <summary>Plays a story of faults and commands.</summary>
+internal sealed class StoryRun(Lab lab, Story story, Action<string> trace) : IStoryRun
 {
     private const int CopySeconds = 150;
     private static readonly Step s_quiet = new([], Outage.Short, Saves: false, Dice: 0);
@@ -11,10 +11,8 @@ internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
     private readonly Dictionary<DataKind, Placement> _healthy = [];
     private long _copiedMs;
 
-    /// <summary>The number of the present step. The first apply is step 0.</summary>
     public int StepNumber { get; private set; }
 
-    /// <exception cref="FindingException">The programs have broken a law.</exception>
     public async Task RunAsync()
     {
         trace($"{story.Workers} workers with {string.Join(" and ", story.Kinds)}");
@@ -30,16 +28,6 @@ internal sealed class StoryRun(Lab lab, Story story, Action<string> trace)
                 await SaveAsync();
             await PlayAsync(step, new Excuses());
         }
-    }
-
-    /// <summary>Keeps the logs of the programs and the journal.</summary>
-    public async Task SaveLogsAsync(string directory)
-    {
-        await lab.ScriptAsync("save-logs", directory);
-        var volumes = await _world.Orc.AskAsync("volume", "ls");
-        await File.WriteAllTextAsync(Path.Combine(directory, "volumes.txt"), volumes.Output + volumes.Error);
-        if (File.Exists(_world.Journal.FilePath))
-            File.Copy(_world.Journal.FilePath, Path.Combine(directory, "journal.txt"), overwrite: true);
     }
 
     private async Task SaveAsync()

@@ -33,5 +33,15 @@ public sealed class StoryTests
         Assert.DoesNotContain(story.Steps, step => step.ReplacesNode && step.Has(Act.RestoreCluster));
     });
 
+    [Fact]
+    public void Each_edit_meets_each_way_and_each_kind_of_data()
+    {
+        var steps = Enumerable.Range(1000, 400).SelectMany(seed => EditStory.Of(seed)?.Steps ?? []);
+
+        Assert.Equal(
+            Enum.GetValues<Edit>().Length * Enum.GetValues<Way>().Length * EditStory.Kinds.Count,
+            steps.DistinctBy(step => (step.Edit, step.Way, step.Data)).Count());
+    }
+
     private static string Text(Story story) => string.Join('\n', story.Steps);
 }
