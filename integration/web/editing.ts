@@ -164,6 +164,24 @@ async function removeAndReturn(page: Page): Promise<void> {
   await page.getByRole("link", { name: /^service db Running/ }).waitFor();
 }
 
+async function hideData(page: Page): Promise<void> {
+  await orc("exec", `${stack}/db.1`, "touch", "/data/row");
+  await page.goto(`${url}#/edit/${stack}`);
+  await press(page, "Plain text");
+  await editorOf(page).fill((await exported()).replace("data:/data", "other:/data").replace(/^( +)data:/m, "$1other:"));
+  await press(page, "Show the plan");
+  await press(page, "Apply");
+  await awaitText(page.getByRole("dialog"), `orc volume rename ${stack}_data ${stack}_other`);
+  await press(page, "Change nothing");
+  assert.doesNotMatch(await exported(), /other:/);
+  await press(page, "Apply");
+  await press(page, "Accept and go on");
+  await awaitText(page, "The stack is up.");
+  assert.match(await exported(), /other:/);
+  await press(page, "Editor");
+  await follow(page, `Open ${stack}`);
+}
+
 async function leaveToViewer(page: Page): Promise<void> {
   await follow(page, "Edit");
   await editorOf(page).pressSequentially("# unfinished\n");
@@ -190,7 +208,7 @@ async function leaveToViewer(page: Page): Promise<void> {
 await apply(stack, shop);
 await withBrowser(async (page) => {
   const faults = collectFaults(page, url);
-  for (const step of [lookAtStack, changeTag, useEditor, loseSession, loseRace, removeAndReturn, leaveToViewer])
-    await step(page);
+  const edits = [changeTag, useEditor, loseSession, loseRace, removeAndReturn, hideData];
+  for (const step of [lookAtStack, ...edits, leaveToViewer]) await step(page);
   assert.deepEqual(faults, []);
 });

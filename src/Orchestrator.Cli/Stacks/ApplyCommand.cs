@@ -29,6 +29,8 @@ internal static class ApplyCommand
         command.Add(noBuild);
         command.Add(progress);
         command.Add(node);
+        var risks = new RiskOption();
+        command.Add(risks.Option);
         waiting.AddTo(command);
         var previews = new PreviewFlags();
         previews.AddTo(command);
@@ -47,12 +49,13 @@ internal static class ApplyCommand
             {
                 Spec = spec, RequestId = Session.NewRequestId(), BuiltImages = { built },
                 FromRegistry = { files.FromRegistry },
-                KeepsStored = files.KeepsStored, Preview = preview,
+                KeepsStored = files.KeepsStored, Preview = preview, Project = files.Facts,
             };
             if (revision is not null)
                 request.ExpectedRevision = revision.Value;
             var project = new OfferedProject(files);
-            var answer = await project.ApplyAsync(session, request, cancellation);
+            var answer = await risks.CallAsync(
+                session, parse, request.Accept, () => project.ApplyAsync(session, request, cancellation), cancellation);
             answer.Warnings.Add(project.WarningsFor(answer.Files));
             var sent = answer.Files;
             var code = await waiting.WaitAsync(

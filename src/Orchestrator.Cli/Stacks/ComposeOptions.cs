@@ -1,5 +1,6 @@
 using System.Collections;
 using System.CommandLine;
+using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
@@ -56,11 +57,37 @@ internal sealed class ComposeOptions
     {
         string TraefikLabels() => AsksCluster ? session.Api.GetClusterInfo(new()).Settings?.TraefikLabels ?? "" : "";
         var result = session.LoadSource?.Invoke(TraefikLabels) ?? LoadNamed(session, parse, TraefikLabels, preview);
+        if (AsksCluster && preview is null && result.RelativePaths.Count > 0)
+            result = MoveHome(session, result);
         session.Warn(result.Warnings);
         // Servers that cannot export would look up all tags again, and drop the files of the project.
         if (AsksCluster && result is { KeepsStored: true, Spec: { } kept })
             ExportCommand.Fetch(session, kept.Name);
         return result.Spec is not null ? result : throw new RefusedException(Words(result.Errors), ExitCode.Usage);
+    }
+
+    private static ComposeResult MoveHome(Session session, ComposeResult project)
+    {
+        var stack = project.Spec!.Name;
+        if (PreviewNames.IsPreview(stack))
+            return project;
+        var moved = ProjectHome.Move(project, FetchHome(session, stack));
+        if (!moved.Spec!.Equals(project.Spec))
+            session.Error.WriteLine(
+                $"note: on the nodes, the relative paths of stack {stack} begin at {Text.OneLine(moved.Facts.Home)}");
+        return moved;
+    }
+
+    private static StackHome FetchHome(Session session, string stack)
+    {
+        try
+        {
+            return session.Api.GetStackHome(new GetStackHomeRequest { Stack = stack });
+        }
+        catch (RpcException e) when (Session.IsUnknownMethod(e))
+        {
+            return new StackHome();
+        }
     }
 
     private ComposeResult LoadNamed(

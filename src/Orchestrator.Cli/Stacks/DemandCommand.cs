@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Waiting;
 using Orchestrator.Model;
 using Orchestrator.Model.Egress;
 using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Cli.Stacks;
 
@@ -18,14 +20,18 @@ internal sealed class DemandCommand
     private readonly Option<Isolation?> _previews = Flag.Level("--previews", "the least level of its previews");
     private readonly Option<string[]> _egress = Flag.Many(
         "--egress", "HOST[:PORT]|none|any", "all that it may reach outside; replaces the list, and any removes it");
+    private readonly Option<bool> _dryRun = Flag.Switch("--dry-run", "show the plan, and change nothing");
+    private readonly RiskOption _risks = new RiskOption();
+    private readonly WaitOptions _waiting = new WaitOptions(waitsByDefault: true);
 
     public static Command Create(Shell shell)
     {
         var own = new DemandCommand();
         var command = new Command("demand", "Demand isolation of a stack, and replace the replicas that lack it")
         {
-            own._stack, own._all, own._level, own._previews, own._egress,
+            own._stack, own._all, own._level, own._previews, own._egress, own._dryRun, own._risks.Option,
         };
+        own._waiting.AddTo(command);
         return shell.On(command, own.RunAsync);
     }
 
@@ -34,12 +40,43 @@ internal sealed class DemandCommand
         var demands = ReadDemands(parse);
         var request = new UpdatePolicyRequest { Stack = ReadStack(parse, demands), Demands = demands };
         await IsolationSupport.CheckServersAsync(session, "orc stack demand", stop);
-        var status = await session.Api.UpdatePolicyAsync(request, cancellationToken: stop);
+        var isDry = parse.GetValue(_dryRun);
+        var status = isDry ? await session.Api.PlanDemandAsync(request, cancellationToken: stop)
+            : await _risks.CallAsync(
+                session, parse, request.Accept,
+                () => session.Api.UpdatePolicyAsync(request, cancellationToken: stop).ResponseAsync, stop);
         session.Warn(status.Warnings);
         PolicyCommands.Show(session, [status]);
-        if (!session.Json && status.Replacing.Count > 0)
+        if (!session.Json)
+            ShowPlan(session, status);
+        if (!session.Json && !isDry && status.Replacing.Count > 0)
             session.Out.WriteLine(Text.OneLine($"replacing the replicas of {string.Join(", ", status.Replacing)}"));
-        return ExitCode.Done;
+        // A server of an earlier release names no revision, and its replicas are replaced by rollouts.
+        return isDry || status.Revision == 0 ? ExitCode.Done : await WaitAsync(session, parse, status, stop);
+    }
+
+    private static void ShowPlan(Session session, PolicyStatus status)
+    {
+        foreach (var stack in status.Plan.GroupBy(change => change.ServiceId.Split('/')[0]))
+            session.Out.Write(PlanCommand.Describe(stack.Key, stack.Select(change => new PlannedAction
+            {
+                Verb = status.Replacing.Contains(change.ServiceId) ? PlannedVerb.Replace : PlannedVerb.Update,
+                Kind = "service", Name = change.ServiceId, Fields = { change.Fields },
+            })));
+    }
+
+    private async Task<int> WaitAsync(Session session, ParseResult parse, PolicyStatus status, CancellationToken stop)
+    {
+        var worst = ExitCode.Done;
+        foreach (var stack in status.Replacing.Select(id => id.Split('/')).GroupBy(id => id[0], id => id[1]))
+        {
+            var change = new AppliedChange(status.Revision) { Demanded = [.. stack] };
+            var code = await _waiting.WaitAsync(session, parse, stack.Key, change, stop);
+            if (code == ExitCode.Interrupted)
+                return code;
+            worst = worst == ExitCode.Done ? code : worst;
+        }
+        return worst;
     }
 
     private string ReadStack(ParseResult parse, DemandsUpdate demands)

@@ -26,7 +26,7 @@ internal static class PlanCommand
             {
                 Files = project.Offer,
                 Spec = spec, FromRegistry = { files.FromRegistry }, Unbuilt = { files.Builds.Select(b => b.Service) },
-                KeepsStored = files.KeepsStored, Preview = preview,
+                KeepsStored = files.KeepsStored, Preview = preview, Project = files.Facts,
             };
             var plan = await session.Api.PlanStackAsync(request, cancellationToken: cancellation);
             plan.Warnings.Add(project.WarningsFor(plan.Files));

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Operating;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Terminal;
 using Orchestrator.Cli.Waiting;
@@ -37,19 +38,24 @@ internal static class RolloutCommands
         var (service, waiting) = (Service(), new WaitOptions(waitsByDefault: false));
         var command = new Command(name, description) { service };
         waiting.AddTo(command);
-        return shell.On(command, (session, parse, cancellation) => SteerAsync(session, parse, waiting, parse.GetRequiredValue(service), verb, 0, cancellation));
+        return shell.On(command, (session, parse, cancellation) => SteerAsync(
+            session, parse, (waiting, new RiskOption()), parse.GetRequiredValue(service), verb, 0, cancellation));
     }
 
     private static Command Abort(Shell shell)
     {
         var (service, waiting) = (Service(), new WaitOptions(waitsByDefault: false));
-        var command = new Command("abort", "Cancel a rollout and return to the last good version") { service };
+        var risks = new RiskOption();
+        var command = new Command("abort", "Cancel a rollout and return to the last good version")
+        {
+            service, risks.Option,
+        };
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var found = (await ServiceCommands.FindAsync(session, parse.GetRequiredValue(service), cancellation)).Service;
             return found.IsUnderWay()
-                ? await SteerAsync(session, parse, waiting, found.Id, RolloutVerb.RolloutUndo, 0, cancellation)
+                ? await SteerAsync(session, parse, (waiting, risks), found.Id, RolloutVerb.RolloutUndo, 0, cancellation)
                 : throw new RefusedException(
                     $"service {found.Id} has no rollout that could be cancelled; to return to an earlier version, use "
                     + "`orc rollout undo`");
@@ -64,18 +70,24 @@ internal static class RolloutCommands
             Description = "version from `orc rollout history` [the last good one]",
             HelpName = "VERSION",
         };
-        var command = new Command("undo", "Roll back to an earlier version") { service, to };
+        var risks = new RiskOption();
+        var command = new Command("undo", "Roll back to an earlier version") { service, to, risks.Option };
         waiting.AddTo(command);
-        return shell.On(command, (session, parse, cancellation) =>
-            SteerAsync(session, parse, waiting, parse.GetRequiredValue(service), RolloutVerb.RolloutUndo, parse.GetValue(to), cancellation));
+        return shell.On(command, (session, parse, cancellation) => SteerAsync(
+            session, parse, (waiting, risks), parse.GetRequiredValue(service), RolloutVerb.RolloutUndo,
+            parse.GetValue(to), cancellation));
     }
 
     private static async Task<int> SteerAsync(
-        Session session, ParseResult parse, WaitOptions waiting, string name, RolloutVerb verb, int version, CancellationToken cancellation)
+        Session session, ParseResult parse, (WaitOptions, RiskOption) options, string name, RolloutVerb verb,
+        int version, CancellationToken cancellation)
     {
+        var (waiting, risks) = options;
         var found = (await ServiceCommands.FindAsync(session, name, cancellation)).Service;
         var request = new SteerRolloutRequest { Service = found.Id, Verb = verb, ToVersion = version, RequestId = Session.NewRequestId() };
-        var answer = await session.Api.SteerRolloutAsync(request, cancellationToken: cancellation);
+        var answer = await risks.CallAsync(
+            session, parse, request.Accept,
+            () => session.Api.SteerRolloutAsync(request, cancellationToken: cancellation).ResponseAsync, cancellation);
         session.Error.WriteLine($"{found.Id}: {Sentence(answer.Service)}");
         return await waiting.WaitAsync(session, parse, found.Stack, new AppliedChange(answer.Revision), cancellation);
     }
@@ -160,12 +172,22 @@ internal static class RolloutCommands
     private static Table Versions(Service service)
     {
         var table = new Table("VERSION", "STATE", "IMAGE", "REPLACED", "WHY");
-        var rows = service.History.Select(v => (v.Version, Cells: new[] { v.Good ? "good" : v.Message.Length > 0 ? "failed" : "never complete", Text.Image(v.Spec?.Container), Text.Age(v.ReplacedMs), v.Message }))
+        var rows = service.History.Select(v => (v.Version, Cells: new[]
+            {
+                StateOf(v), Text.Image(v.Spec?.Container), Text.Age(v.ReplacedMs), v.Message,
+            }))
             .Append((service.Version, ["current", Text.Image(service.Spec?.Container), "", Why(service)]));
         foreach (var (version, cells) in rows.OrderBy(r => r.Item1))
             table.Add([Number(version), .. cells]);
         return table;
     }
+
+    private static string StateOf(ServiceVersion version) => version switch
+    {
+        { Message.Length: > 0 } => "failed",
+        { Undone: true } => "undone",
+        _ => version.Good ? "good" : "never complete",
+    };
 
     /// <summary>Returns text such as "version 3 is being rolled out" or "version 2 is complete: version 3 was rolled
     /// back: web.1 failed: exit code 1".</summary>

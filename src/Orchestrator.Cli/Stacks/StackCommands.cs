@@ -17,7 +17,7 @@ internal static class StackCommands
         List(shell), Remove(shell), History(shell), Rollback(shell), PolicyCommands.Allow(shell),
         PolicyCommands.Deny(shell), PolicyCommands.Quota(shell), DemandCommand.Create(shell),
         PolicyCommands.List(shell),
-        ExportCommand.Create(shell),
+        ExportCommand.Create(shell), Rename(shell),
         StackSwitchCommands.Stop(shell), StackSwitchCommands.Start(shell),
     };
 
@@ -43,14 +43,33 @@ internal static class StackCommands
     {
         var (stack, waiting) = (Name(), new WaitOptions(waitsByDefault: true));
         var to = Flag.Number("--to", "a number from `orc stack history` [the apply before the last]");
-        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to };
+        var risks = new RiskOption();
+        var command = new Command("rollback", "Return a whole stack to an earlier apply") { stack, to, risks.Option };
         waiting.AddTo(command);
         return shell.On(command, async (session, parse, stop) =>
         {
             var (name, number) = (parse.GetRequiredValue(stack), int.CreateSaturating(parse.GetValue(to) ?? 0));
-            var answer = await session.Api.RevertStackAsync(
-                new() { Stack = name, Number = number, RequestId = Session.NewRequestId() }, cancellationToken: stop);
+            var request = new RevertStackRequest { Stack = name, Number = number, RequestId = Session.NewRequestId() };
+            var answer = await risks.CallAsync(
+                session, parse, request.Accept,
+                () => session.Api.RevertStackAsync(request, cancellationToken: stop).ResponseAsync, stop);
             return await waiting.WaitAsync(session, parse, name, ApplyCommand.Print(session, name, answer), stop);
+        });
+    }
+
+    private static Command Rename(Shell shell)
+    {
+        var (stack, to) = (Name(), new Argument<string>("NAME") { Description = "the new name" });
+        var command = new Command("rename", "Let the next apply under another name take the place of a stack")
+        {
+            stack, to,
+        };
+        return shell.On(command, async (session, parse, stop) =>
+        {
+            var request = new RenameStack { Name = parse.GetRequiredValue(stack), To = parse.GetRequiredValue(to) };
+            var done = await session.Api.RenameStackAsync(request, cancellationToken: stop);
+            return session.Say(done, done.RenamedTo.Length == 0 ? $"stack {done.Name} keeps its name"
+                : $"stack {done.Name} runs on until the first apply of {done.RenamedTo}, which gets its data");
         });
     }
 

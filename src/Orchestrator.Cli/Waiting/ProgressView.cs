@@ -48,6 +48,7 @@ internal sealed class ProgressView(Session session)
     private static string Sign(Outcome outcome) => outcome switch
     {
         Outcome.Up => "✔",
+        Outcome.AwaitsCommand or Outcome.Paused => "‖",
         Outcome.Failed or Outcome.Replaced => "✘",
         _ => "…",
     };

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Terminal;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -50,7 +51,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
     {
         signal.Cancel = true;
         if (Interlocked.Increment(ref _interrupts) == 1)
-            _ = StopAsync();
+            StopAsync().Detach();
         else
             left.Cancel();
     }

@@ -52,7 +52,8 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
                 _view.Note($"orc: {note}");
             _view.Show([.. verdict.Services.Select(ProgressLine.Of)]);
             if (verdict.State != VerdictState.Waiting)
-                return verdict.State == VerdictState.Up ? ExitCode.Done : await ExplainAsync(verdict, cancellation);
+                return verdict.State == VerdictState.Up || verdict.IsPlanned ? ExitCode.Done
+                    : await ExplainAsync(verdict, cancellation);
         }
     }
 
@@ -66,6 +67,6 @@ internal sealed class StackWait(Session session, string stack, AppliedChange cha
             if (service.Culprit is { } culprit && culprit.IsPlaced())
                 await LastLines.ShowAsync(session, session.Error, culprit, cancellation);
         }
-        return verdict.State == VerdictState.StillWorking ? ExitCode.StillWorking : ExitCode.Failed;
+        return verdict.State == VerdictState.Failed ? ExitCode.Failed : ExitCode.StillWorking;
     }
 }

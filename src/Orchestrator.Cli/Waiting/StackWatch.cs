@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -33,8 +34,7 @@ internal sealed class StackWatch(Session session, string stack)
     /// <summary>Returns the next state, or null if nothing changed within the limit.</summary>
     public async Task<WatchStackResponse?> NextAsync(TimeSpan limit, CancellationToken cancellation)
     {
-        using var tick = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        tick.CancelAfter(limit);
+        using var tick = new TimeLimit(limit, cancellation);
         try
         {
             return await _latest.Reader.ReadAsync(tick.Token);

@@ -8,6 +8,10 @@ namespace Orchestrator.Model.Status;
 /// <param name="Spec">The stack as it was applied, or null for other changes.</param>
 public sealed record AppliedChange(ulong Revision, StackSpec? Spec = null)
 {
+    /// <summary>The services whose replicas a demand replaces, or null for other changes. A demand is complete when
+    /// these have their limits, whatever their rollouts wait for.</summary>
+    public IReadOnlyCollection<string>? Demanded { get; init; }
+
     public ServiceSpec? SpecOf(string service) => Spec?.Services.FirstOrDefault(s => s.Name == service);
 
     /// <summary>Returns the version that this change gave the service, if the service has another version by now, for

@@ -16,7 +16,7 @@ internal sealed class JobFailures(ulong revision)
     public IReadOnlyList<string> Follow(WatchStackResponse stack)
     {
         var services = stack.Services.Select(s => s.Service).ToList();
-        var jobs = services.Where(s => JobProgress.IsAwaited(s, services)).ToDictionary(s => s.Id);
+        var jobs = services.Where(s => JobProgress.IsAwaited(s, stack)).ToDictionary(s => s.Id);
         var failed = stack.Replicas.Where(JobProgress.IsFailed).OrderBy(r => r.CreatedRevision)
             .Where(r => r.SpecRevision == jobs.GetValueOrDefault(r.ServiceId)?.SpecRevision && _seen.Add(r.Id))
             .Where(r => _began || r.CreatedRevision >= revision).ToList();

@@ -16,6 +16,10 @@ public static class JobProgress
         !service.Spec.IsScheduled() && service.Spec.IsJob()
         && (service.Spec.Job is not null || stack.Any(other => service.IsStepOf(other.Spec)));
 
+    /// <summary>Also includes the job that cleans the data of a preview, because the routes wait for it.</summary>
+    public static bool IsAwaited(Service service, WatchStackResponse stack) => service.Name == stack.CleaningJob
+        || IsAwaited(service, stack.Services.Select(status => status.Service).Where(other => !other.Removing));
+
     /// <summary>Returns the progress of a job.</summary>
     /// <param name="status">The state of the job.</param>
     /// <param name="newest">The newest replica of each slot.</param>
@@ -25,7 +29,7 @@ public static class JobProgress
         ServiceStatus status, IReadOnlyList<Replica> newest, IEnumerable<Replica> replicas, WaitSoFar waiting)
     {
         var service = status.Service;
-        var done = Math.Min(status.Asked, newest.Count(r => r.State() == ReplicaState.Complete));
+        var done = Math.Min(status.Asked - status.Lacking, newest.Count(r => r.State() == ReplicaState.Complete));
         if (done >= status.Asked)
             return Progress(Outcome.Up, "", null);
         if (newest.FirstOrDefault(r => r.IsGivenUp(service.Spec.Restart)) is { } last)

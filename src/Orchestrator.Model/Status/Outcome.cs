@@ -8,6 +8,12 @@ public enum Outcome
     Working,
     Up,
 
+    /// <summary>The service waits for a promotion, or for the start of its stack, as its users have asked.</summary>
+    AwaitsCommand,
+
+    /// <summary>A person has paused the rollout.</summary>
+    Paused,
+
     /// <summary>The service failed, and waiting longer would not help.</summary>
     Failed,
 

@@ -12,18 +12,18 @@ namespace Orchestrator.Model.Status;
 /// <param name="Culprit">The replica that best explains why the service is not up.</param>
 public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome Outcome, string Detail, Replica? Culprit)
 {
-    private const int CrashesOfLoop = 5;
-
     /// <summary>True for a job. The command waits until a job is complete, and not only until it runs.</summary>
     public bool IsJob { get; init; }
 
     /// <summary>The number of slots that serve, also with a replica that must be replaced.</summary>
     public int Serving { get; init; }
 
+    public bool WaitsForPerson => Outcome is Outcome.AwaitsCommand or Outcome.Paused;
+
     private string State => (IsJob, Outcome) switch
     {
         (true, _) => "done",
-        (_, Outcome.Up) => "up",
+        (_, Outcome.Up or Outcome.AwaitsCommand) => "up",
         _ => Serving > Good ? $"updated, {Number(Serving)} serving" : "running",
     };
 
@@ -34,9 +34,12 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
     public static IReadOnlyList<ServiceProgress> Of(WatchStackResponse stack, WaitSoFar waiting, AppliedChange change)
     {
         var services = stack.Services.Where(s => !s.Service.Removing).ToList();
+        if (change.Demanded is { } names)
+            return [.. services.Where(s => names.Contains(s.Service.Name))
+                .Select(s => LimitProgress.Of(s, stack.Replicas, waiting, change))];
         var all = services.ConvertAll(s => s.Service);
         var found = services.Select(s => GivenUp(s, stack.Replicas, change) ?? ReplacedVersion.Of(s, stack, change)
-            ?? AfterData(Of(s, all, stack.Replicas, waiting), waiting, change))
+            ?? AfterData(Of(s, stack, waiting, change), waiting, change))
             .Concat(ReplacedVersion.Removed(stack, change)).OrderBy(s => s.Name, StringComparer.Ordinal).ToList();
         return AfterJobs(found, all);
     }
@@ -46,21 +49,26 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
         + (withDetail && Detail.Length > 0 ? $"; {Detail}" : "");
 
     private static ServiceProgress Of(
-        ServiceStatus status, IEnumerable<Service> stack, IEnumerable<Replica> replicas, WaitSoFar waiting)
+        ServiceStatus status, WatchStackResponse stack, WaitSoFar waiting, AppliedChange change)
     {
-        var service = status.Service;
+        var (service, replicas) = (status.Service, stack.Replicas);
         if (service.StopReason.Length > 0)
             return new ServiceProgress(service.Name, 0, 0, Outcome.Failed, service.StopReason, null);
         if (service.Stopped)
-            return new ServiceProgress(service.Name, 0, 0, Outcome.Up,
+            return new ServiceProgress(service.Name, 0, 0, Outcome.AwaitsCommand,
                 $"it stays stopped until `orc stack start {service.Stack}`", null);
+        if (status.OldLimits > 0)
+            return LimitProgress.Of(status, replicas, waiting, change);
         // Look only at the newest replica of each slot, such as "web.1", because older ones are being replaced.
         var newest = replicas.Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision
             && (r.Slot <= status.Asked || service.Spec.Mode == ServiceMode.Global))
             .GroupBy(r => r.Slot).Select(slot => slot.MaxBy(r => (r.CreatedRevision, r.Revision))!).OrderBy(r => r.Slot)
             .ToList();
-        return JobProgress.IsAwaited(service, stack) ? JobProgress.Of(status, newest, replicas, waiting)
-            : OfServer(status, newest, waiting);
+        if (!JobProgress.IsAwaited(service, stack))
+            return ServerProgress.Of(status, newest, replicas, waiting, change);
+        var job = JobProgress.Of(status, newest, replicas, waiting);
+        return job.Outcome == Outcome.Up && service.Name == stack.CleaningJob
+            ? job with { Outcome = Outcome.Working, Detail = "the routes are being opened" } : job;
     }
 
     // A copy takes as long as its data needs. A reason from before the change may be that of the last attempt.
@@ -73,37 +81,6 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
                 when blocked.Revision >= change.Revision || waiting.IsLong => found with { Outcome = Outcome.Failed },
             _ => found,
         };
-
-    private static ServiceProgress OfServer(ServiceStatus status, List<Replica> newest, WaitSoFar waiting)
-    {
-        var service = status.Service;
-        if (service.IsAsleep())
-            return new ServiceProgress(service.Name, 0, 0, Outcome.Up, "sleeping", null);
-        var done = newest.Count(r => IsDone(r, service.Spec));
-        var missing = newest.Where(r => !r.IsServing() && !IsDone(r, service.Spec)).ToList();
-        var good = Math.Min(status.Asked, status.Running - status.Misplaced + done);
-        var culprit = missing.FirstOrDefault(r => IsHopeless(r, service.Spec, waiting)) ?? missing.MaxBy(Badness);
-        if (service.Rollout is { State: RolloutState.RolloutCanary } canary)
-            return new ServiceProgress(service.Name, good, status.Asked, Outcome.Up,
-                $"{ReplicaText.OneLine(canary.Message)}; to continue the rollout, run "
-                    + $"`orc rollout promote {service.Id}`",
-                null);
-        if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
-            return late with { Good = good };
-        if (good >= status.Asked && status.Misplaced == 0 && !service.HasNoTraffic())
-            return IsWatched(service)
-                ? new ServiceProgress(service.Name, good, status.Asked, Outcome.Working,
-                    $"version {Number(service.Version)} is still being watched", null)
-                : new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", culprit);
-        var outcome = culprit is not null && IsHopeless(culprit, service.Spec, waiting) ? Outcome.Failed
-            : Outcome.Waiting;
-        var detail = culprit is null && status.Misplaced > 0
-            ? "a replica still runs on a node that the constraints forbid" : Words(culprit, missing.Count);
-        return new ServiceProgress(service.Name, good, status.Asked, outcome, detail, culprit)
-        {
-            Serving = status.Serving,
-        };
-    }
 
     /// <summary>Returns a failure if the cluster has rolled back the version that this change created. It names a
     /// replica of that version that failed. Returns null if the version was not rolled back.</summary>
@@ -138,24 +115,8 @@ public sealed record ServiceProgress(string Name, int Good, int Asked, Outcome O
             s.Outcome == Outcome.Waiting && working.Contains(s.Name) ? s with { Outcome = Outcome.Working } : s);
     }
 
-    /// <summary>Returns whether the cluster still monitors the new version of the service. It does so only if the
-    /// compose file sets a monitoring time or a rollback after a failure.</summary>
-    private static bool IsWatched(Service service) => service.Rollout is { State: RolloutState.RolloutRunning }
-        && (service.Spec.Update?.MonitorMs > 0
-            || (service.History.Count > 0 && service.Spec.Update?.FailureAction == FailureAction.Rollback));
-
-    private static bool IsDone(Replica replica, ServiceSpec spec) =>
-        replica.State() == ReplicaState.Complete && spec.IsJob();
-
-    private static bool IsHopeless(Replica replica, ServiceSpec spec, WaitSoFar waiting) =>
-        (replica.State() is ReplicaState.Failed or ReplicaState.Rejected && replica.IsGivenUp(spec.Restart))
-        || HasNoRoom([replica], waiting) || (waiting.IsLong && replica.FailuresInRow >= CrashesOfLoop);
-
     public static bool HasNoRoom(IEnumerable<Replica> replicas, WaitSoFar waiting) =>
         waiting.IsLong && replicas.Any(r => r.HasNoPlace());
-
-    private static int Badness(Replica replica) => replica.FailuresInRow * 10
-        + (ReplicaText.Reason(replica).Length > 0 ? 5 : 0) + (replica.State().IsFinal() ? 3 : 0);
 
     /// <summary>Describes a replica that is not up yet and the number of others, such as "web.1 preparing: pulls the
     /// image (and 2 more)".</summary>

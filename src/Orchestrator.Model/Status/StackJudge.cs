@@ -32,12 +32,20 @@ public sealed class StackJudge(string stack, AppliedChange change, TimeSpan? lim
         return Judge(services, now) with { Services = services, Notes = notes };
     }
 
+    /// <summary>Returns the verdict on a stack in which the cluster has no work left.</summary>
+    public static Verdict Conclude(string stack, IEnumerable<ServiceProgress> services)
+    {
+        var waiting = services.Where(s => s.WaitsForPerson).OrderByDescending(s => s.Outcome).ToList();
+        return waiting.Count == 0 ? new Verdict(VerdictState.Up, "", []) : new Verdict(
+            VerdictState.WaitsForPerson, $"stack {stack} waits for a person: {waiting[0].Detail}", waiting);
+    }
+
     private Verdict Judge(IReadOnlyList<ServiceProgress> services, TimeSpan now)
     {
-        var missing = services.Where(s => s.Outcome != Outcome.Up).ToList();
+        var missing = services.Where(s => s.Outcome != Outcome.Up && !s.WaitsForPerson).ToList();
         _upSince = missing.Count > 0 ? null : _upSince ?? now;
         if (services.Count == 0 || now - _upSince >= settle)
-            return new(VerdictState.Up, "", []);
+            return Conclude(stack, services);
         if (missing.Find(s => s.Outcome == Outcome.Replaced) is { } replaced)
             return Failed($"stack {stack} does not run what was applied", [replaced]);
         return missing.Find(s => s.Outcome == Outcome.Failed) is { Name: var name } failed

@@ -10,9 +10,13 @@ public sealed record Verdict(VerdictState State, string Message, IReadOnlyList<S
     /// <summary>New failures of jobs that the cluster tries again.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>True if the stack waits for a person, and nobody has paused a rollout.</summary>
+    public bool IsPlanned =>
+        State == VerdictState.WaitsForPerson && Causes.All(cause => cause.Outcome == Outcome.AwaitsCommand);
+
     public StackVerdict ToMessage() => new()
     {
-        State = State, Message = Message,
+        State = State, Message = Message, Planned = IsPlanned,
         Services = { Services.Select(service => $"{service.Name}: {service.Describe(withDetail: true)}") },
     };
 }

@@ -27,6 +27,11 @@ export function Frame() {
       </button>
       <Navigation />
       <main>
+        {me.data?.isInDrill && (
+          <Notice tone="warn">
+            This cluster is a drill. It makes no backups, sends no alerts and runs no schedules.
+          </Notice>
+        )}
         {cluster.error && (
           <p class="notice warn stale" role="alert">
             <strong>

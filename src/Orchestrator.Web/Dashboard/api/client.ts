@@ -1,4 +1,5 @@
 import { createParser } from "eventsource-parser";
+import { Risky, withConsent } from "./risks";
 import { endSession, tokenStore } from "./session";
 import type { AnswerOf, Method, RequestOf } from "./types";
 
@@ -25,7 +26,7 @@ export async function callApi<M extends Method>(
   request: RequestOf<M>,
   signal?: AbortSignal,
 ): Promise<AnswerOf<M>> {
-  return (await post(method, request, signal)).json();
+  return withConsent(request, async (sent) => (await post(method, sent, signal)).json());
 }
 
 /** Reads a stream to its end. EventSource is of no use here, because it cannot send a token. */
@@ -41,7 +42,7 @@ export async function streamApi<M extends Method>(
   let hasEnded = false;
   const parser = createParser({
     onEvent: ({ event, data }) => {
-      if (event === "error") throw new Error(JSON.parse(data).message);
+      if (event === "error") throw toError(JSON.parse(data));
       if (event === "end") hasEnded = true;
       else take(JSON.parse(data));
     },
@@ -69,5 +70,9 @@ async function post(method: Method, request: unknown, signal?: AbortSignal): Pro
   if (response.status === 401 && token && token === tokenStore.value) endSession(nowMs());
   const refusal = await response.json().catch(() => ({}));
   const message = refusal.message ?? `a proxy has answered with the status ${response.status}`;
-  throw response.status === 403 ? new Forbidden(message) : new Error(message);
+  throw response.status === 403 ? new Forbidden(message) : toError({ ...refusal, message });
+}
+
+function toError({ message, risks }: { message: string; risks?: string[] }): Error {
+  return risks ? new Risky(message, risks) : new Error(message);
 }

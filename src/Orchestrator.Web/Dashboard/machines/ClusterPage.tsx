@@ -2,12 +2,14 @@ import { callApi } from "../api/client";
 import type { Message } from "../api/types";
 import { useCall } from "../api/useCall";
 import { Action } from "../ui/Action";
+import { CheckField } from "../ui/fields";
 import { formatCount, formatEnum } from "../ui/format";
 import { Loaded, Warnings } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { RareWork } from "../ui/RareWork";
+import { NewestBackups } from "../volumes/NewestBackups";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
-import { deletesBackups, readPlan, showPlan, toPlanWords } from "../volumes/plans";
+import { deletesBackups, readClusterPlan, showPlan, toPlanWords } from "../volumes/plans";
 
 const schedule = ["cluster", "backup", "schedule"];
 const oldAuthority =
@@ -17,9 +19,14 @@ export function ClusterPage() {
   return (
     <Page
       title="Cluster"
-      about="A backup of the cluster has its stacks, secrets and users, but not the files of volumes."
+      about="A backup of the cluster has its stacks, secrets and users. Its schedule can also save all other data."
     >
       <ClusterBackups />
+      <Card title="Newest backups">
+        <Loaded result={useCall("Api/ListVolumeBackups", {}, 10_000)}>
+          {({ data }) => <NewestBackups data={data} />}
+        </Loaded>
+      </Card>
       <Settings />
     </Page>
   );
@@ -57,9 +64,17 @@ function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
         confirmName={(values) => (deletesBackups(values, plan) ? "cluster" : undefined)}
         title="Back up the cluster regularly"
         command={(values) => [...schedule, ...toPlanWords(values)]}
-        run={async (values) => callApi("Api/ScheduleBackups", readPlan(values))}
+        run={async (values) => callApi("Api/ScheduleBackups", readClusterPlan(values))}
       >
-        {(values) => <PlanFields plan={plan} values={values} />}
+        {(values) => (
+          <>
+            <PlanFields plan={plan} values={values} />
+            <CheckField label="Also save all volumes, built images and files" name="all" isSet={plan?.everything} />
+            {values.all && (
+              <CheckField label="Store only changes, with restic" name="incremental" isSet={plan?.incremental} />
+            )}
+          </>
+        )}
       </Action>
       {plan && (
         <>

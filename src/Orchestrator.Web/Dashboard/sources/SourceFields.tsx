@@ -39,6 +39,7 @@ export function SourceFields({ values, source }: { values: Values; source?: Sour
             value={known.forge}
             options={forges.map(wordOf).map((word) => [word, word || "By the host"])}
           />
+          {text("Bots whose requests are no forks", "preview-bot")}
           {text("Address of the forge", "forge-url")}
           {text("Address of this page", "dashboard-url")}
         </div>
@@ -46,6 +47,7 @@ export function SourceFields({ values, source }: { values: Values; source?: Sour
         {check("Do not roll back after a commit has failed", "keep-failed")}
         {check("Decrypt the files of pull requests that come from no fork", "preview-sops")}
         {check("Make previews for forks, too, without data and secrets", "preview-forks")}
+        {check("At GitLab, let previews join the pipeline of their request", "preview-statuses")}
         {check("Send the token without TLS", "allow-http")}
         {hasToken && check("Forget the token", "dropToken")}
         {source && check("Give the source my rights in place of its own", "take-over")}

@@ -13,8 +13,9 @@ export const forges: Settings["forge"][] = [
   "FORGE_NONE",
 ];
 
-const switches = ["approve", "repair", "keep-failed", "allow-http", "previews", "preview-sops", "preview-forks"];
-const lists = ["file", "profile", "env-file", "preview-env-file", "adopt"];
+const previewSwitches = ["previews", "preview-sops", "preview-forks", "preview-statuses"];
+const switches = ["approve", "repair", "keep-failed", "allow-http", ...previewSwitches];
+const lists = ["file", "profile", "env-file", "preview-env-file", "preview-bot", "adopt"];
 const texts = ["branch", "tags", "directory", "stack", "user", "forge", "forge-url", "dashboard-url"];
 
 /** Returns the texts for the form. Its fields have the names of the options of `orc git`. */
@@ -41,6 +42,8 @@ export function showSettings(known?: Settings): Values {
     "preview-sops": flag(known.previewsUseSops),
     "preview-forks": flag(known.previewsForks),
     "preview-env-file": known.previewEnvFiles.join(", "),
+    "preview-bot": known.previewBots.join(", "),
+    "preview-statuses": flag(known.previewsPostStatuses),
     user: known.user,
     ca: known.rootPem,
     forge: wordOf(known.forge),
@@ -85,6 +88,8 @@ export function readSource(values: Values, known?: Source): RequestOf<"GitSource
     previewsUseSops: !!values["preview-sops"],
     previewsForks: !!values["preview-forks"],
     previewEnvFiles: split(values["preview-env-file"]),
+    previewBots: split(values["preview-bot"]),
+    previewsPostStatuses: !!values["preview-statuses"],
     user: text("user"),
     rootPem: values.ca ?? "",
     forge: forges.find((forge) => wordOf(forge) === text("forge")),

@@ -27,6 +27,7 @@ const verdicts: Record<Message<"VerdictState">, [Tone, string]> = {
   VERDICT_STATE_UP: ["good", "The stack is up."],
   VERDICT_STATE_FAILED: ["bad", "The rollout has failed."],
   VERDICT_STATE_STILL_WORKING: ["warn", "The rollout still goes on."],
+  VERDICT_STATE_WAITS_FOR_PERSON: ["warn", "The rollout waits for a person."],
 };
 
 interface Props extends Planned {
@@ -104,8 +105,8 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
   }, [stack, revision]);
   const [tone, usual] = verdicts[verdict?.state ?? "VERDICT_STATE_WAITING"];
   const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
-  const summary = tone === "good" && isStopped ? "The change is stored, and the stack stays stopped." : usual;
-  const details = [tone === "good" ? "" : (verdict?.message ?? ""), ...(verdict?.services ?? [])];
+  const summary = verdict?.planned && isStopped ? "The change is stored, and the stack stays stopped." : usual;
+  const details = [verdict?.planned ? "" : (verdict?.message ?? ""), ...(verdict?.services ?? [])];
   return (
     <Notice tone={error ? "warn" : tone}>
       <strong>{error ? `The file was applied, but its progress is unknown. ${error}` : summary}</strong>

@@ -1,12 +1,14 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { describeError } from "../api/client";
+import { riskStore } from "../api/risks";
 import { Store } from "../api/Store";
 import { refreshAll } from "../api/useCall";
 import { Field, Form, type Values } from "./Form";
 import { formatCommand } from "./format";
 import { Notice } from "./Loaded";
 import { Command, Prose } from "./marks";
+import { RiskDialog } from "./RiskDialog";
 import { dropQuery, routeStore } from "./route";
 import { isMeant } from "./wishes";
 
@@ -62,12 +64,14 @@ export function Action(props: Props) {
 export function Dialogs() {
   const asked = askedStore.use();
   const [outcome, ...later] = outcomeStore.use();
+  const risks = riskStore.use();
   const page = routeStore.use().parts.join("/");
   useLayoutEffect(() => () => askedStore.set(undefined), [page]);
   useLayoutEffect(() => () => outcomeStore.set([]), []);
   return (
     <>
       {asked && <Question key={asked} asked={asked} />}
+      {risks && <RiskDialog key={risks} question={risks} />}
       {outcome && <Answer key={outcome} outcome={outcome} onClose={() => outcomeStore.set(later)} />}
     </>
   );

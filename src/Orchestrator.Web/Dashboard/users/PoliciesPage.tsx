@@ -115,7 +115,7 @@ function Demand({ stack, demands }: Pick<Row, "stack" | "demands">) {
       {isOne && <ChoiceField label="Services and builds" name="isolation" options={levels} value={shown.isolation} />}
       <ChoiceField label="Previews" name="previews" options={levels} value={shown.previews} />
       {isOne && <TextField label="Allowed outside hosts, or none" name="egress" value={shown.egress} hint="any" />}
-      <Notice tone="warn">A change replaces the affected replicas, and repeats jobs without a schedule.</Notice>
+      <Notice tone="warn">Another level or a first list replaces the replicas. An edit of a list does not.</Notice>
     </Action>
   );
 }

@@ -40,11 +40,7 @@ public sealed class MoveProgressTests
     private ServiceProgress Progress()
     {
         var state = _cluster.State;
-        var stack = new WatchStackResponse
-        {
-            Services = { Orchestrator.Control.Stacks.Services.ProgressOf(state, state.Services["shop/web"]) },
-            Replicas = { state.Replicas.Values },
-        };
+        var stack = ServiceCounts.OfStack(state, "shop");
         var waiting = new WaitSoFar(TimeSpan.Zero, new Dictionary<string, int>());
         return ServiceProgress.Of(stack, waiting, new AppliedChange(state.Revision)).Single();
     }

@@ -1,0 +1,128 @@
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Status;
+
+/// <summary>Judges a service whose replicas are meant to keep running.</summary>
+internal static class ServerProgress
+{
+    private const int CrashesOfLoop = 5;
+    private const string Misplaced = "a replica still runs on a node that the constraints forbid";
+    private const string Unreachable = "a replica is on a node that does not answer";
+
+    /// <param name="status">The state of the service.</param>
+    /// <param name="newest">The newest replica of the current version in each slot.</param>
+    /// <param name="replicas">All replicas of the stack.</param>
+    /// <param name="waiting">The time that the command has waited.</param>
+    /// <param name="change">The change for which the command waits.</param>
+    public static ServiceProgress Of(
+        ServiceStatus status, List<Replica> newest, IEnumerable<Replica> replicas, WaitSoFar waiting,
+        AppliedChange change)
+    {
+        var service = status.Service;
+        if (service.IsAsleep())
+            return new ServiceProgress(service.Name, 0, 0, Outcome.Up, "sleeping", null);
+        var missing = newest.FindAll(r => !r.IsServing() && !IsDone(r, service.Spec));
+        var done = newest.Count(r => IsDone(r, service.Spec));
+        var good = Math.Min(status.Asked - status.Lacking, status.Running - status.Misplaced + done);
+        var found = new ServiceProgress(service.Name, good, status.Asked, Outcome.Up, "", null)
+        {
+            Serving = status.Serving,
+        };
+        if (FindPersonalWait(status, found, missing) is { } personal)
+            return personal;
+        if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
+            return late with { Good = good };
+        if (HasFailedItsProof(service, change))
+            return found with
+            {
+                Outcome = Outcome.Failed,
+                Culprit = LastFailed(service, replicas) ?? missing.FirstOrDefault(),
+                Detail = $"the rollout is paused: {ReplicaText.OneLine(service.Rollout.Message)}",
+            };
+        if (good >= status.Asked && status.Misplaced == 0 && !service.HasNoTraffic())
+            return WhileWatched(service, found, newest, waiting);
+        return missing.Count == 0 && status.Misplaced + status.Unreachable > 0
+            ? found with { Outcome = Outcome.Waiting, Detail = status.Misplaced > 0 ? Misplaced : Unreachable }
+            : Lacking(found, missing, service.Spec, waiting);
+    }
+
+    /// <summary>Names the replica that best explains why the service is not up.</summary>
+    public static ServiceProgress Lacking(
+        ServiceProgress found, List<Replica> missing, ServiceSpec spec, WaitSoFar waiting)
+    {
+        var hopeless = missing.Find(replica => IsHopeless(replica, spec, waiting));
+        var culprit = hopeless ?? missing.MaxBy(Badness);
+        return found with
+        {
+            Outcome = hopeless is null ? Outcome.Waiting : Outcome.Failed,
+            Culprit = culprit,
+            Detail = ServiceProgress.Words(culprit, missing.Count),
+        };
+    }
+
+    public static bool IsDone(Replica replica, ServiceSpec spec) =>
+        replica.State() == ReplicaState.Complete && spec.IsJob();
+
+    private static ServiceProgress? FindPersonalWait(ServiceStatus status, ServiceProgress found, List<Replica> missing)
+    {
+        var service = status.Service;
+        if (service.Rollout is { State: RolloutState.RolloutCanary } canary)
+            return found with
+            {
+                Outcome = Outcome.AwaitsCommand,
+                Detail = $"{ReplicaText.OneLine(canary.Message)}; to continue the rollout, run "
+                    + $"`orc rollout promote {service.Id}`",
+            };
+        // A replica that has begun to start is not held back by the pause.
+        if (service.Rollout is not { Held: true } || missing.Count > 0 || status.Running >= status.Serving)
+            return null;
+        return found with
+        {
+            Outcome = Outcome.Paused,
+            Detail = $"somebody has paused the rollout; to continue it, run `orc rollout resume {service.Id}`",
+        };
+    }
+
+    // Without `monitor`, a replica may fail until the services that it needs are there. A pause from before the change
+    // says nothing about the change, which may be the cure.
+    private static bool HasFailedItsProof(Service service, AppliedChange change) =>
+        IsPausedByFailure(service) && service.Spec.Update?.MonitorMs > 0 && service.SpecRevision >= change.Revision;
+
+    private static bool IsPausedByFailure(Service service) =>
+        service.Rollout is { State: RolloutState.RolloutPaused, Held: false };
+
+    // All replicas run, but one that crashes after some seconds also runs most of the time.
+    private static ServiceProgress WhileWatched(
+        Service service, ServiceProgress found, List<Replica> newest, WaitSoFar waiting)
+    {
+        if (!IsWatched(service) && !IsPausedByFailure(service))
+            return found;
+        var restarted = newest.Where(replica => replica.FailuresInRow > 0).MaxBy(replica => replica.FailuresInRow);
+        var watched = $"version {service.Version} is still being watched";
+        if (restarted is null)
+            return found with { Outcome = Outcome.Working, Detail = watched };
+        var outcome = IsPausedByFailure(service) ? Outcome.Waiting : Outcome.Working;
+        return found with
+        {
+            Outcome = IsHopeless(restarted, service.Spec, waiting) ? Outcome.Failed : outcome,
+            Detail = $"{watched}; {ReplicaText.Name(restarted)} runs again after a failure",
+            Culprit = restarted,
+        };
+    }
+
+    // The cluster monitors a version only if the compose file sets a time for that, or a rollback after a failure.
+    private static bool IsWatched(Service service) => service.Rollout is { State: RolloutState.RolloutRunning }
+        && (service.Spec.Update?.MonitorMs > 0
+            || (service.History.Count > 0 && service.Spec.Update?.FailureAction == FailureAction.Rollback));
+
+    private static Replica? LastFailed(Service service, IEnumerable<Replica> replicas) => replicas
+        .Where(r => r.ServiceId == service.Id && r.SpecRevision == service.SpecRevision && JobProgress.IsFailed(r))
+        .MaxBy(r => r.CreatedRevision);
+
+    private static bool IsHopeless(Replica replica, ServiceSpec spec, WaitSoFar waiting) =>
+        (replica.State() is ReplicaState.Failed or ReplicaState.Rejected && replica.IsGivenUp(spec.Restart))
+        || ServiceProgress.HasNoRoom([replica], waiting) || (waiting.IsLong && replica.FailuresInRow >= CrashesOfLoop);
+
+    private static int Badness(Replica replica) => (replica.FailuresInRow * 10)
+        + (ReplicaText.Reason(replica).Length > 0 ? 5 : 0) + (replica.State().IsFinal() ? 3 : 0);
+}
