@@ -1,4 +1,5 @@
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
 
@@ -22,7 +23,7 @@ internal sealed class Deadline(TimeProvider time)
             return;
         _isKept = true;
         var left = TimeSpan.FromMilliseconds(job.DeadlineMs) - time.Since(RunningTime.StartedMs(container, time));
-        _ = KeepAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, container, passed, cancellation);
+        KeepAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, container, passed, cancellation).Detach();
     }
 
     /// <summary>Returns the final state of a replica, which is a failure if it was stopped at its deadline.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
@@ -31,7 +32,7 @@ internal sealed class ImagePulls(
         foreach (var (asked, work) in _pulls.Where(p => !assignments.Pulls.Contains(p.Key)).ToList())
         {
             _pulls.Remove(asked);
-            work.Unwanted.CancelAfter(s_handover);
+            work.Unwanted.Restart(s_handover);
         }
         foreach (var asked in assignments.Pulls)
             if (!_pulls.TryGetValue(asked, out var known))
@@ -44,7 +45,7 @@ internal sealed class ImagePulls(
     private void Begin(ImagePull asked)
     {
         var work = _pulls[asked] = new(time);
-        _ = PullAsync(asked, work);
+        PullAsync(asked, work).Detach();
     }
 
     private async Task PullAsync(ImagePull asked, Work work)
@@ -77,7 +78,7 @@ internal sealed class ImagePulls(
 
         // Cancels the pull when the servers no longer request it. Do not dispose this object, because the pull may
         // still use its token. It holds nothing that must be released, because its timer ends by itself.
-        public CancellationTokenSource Unwanted { get; } = new(Timeout.InfiniteTimeSpan, time);
+        public TimeLimit Unwanted { get; } = new TimeLimit(Timeout.InfiniteTimeSpan, time);
 
         /// <summary>The result, or null while the pull runs.</summary>
         public PulledImage? Result { get => _result; set => _result = value; }

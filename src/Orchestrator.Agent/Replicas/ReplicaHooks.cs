@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 
@@ -54,14 +55,13 @@ internal sealed class ReplicaHooks(IReplicaMachine machine, TimeProvider time)
     private async Task<string?> RunAsync(
         Assignment replica, IEnumerable<(string Name, Hook Hook)> hooks, TimeSpan limit, CancellationToken cancellation)
     {
-        using var timer = new CancellationTokenSource(limit, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
+        using var timer = new TimeLimit(limit, time, cancellation);
         foreach (var (name, hook) in hooks)
         {
             string? failure;
             try
             {
-                failure = await machine.RunHookAsync(replica.ReplicaId, hook, stop.Token);
+                failure = await machine.RunHookAsync(replica.ReplicaId, hook, timer.Token);
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {

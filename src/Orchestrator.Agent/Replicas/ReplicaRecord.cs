@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Model;
 
@@ -27,11 +28,9 @@ internal sealed record ReplicaRecord(Assignment Assignment, Observed Observed)
     // ended replica is never started again.
     public void Save(string path)
     {
-        using (var file = File.Create(path + ".new"))
-        {
-            DowngradeGuard.Add(Assignment, r => r.Spec?.Container).WriteDelimitedTo(file);
-            Observed.WriteDelimitedTo(file);
-        }
-        File.Move(path + ".new", path, overwrite: true);
+        using var file = new AtomicFile(path, AtomicFile.Usual);
+        DowngradeGuard.Add(Assignment, r => r.Spec?.Container).WriteDelimitedTo(file.Content);
+        Observed.WriteDelimitedTo(file.Content);
+        file.CommitUnflushed();
     }
 }

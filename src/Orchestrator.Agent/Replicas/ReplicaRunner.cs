@@ -1,10 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
+using Orchestrator.Units;
 
 namespace Orchestrator.Agent.Replicas;
 
@@ -12,8 +14,7 @@ namespace Orchestrator.Agent.Replicas;
 /// then do the next step that follows from them.</summary>
 internal sealed class ReplicaRunner : IDisposable
 {
-    private static readonly TimeSpan s_shortestRetry = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan s_longestRetry = TimeSpan.FromSeconds(30);
+    private static readonly Backoff Retries = new Backoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan s_leasePause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_ownerEnd = TimeSpan.FromSeconds(1);
 
@@ -149,7 +150,7 @@ internal sealed class ReplicaRunner : IDisposable
     /// <returns>Completes when the replica is removed.</returns>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var retry = s_shortestRetry;
+        var retry = Retries.First;
         while (true)
         {
             var step = Facts.Next();
@@ -161,7 +162,7 @@ internal sealed class ReplicaRunner : IDisposable
                     await DoAsync(step, cancellationToken);
                 if (step == ReplicaStep.Remove)
                     return;
-                retry = s_shortestRetry;
+                retry = Retries.First;
             }
             catch (OperationCanceledException) when (_goal != ReplicaGoal.Run
                 && !cancellationToken.IsCancellationRequested)
@@ -178,7 +179,7 @@ internal sealed class ReplicaRunner : IDisposable
                     Fail(e);
                 else
                     await Task.Delay(retry, _time, cancellationToken);
-                retry = retry * 2 < s_longestRetry ? retry * 2 : s_longestRetry;
+                retry = Retries.Next(retry);
             }
         }
     }
@@ -215,7 +216,7 @@ internal sealed class ReplicaRunner : IDisposable
                 return;
             _goal = goal;
         }
-        _ = CancelPreparingAsync();
+        CancelPreparingAsync().Detach();
         End();
     }
 
@@ -418,7 +419,7 @@ internal sealed class ReplicaRunner : IDisposable
         {
             Spares = new FirstHealthWait(Assignment.Spec, () => Observed, Observe, _time).Spares,
         };
-        _ = MonitorAsync(health, cancellationToken);
+        MonitorAsync(health, cancellationToken).Detach();
     }
 
     private async Task MonitorAsync(ReplicaHealth health, CancellationToken cancellationToken)

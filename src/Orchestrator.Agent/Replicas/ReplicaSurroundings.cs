@@ -11,6 +11,7 @@ using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Execution;
 using Orchestrator.Local;
 using Orchestrator.Local.Health;
 using Orchestrator.Model;
@@ -98,7 +99,7 @@ internal sealed class ReplicaSurroundings(
         // A file server may not answer, and must not delay the start of the agent.
         foreach (var replica in records.Select(r => r.Assignment).Where(r => r.Spec.Container.Mounts.Count > 0))
             if (Engine.Find(replica.ReplicaId) is { State: not ContainerState.Ended } container)
-                _ = Task.Run(() => Paths.Note(replica, container.Record.CreatedAtUnixMs));
+                Task.Run(() => Paths.Note(replica, container.Record.CreatedAtUnixMs)).Detach();
     }
 
     /// <summary>Saves the record. A full disk is only logged, because this agent can continue without the file. Only a
@@ -179,7 +180,15 @@ internal sealed class ReplicaSurroundings(
         return new Turn(_turns);
     }
 
-    public Task PullAsync(ImagePull spec, CancellationToken stop) => PullAsync(spec, _ => { }, stop);
+    /// <summary>Prepares a replica while the old one still runs.</summary>
+    public async Task PullAsync(ImagePull spec, CancellationToken stop)
+    {
+        var image = await PullAsync(spec, _ => { }, stop);
+        if (spec.Isolation == Isolation.None)
+            return;
+        IsolationPreflight.CheckUser(image, spec.User, spec.GroupAdd);
+        IsolationPreflight.CheckPaths(Engine.Users, spec.Isolation.ForEngine(), spec.HostPaths);
+    }
 
     public async Task<StoredImage> PullAsync(ImagePull spec, Action<string> report, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
@@ -125,7 +126,7 @@ internal sealed class ReplicaTable
     {
         var runner = new ReplicaRunner(_machine, _time, _files, record);
         _runners.Add(runner.Id, runner);
-        _ = CarryAsync(runner);
+        CarryAsync(runner).Detach();
     }
 
     private async Task CarryAsync(ReplicaRunner runner)

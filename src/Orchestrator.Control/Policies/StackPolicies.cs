@@ -4,6 +4,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Policies;
@@ -26,45 +27,40 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         var early = request.Allow.FirstOrDefault(permit => Permits.PreviewKinds.ContainsKey(permit.Split(':')[0]));
         if (early is not null && store.State.FormatLevel < FormatLevel.Fourth)
             throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {early}"));
-        var change = new ChangeAccounts { UpdatePolicy = request };
         if (request.Demands is not null)
-            return await DemandAsync(change, caller, cancellation);
-        await proposals.CommitAsync(caller, cancellation, change);
+            return await DemandAsync(request, caller, cancellation);
+        await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { UpdatePolicy = request });
         return StatusOf(request.Stack);
     }
 
-    private async Task<PolicyStatus> DemandAsync(ChangeAccounts change, Caller caller, CancellationToken cancellation)
+    public async Task<PolicyStatus> PlanAsync(UpdatePolicyRequest request, Caller _, CancellationToken cancellation)
     {
+        if (request.Demands is null)
+            throw Refusals.Invalid("demands is missing");
         await store.ReadBarrierAsync(cancellation);
         proposals.NeedLevel(FormatLevel.Fourth, "demands");
-        CheckNodes(store.State, change);
-        var revision = await proposals.CommitAsync(caller, cancellation, change);
-        var (state, status) = (store.State, StatusOf(change.UpdatePolicy.Stack));
-        var services = state.Services.Values.Where(service => service.IsUnder(status.Policy.Stack)).ToList();
-        status.Replacing.Add(services.Where(s => s.SpecRevision == revision).Select(s => s.Id));
-        status.Warnings.Add(
-            from run in services
-            where run.Run is not null && !run.IsEndedRun() && !state.Accounts.DemandsOn(run.Stack).AreMetBy(run.Spec)
-            select $"the run {run.Id} goes on with less isolation; `orc service rm {run.Id}` ends it");
-        status.Warnings.Add(status.Replacing.SelectMany(id => IsolationFindings.Warnings(state, state.Services[id])));
+        var (state, change) = (store.State, ChangeOf(request));
+        var (after, result) = state.Apply(change, state.Revision + 1, state.Term);
+        if (result.Refusal is not null)
+            throw Refusals.Of(result.Refusal);
+        var plan = new DemandPlan(state, after, request.Stack);
+        return plan.FindObstacle() is { } obstacle ? throw Refusals.Precondition(obstacle) : plan.Describe();
+    }
+
+    private async Task<PolicyStatus> DemandAsync(
+        UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
+    {
+        var status = await PlanAsync(request, caller, cancellation);
+        var result = await proposals.ProposeAsync(
+            ChangeOf(request), caller.Actor, new Consent(request.Accept), cancellation);
+        status.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
         return status;
     }
 
-    // The rollout of a demand cannot be undone by the stack's own people, so it must not begin without any chance.
-    private static void CheckNodes(ClusterState state, ChangeAccounts change)
+    private static Change ChangeOf(UpdatePolicyRequest request) => new Change
     {
-        var trial = new Change { Operations = { new Operation { ChangeAccounts = change } } };
-        var after = state.Apply(trial, state.Revision + 1, state.Term).State;
-        foreach (var service in after.Services.Values.Where(s => s.SpecRevision == after.Revision && !s.Stopped))
-            if (IsolationFindings.FindNoNode(after, service.Stack, service.Spec) is { } reason
-                && IsolationFindings.FindNoNode(state, service.Stack, state.Services[service.Id].Spec) is null)
-                throw Refusals.Precondition(
-                    $"service {service.Id}: with this demand, {reason}; prepare a node, or first run "
-                    + $"`orc stack stop {service.Stack}`");
-            else if (IsolationFindings.FindStrandedOwner(after, service) is { } stranded)
-                throw Refusals.Precondition(
-                    $"service {service.Id}: with this demand, {stranded}; first run `orc stack stop {service.Stack}`");
-    }
+        Operations = { new Operation { ChangeAccounts = new ChangeAccounts { UpdatePolicy = request } } },
+    };
 
     private PolicyStatus StatusOf(string stack) =>
         new()

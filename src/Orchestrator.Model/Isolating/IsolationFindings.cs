@@ -9,18 +9,15 @@ public static class IsolationFindings
 {
     private const long RolloutMs = 60_000;
 
-    /// <summary>Finds the replicas from before a demand. A new rollout gets a minute to replace them.</summary>
+    /// <summary>Finds the replicas from before a demand, unless the cluster has just replaced one.</summary>
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs) =>
         from service in state.Services.Values
-        where service.Rollout is not { State: RolloutState.RolloutRunning, Held: false }
-            || nowMs - DemandedSinceMs(state, service) >= RolloutMs
-        where HasWeakerReplica(state, service)
+        where HasWeakerReplica(state, service) && nowMs - ProgressMs(state, service) >= RolloutMs
         select new Finding
         {
             Subject = "isolation", Stack = service.Stack, About = service.Id, RemedyKind = RemedyKind.CheckService,
             Problem = $"{service.Id} has replicas with less isolation than the cluster's owner demands",
-            Remedy = service.Run is not null ? $"wait for the end of the run, or run orc service rm {service.Id}"
-                : $"finish its rollout, or run orc stack stop {service.Stack} and orc stack start {service.Stack}",
+            Remedy = RemedyFor(service),
         };
 
     /// <summary>Returns the warnings for a stack that is applied.</summary>
@@ -57,10 +54,20 @@ public static class IsolationFindings
             : $"no node can run it; {nodes[0].Hostname} {NodeOffers.FindLack(nodes[0], spec)}";
     }
 
+    private static string RemedyFor(Service service)
+    {
+        if (service.Run is not null)
+            return $"wait for the end of the run, or run orc service rm {service.Id}";
+        // A stack cannot be stopped while two of its versions wait for a decision.
+        return $"correct what orc ps {service.Id} shows, or run " + (service.Rollout.State == RolloutState.RolloutCanary
+            ? $"orc rollout promote {service.Id}"
+            : $"orc stack stop {service.Stack} and orc stack start {service.Stack}");
+    }
+
     private static string?[] FindRisks(ClusterState state, StackSpec stack, ServiceSpec spec) =>
     [
         FindUncovered(spec), FindWeakStandby(state, stack.Name, spec),
-        SandboxVolumes.FindShared(spec, stack.Services.Where(other => other.Name != spec.Name)),
+        SandboxVolumes.FindShared(state, stack.Name, spec, stack.Services.Where(other => other.Name != spec.Name)),
     ];
 
     private static string? FindWeakStandby(ClusterState state, string stack, ServiceSpec spec) => (
@@ -74,9 +81,10 @@ public static class IsolationFindings
         && (replica.Spec.Mode == ServiceMode.Global || state.Volumes.Values.SelectMany(volume => volume.Copies)
             .Any(copy => copy.NodeId == node.Id && copy.Users.Any(user => user.ServiceId == replica.ServiceId)));
 
-    // The start of the rollout would not do, because each new version moves it.
-    private static long DemandedSinceMs(ClusterState state, Service service) => service.History
-        .LastOrDefault(version => !state.Accounts.DemandsOn(service.Stack).AreMetBy(version.Spec))?.ReplacedMs ?? 0;
+    // A successor that fails again and again is no progress, so only first attempts count.
+    private static long ProgressMs(ClusterState state, Service service) => state.ReplicasOf(service.Id).All
+        .Where(replica => replica.FailuresInRow == 0 && state.Accounts.DemandsOn(service.Stack).AreMetBy(replica.Spec))
+        .Select(replica => replica.CreatedMs).DefaultIfEmpty().Max();
 
     private static bool HasWeakerReplica(ClusterState state, Service service) =>
         state.Accounts.DemandsOn(service.Stack) is var demands && demands.CalculateSize() > 0

@@ -48,6 +48,10 @@ public static class StackDemands
         return raised;
     }
 
+    /// <summary>Leaves a spec as it is if one of its settings would defeat the demands.</summary>
+    internal static ServiceSpec RaiseIfPossible(this Demands demands, ServiceSpec spec) =>
+        demands.Raise(spec) is var raised && !IsolationConflicts.Of(raised).Any() ? raised : spec;
+
     /// <summary>Returns the spec as its author wrote it. It may be the given object.</summary>
     public static ServiceSpec WithoutDemands(this ServiceSpec spec)
     {

@@ -1,10 +1,11 @@
+using Orchestrator.Model.Egress;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Policies;
 
-/// <summary>Changes the demands on a stack, and gives its services new versions that meet them.</summary>
+/// <summary>Changes the demands on a stack, and makes its services meet them.</summary>
 internal static class DemandChanges
 {
     public static bool IsForAllStacks(UpdatePolicyRequest update, int level) => level >= FormatLevel.Fourth
@@ -16,24 +17,55 @@ internal static class DemandChanges
         : IsolationConflicts.ValueErrors(update.Isolation, update.Egress)
             .Concat(IsolationConflicts.ValueErrors(update.Previews, null)).FirstOrDefault();
 
-    public static Demands? Merge(Demands known, DemandsUpdate update)
+    public static Demands? Merge(Demands known, DemandsUpdate update, int level)
     {
+        var isSameList = level >= FormatLevel.Fifth && EgressLists.AreAlike(update.Egress, known.Egress);
         var demands = new Demands
         {
             Isolation = update.HasIsolation ? update.Isolation : known.Isolation,
             Previews = update.HasPreviews ? update.Previews : known.Previews,
-            Egress = update.RemovesEgress ? null : update.Egress?.Clone() ?? known.Egress,
+            Egress = update.RemovesEgress ? null : isSameList ? known.Egress : update.Egress?.Clone() ?? known.Egress,
         };
         return demands.CalculateSize() > 0 ? demands : null;
     }
 
-    /// <summary>Runs stay as they began, because they may be half done.</summary>
     public static Refusal? Follow(Draft draft, string policy)
     {
-        var services = draft.Services.Where(s => s is { Removing: false, Run: null } && s.IsUnder(policy)).ToList();
+        var all = draft.Services.Where(s => !s.Removing && !s.IsEndedRun() && s.IsUnder(policy)).ToList();
+        var services = all.FindAll(service => service.Run is null);
         foreach (var stack in services.GroupBy(service => service.Stack))
-            if (StackDemands.Check(draft, stack.Key, stack.Select(service => service.Spec)) is { } conflict)
+            if ((StackDemands.Check(draft, stack.Key, stack.Select(service => service.Spec))
+                ?? CheckEarlierVersions(draft, stack)) is { } conflict)
                 return Refuse.Invalid($"stack {stack.Key} must be changed or removed first: {conflict.Message}");
+        if (draft.Level < FormatLevel.Fifth)
+            return MakeVersions(draft, services);
+        all.ForEach(service => RaiseVersions(draft, service));
+        return null;
+    }
+
+    private static Refusal? CheckEarlierVersions(Draft draft, IEnumerable<Service> services) => (
+        from service in draft.Level >= FormatLevel.Fifth ? services : []
+        from replica in draft.ReplicasOf(service.Id).All.Where(each => each.IsLive()).DistinctBy(r => r.SpecRevision)
+        where replica.SpecRevision != service.SpecRevision
+        let conflict = StackDemands.Check(draft, service.Stack, [replica.Spec])
+        where conflict is not null
+        select Refuse.Invalid($"{conflict.Message}; an earlier version with this setting still runs")).FirstOrDefault();
+
+    // Each version keeps its number and its rollout, so a pause, a promotion or a rollback means what it meant before.
+    private static void RaiseVersions(Draft draft, Service service)
+    {
+        var (demands, next) = (draft.Accounts.DemandsOn(service.Stack), service.Clone());
+        next.Spec = demands.RaiseIfPossible(service.Spec);
+        foreach (var version in next.History)
+            version.Spec = demands.RaiseIfPossible(version.Spec);
+        if (!next.Equals(service))
+            draft.Put(next);
+        ReplicaLimits.Follow(draft, next);
+    }
+
+    // Servers of the release before make a new version of each service, and all servers must compute the same state.
+    private static Refusal? MakeVersions(Draft draft, List<Service> services)
+    {
         foreach (var service in services.Where(s => !StackDemands.Raise(draft, s.Stack, s.Spec).Equals(s.Spec)))
         {
             if (ServiceChanges.Put(draft, service.Stack, service.Spec) is { } refusal)

@@ -17,7 +17,8 @@ internal static class PolicyChanges
         {
             Stack = update.Stack, Quota = Merge(known.Quota ?? new(), update),
             Permits = { known.Permits.Union(update.Allow).Except(update.Deny).Order(StringComparer.Ordinal) },
-            Demands = demands is null ? known.Demands : DemandChanges.Merge(known.Demands ?? new Demands(), demands),
+            Demands = demands is null ? known.Demands
+                : DemandChanges.Merge(known.Demands ?? new Demands(), demands, draft.Level),
         };
         var others = draft.Accounts.Policies.Remove(next.Stack);
         var isEmpty = next is { Quota: null, Demands: null, Permits.Count: 0 };

@@ -15,6 +15,8 @@ public static class PrivateFiles
                 mount.Source = mount.Files.Path = $"{Root}/{stack.Name}{mount.Files.Path}";
     }
 
+    internal static bool IsMoved(string path) => path.StartsWith($"{Root}/", StringComparison.Ordinal);
+
     internal static bool IsPrivate(string stack, MountSpec mount) =>
         IsCopy(mount) && mount.Source == mount.Files.Path && Permits.Matches($"{Root}/{stack}/*", mount.Source);
 

@@ -40,6 +40,9 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
         .. OfJoined(service),
     ];
 
+    /// <summary>Returns whether the stack may give this name to a volume without a permit.</summary>
+    public bool MayName(string volume) => OwnsVolume(volume);
+
     /// <summary>Returns the needs of the present version of a service.</summary>
     public static IEnumerable<Need> OfVersion(ClusterState state, Service service) =>
         new StackNeeds(state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec()).Of(service.Spec)
@@ -146,6 +149,8 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
 
     private bool OwnsVolume(string name)
     {
+        if (state.Volumes.GetValueOrDefault(name) is { KnownAs.Length: > 0 } renamed)
+            return renamed.Stack == spec.Name || HasOwnPrefix(renamed.KnownAs);
         name = name.Replace("{{.Task.Slot}}", "1", StringComparison.Ordinal);
         return HasOwnPrefix(name) && !ForeignVolumes.Contains(Stem(spec.Name, name));
     }

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
@@ -87,7 +88,7 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
         {
             var view = new SlotView(round, inSlot.Key, inSlot);
             var isKept = untilMs > round.NowMs && _asked.Contains(view.Number);
-            foreach (var replica in view.Up.Where(r => !isKept || MustMove(r)).ToList())
+            foreach (var replica in view.Up.Where(r => !isKept || MustMove(r) || HasOldLimits(r)).ToList())
                 view.Shut(replica);
             view.RemoveEnded(keep: 0);
             if (view.Up.Count > 0)
@@ -98,6 +99,8 @@ internal sealed class BlueGreenRound(Round round, Service service, bool isRolled
     private long KeptMs => service.Spec.Update is { HasKeepOldMs: true } policy ? Math.Max(KeepOldMsMin, policy.KeepOldMs) : KeepOldMs;
 
     private bool MustMove(Replica replica) => NodeRules.MustMove(replica, NodeOf(replica), service, round.State.Cluster);
+
+    private bool HasOldLimits(Replica replica) => ReplicaLimits.AreOld(round.State, service, replica);
 
     private Node? NodeOf(Replica replica) => round.State.Nodes.GetValueOrDefault(replica.NodeId);
 

@@ -23,6 +23,8 @@ internal sealed class DueRuns(ClusterState state, long nowMs)
         if (job.Cron.NextMs > nowMs)
             return CronTimes.NextMs(job, nowMs, state.FormatLevel) < job.Cron.NextMs ? [Skip(job, "")] : [];
         var cron = job.Spec.Job.Cron;
+        if (state.Cluster is { IsDrill: true })
+            return [Skip(job, "suspended: the cluster is a drill")];
         if (job.Stopped)
             return [Skip(job, "suspended: the stack is stopped")];
         if (job.Spec is { Mode: ServiceMode.Replicated, Replicas: 0 })

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Placement;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Reconciling;
@@ -84,7 +85,13 @@ internal sealed class Exchanges(Round round)
     /// this agent never sends.</summary>
     private bool HasImage(Node node, ContainerSpec container) => !PullsAhead(round.State, node)
         || (container.ImageDigest.Length > 0 && round.State.ReplicasOn(node.Id).All.Values
-        .Any(r => r.IsLive() && r.State() >= ReplicaState.Ready && r.Spec.Container?.ImageDigest == container.ImageDigest));
+        .Any(r => r.IsLive() && r.State() >= ReplicaState.Ready && Proves(r.Spec.Container, container)));
+
+    // The node also checks whether the user and the paths allow the level.
+    private static bool Proves(ContainerSpec? running, ContainerSpec next) => running?.ImageDigest == next.ImageDigest
+        && (next.Isolation == Isolation.None
+            || (running.Isolation == next.Isolation && running.User == next.User
+                && running.GroupAdd.Equals(next.GroupAdd) && running.HostPaths().SequenceEqual(next.HostPaths())));
 
     private static bool PullsAhead(ClusterState state, Node node) =>
         state.FormatLevel >= FormatLevel.Second && node.Description?.PullsAhead == true;

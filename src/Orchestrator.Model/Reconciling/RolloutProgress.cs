@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -45,6 +46,10 @@ internal sealed class RolloutProgress
     }
 
     public RolloutOrder Order => _service.Spec.IsFenced() ? RolloutOrder.StopFirst : _policy.Order;
+
+    /// <summary>The number of slots that may be replaced at once.</summary>
+    public int Parallelism => !_policy.HasParallelism || _service.Spec.StableIdentity ? 1
+        : _policy.Parallelism == 0 ? int.MaxValue : _policy.Parallelism;
 
     /// <summary>Returns whether the slot must not get a replica of the current spec now. If its replica is missing, it
     /// gets one of the earlier version.</summary>
@@ -110,9 +115,8 @@ internal sealed class RolloutProgress
     public ReplacementBudget Budget(List<SlotView> views)
     {
         var busy = views.Where(v => !_troubled.Contains(v) && IsBusy(v)).ToHashSet();
-        var most = !_policy.HasParallelism || _service.Spec.StableIdentity ? 1 : _policy.Parallelism == 0 ? int.MaxValue : _policy.Parallelism;
         return new(busy, views.Where(HasBegun).ToHashSet(),
-            IsStopped || WakesFirst ? 0 : most - busy.Count, _canariesLeft);
+            IsStopped || WakesFirst ? 0 : Parallelism - busy.Count, _canariesLeft);
     }
 
     /// <summary>Returns the state of the rollout, and adds an operation that stores it if it has changed.</summary>
@@ -201,7 +205,8 @@ internal sealed class RolloutProgress
 
     private string? Obstacle(ServiceVersion good) =>
         Rollouts.Obstacle(_service, good, _round.State.Networks.GetValueOrDefault, _round.State.Services.Values)
-        ?? Rollouts.FindWeakness(_round.State.Accounts, _service, good) ?? MissingPermit(good);
+        ?? Rollouts.FindWeakness(_round.State.Accounts, _service, good) ?? MissingPermit(good)
+        ?? MountRisks.FindObstacle(_round.State, _service, good.Spec);
 
     private string? MissingPermit(ServiceVersion good) =>
         _service.Rollout is { Confined: true }

@@ -298,17 +298,14 @@ internal sealed class Round(ClusterState state, long nowMs, ulong seed)
     // there, but may also start elsewhere without the data.
     private static bool PrefersHome(ServiceSpec spec) => spec.Container?.Mounts.Any(m => m.Ephemeral) == true;
 
-    /// <summary>Returns the node of the slot's last replica or data. Returns null if the slot had none, or if
+    /// <summary>Returns the node of the slot's data or last replica. Returns null if the slot had none, or if
     /// replicas fail to start there.</summary>
-    private string? Home(Wanted wanted) => (LastNode(wanted) ?? NodeWithData(wanted)) is { } node
+    private string? Home(Wanted wanted) => (NodeWithData(wanted) ?? LastNode(wanted)) is { } node
         && !StartFailures.ComesLast(node, wanted.Service.Id, nowMs) ? node.Id : null;
 
-    // A slot that was stopped has no replicas any more, but its volumes without a name are still on their node.
-    private Node? NodeWithData(Wanted wanted) => (
-        from name in VolumeNames.Pinning(wanted.Service.Stack, wanted.Service.Spec, wanted.Replica.Slot)
-        where VolumeNames.IsOfSlot(name)
-        let copy = state.Volumes.GetValueOrDefault(name)?.Of(wanted.Service.Id, wanted.Replica.Slot)
-        select state.Nodes.GetValueOrDefault(copy?.NodeId ?? "")).FirstOrDefault(node => node is not null);
+    // Volumes without a name stay on their node while the slot is stopped, and a user may have moved them.
+    private Node? NodeWithData(Wanted wanted) =>
+        state.Nodes.GetValueOrDefault(UseRecords.FindUnnamed(state, wanted.Service, wanted.Replica.Slot)?.NodeId ?? "");
 
     private Node? LastNode(Wanted wanted) =>
         state.Nodes.GetValueOrDefault(state.ReplicasOf(wanted.Service.Id).Slot(wanted.Replica.Slot).All.LastOrDefault(r => r.Id != wanted.Replica.Id && r.IsPlaced())?.NodeId ?? "");

@@ -42,7 +42,9 @@ internal sealed partial class ServiceRound(
             return RolloutState.RolloutRunning;
         }
         FindSlotsWithWork();
-        (_rollout, _moves) = (new(round, service, _asked, _views), new(round, service, _asked));
+        _moves = new(round, service, _asked);
+        HideTwins();
+        _rollout = new(round, service, _asked, _views);
         _groups = new(service, _moves);
         if (_rollout.ReasonToRollBack() is { } reason)
         {
@@ -66,7 +68,9 @@ internal sealed partial class ServiceRound(
         foreach (var (view, old) in _moves.Next(_views))
             Refill(view, old);
         ReplaceNext();
-        return _rollout.Report(_views, _outdated.Count > 0 && !service.IsRollback() ? _waitsFor?.Message : null);
+        var state = _rollout.Report(_views, _outdated.Count > 0 && !service.IsRollback() ? _waitsFor?.Message : null);
+        FollowLimits();
+        return state;
     }
 
     /// <summary>Returns the order in which slots are handled, lowest first. Slots whose image is being pulled come
@@ -222,7 +226,8 @@ internal sealed partial class ServiceRound(
     /// Such a replica is not kept, because the slot can begin with the current version instead.</summary>
     private static bool IsOvertaken(SlotView view, Replica next) =>
         next.IsPreparing()
-        && !view.Up.Concat(view.Ended).Any(r => r.RunningMs > 0 && r.SpecRevision == next.SpecRevision);
+        && !view.Up.Concat(view.Going).Concat(view.Ended)
+            .Any(r => r.RunningMs > 0 && r.SpecRevision == next.SpecRevision);
 
     // After a move or a start-first update, the old replica stays until its successor has run for some time. It is not
     // enough that the successor runs, because one that crashes at once also runs for a moment.
@@ -316,7 +321,8 @@ internal sealed partial class ServiceRound(
         source is not null && !IsCurrent(source) && source.Spec.Mode == service.Spec.Mode
         && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) && MeetsDemands(source) ? source : null;
 
-    private bool MeetsDemands(Replica replica) => round.State.Accounts.DemandsOn(service.Stack).AreMetBy(replica.Spec);
+    private bool MeetsDemands(Replica replica) =>
+        round.State.Accounts.DemandsOn(service.Stack).AreMetBy(ReplicaLimits.SpecFor(round.State, service, replica));
 
     // A slot that scaling adds must not run a version that nobody has promoted.
     private Replica? BesideCanaries(SlotView view) =>
@@ -351,7 +357,7 @@ internal sealed partial class ServiceRound(
             ServiceId = service.Id,
             Slot = view.Number,
             SpecRevision = restored?.SpecRevision ?? service.SpecRevision,
-            Spec = restored?.Spec ?? service.Spec,
+            Spec = restored is null ? service.Spec : ReplicaLimits.SpecFor(round.State, service, restored),
             BegunMs = restored is null ? _rollout.BegunMs(view) : 0,
             NotBeforeMs = decision.DelayMs > 0 ? round.NowMs + decision.DelayMs : 0,
             FailuresInRow = decision.FailuresInRow,

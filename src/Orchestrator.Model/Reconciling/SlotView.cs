@@ -46,6 +46,16 @@ internal sealed class SlotView
             _round.Remove(replica);
     }
 
+    /// <summary>Moves some replicas into a view of their own.</summary>
+    public SlotView SplitOff(Predicate<Replica> isMeant)
+    {
+        var part = new SlotView(_round, Number, [.. Ended.Concat(Going).Concat(Up).Where(isMeant.Invoke)]);
+        Ended.RemoveAll(isMeant);
+        Going.RemoveAll(isMeant);
+        Up.RemoveAll(isMeant);
+        return part;
+    }
+
     public void RemoveEnded(int keep)
     {
         // Removes all but the last replica that ended without an image, because one is enough to explain the problem.

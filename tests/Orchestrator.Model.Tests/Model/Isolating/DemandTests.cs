@@ -78,8 +78,9 @@ public sealed class DemandTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_rollback_by_hand_keeps_the_demand(bool isBlueGreen)
+    public void At_level_four_a_rollback_by_hand_keeps_the_demand(bool isBlueGreen)
     {
+        StayAtLevelFour();
         var policy = new RolloutPolicy { BlueGreen = isBlueGreen };
         Apply(Specs.Service("web", image: "one").With(spec => spec.Update = policy));
         Apply(Specs.Service("web", image: "two").With(spec => spec.Update = policy));
@@ -92,8 +93,9 @@ public sealed class DemandTests
     }
 
     [Fact]
-    public void A_failed_update_does_not_return_to_a_weaker_version()
+    public void At_level_four_a_failed_update_does_not_return_to_a_weaker_version()
     {
+        StayAtLevelFour();
         Apply(Specs.Service("web"));
         _cluster.Do(Demand(Isolation.User));
 
@@ -104,8 +106,9 @@ public sealed class DemandTests
     }
 
     [Fact]
-    public void A_paused_rollout_starts_no_weaker_replica_and_the_remedy_of_the_doctor_works()
+    public void At_level_four_a_paused_rollout_starts_no_weaker_replica_and_the_remedy_of_the_doctor_works()
     {
+        StayAtLevelFour();
         Apply(Specs.Service("web", 2));
         Do(Demand(Isolation.User), Steer(RolloutVerb.RolloutPause));
 
@@ -113,7 +116,8 @@ public sealed class DemandTests
         Do(Specs.Scale("shop/web", 3));
 
         Assert.Equal(["app None", "app User", "app User"], Running);
-        Assert.Contains("orc stack stop shop", IsolationFindings.Of(_cluster.State, _cluster.NowMs).Single().Remedy);
+        Assert.Contains(
+            "orc stack stop shop", IsolationFindings.Of(_cluster.State, _cluster.NowMs + 60_000).Single().Remedy);
         Do(new Operation { SwitchStack = new SwitchStack { Name = "shop", Stopped = true } });
         Do(new Operation { SwitchStack = new SwitchStack { Name = "shop" } });
         Assert.Equal(["app User", "app User", "app User"], Running);
@@ -156,9 +160,9 @@ public sealed class DemandTests
         Assert.Contains("cannot be mapped (/etc/x)", RefusalOf(Demand(Isolation.User)));
     }
 
-    [Theory, InlineData(Isolation.Sandbox, false, 1), InlineData(Isolation.Sandbox, true, 0)]
+    [Theory, InlineData(Isolation.Sandbox, false, 1), InlineData(Isolation.Sandbox, true, 1)]
     [InlineData(Isolation.User, false, 0)]
-    public void A_sandbox_beside_another_writer_of_its_volume_gets_a_warning(Isolation level, bool onlyReads, int count)
+    public void A_sandbox_beside_another_user_of_its_volume_gets_a_warning(Isolation level, bool onlyReads, int count)
     {
         var (web, job) = (Specs.Service("web"), Specs.Service("job"));
         web.Container.Mounts.Add(new MountSpec { Source = "data", Target = "/data" });
@@ -180,6 +184,9 @@ public sealed class DemandTests
 
     private static Operation Steer(RolloutVerb verb, int version = 0) =>
         new Operation { SteerRollout = new SteerRollout { ServiceId = "shop/web", Verb = verb, ToVersion = version } };
+
+    private void StayAtLevelFour() =>
+        _cluster.Do(new Operation { PutCluster = new() { Id = "test", FormatLevel = FormatLevel.Fourth } });
 
     private string? RefusalOf(Operation operation) => _cluster.Propose(operation).Refusal?.Message;
 

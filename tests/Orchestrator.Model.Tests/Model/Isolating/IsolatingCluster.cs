@@ -15,11 +15,13 @@ internal static class IsolatingCluster
         },
     };
 
-    public static void Offer(this FakeCluster cluster, string node, string obstacle = "")
+    /// <param name="isCurrent">True for an agent that prepares replicas, and changes their egress lists.</param>
+    public static void Offer(this FakeCluster cluster, string node, string obstacle = "", bool isCurrent = false)
     {
         if (!cluster.State.Nodes.ContainsKey(node))
             cluster.AddNode(node);
         var put = new PutNode { Id = node, Hostname = node, Description = Agent(obstacle) };
+        put.Description.PullsAhead = put.Description.ChangesEgress = isCurrent;
         cluster.Do(new Operation { PutNode = put });
     }
 

@@ -27,7 +27,8 @@ public sealed class SpecFieldTests
         PortSpec: target protocol_value mode host_ip name published_last
         NetworkAttachment: gateway_priority interface_name address
         NetworkSpec: labels internal external attachable encrypted ipv6
-        VolumeSpec: name labels external_name ephemeral id standby
+        VolumeSpec: name labels external_name ephemeral id standby no_backup
+        MountSpec: no_backup
         MountSpec: standby
         StandbyPolicy: max_loss_ms every_ms keep_ms
         SecretSpec: name kind labels template content version
