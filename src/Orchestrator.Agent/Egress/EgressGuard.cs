@@ -4,6 +4,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Egress;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Agent.Egress;
 
@@ -11,6 +12,7 @@ namespace Orchestrator.Agent.Egress;
 internal sealed class EgressGuard : IDisposable
 {
     private readonly ConcurrentDictionary<string, LimitedReplica> _replicas = [];
+    private readonly ConcurrentDictionary<string, ServiceSpec> _assigned = [];
     private readonly NetnsThread _host;
     private readonly EgressTable _table;
     private volatile IReadOnlyList<NetworkPlan> _plans = [];
@@ -41,12 +43,29 @@ internal sealed class EgressGuard : IDisposable
     public Task AdoptAsync(Assignment replica, Attachment attachment) =>
         RegisterAsync(replica, attachment, _table.Adopt);
 
+    /// <summary>Gives running replicas the lists of their latest assignments.</summary>
+    public Task ChangeListsAsync(IReadOnlyList<Assignments> all)
+    {
+        foreach (var assignments in all)
+        {
+            foreach (var id in assignments.Whole ? _assigned.Keys : assignments.Remove)
+                _assigned.TryRemove(id, out _);
+            foreach (var replica in assignments.Put.Where(each => each.Spec?.HasEgressList() == true))
+                _assigned[replica.ReplicaId] = replica.Spec;
+        }
+        var changed = all.SelectMany(assignments => assignments.Put).Select(each => each.ReplicaId).Distinct()
+            .Select(id => (Replica: _replicas.GetValueOrDefault(id), Spec: _assigned.GetValueOrDefault(id)))
+            .Where(each => each is (not null, not null) && !each.Replica.HasListsOf(each.Spec))
+            .ToDictionary(each => each.Replica!, each => each.Spec!);
+        return changed.Count == 0 ? Task.CompletedTask : _host.RunAsync(() => _table.Change(changed));
+    }
+
     /// <returns>Null if the replica has no list.</returns>
     public DnsForwarder? FindForwarder(string replicaId)
     {
         if (!_replicas.TryGetValue(replicaId, out var replica))
             return null;
-        return new NameFilter(replica, Refusals, (answer, ports) => OpenAsync(replica, answer, ports)).ForwardAsync;
+        return new NameFilter(replica, Refusals, (answer, name) => OpenAsync(replica, answer, name)).ForwardAsync;
     }
 
     /// <summary>Removes the rules of a replica. A sidecar that still runs then reaches nothing.</summary>
@@ -87,17 +106,21 @@ internal sealed class EgressGuard : IDisposable
         if (EgressLists.Of(replica.Spec).Count == 0 || attachment.Addresses.Count == 0)
             return Task.CompletedTask;
         var limited = _replicas.GetOrAdd(replica.ReplicaId, new LimitedReplica(replica, attachment));
-        return _host.RunAsync(() => register(limited));
+        return _host.RunAsync(() =>
+        {
+            // The lists may have changed while the replica was being prepared.
+            limited.TakeLists(_assigned.GetValueOrDefault(replica.ReplicaId, replica.Spec));
+            register(limited);
+        });
     }
 
-    private Task OpenAsync(LimitedReplica replica, DnsAnswer answer, IReadOnlyList<int> ports)
+    private Task OpenAsync(LimitedReplica replica, DnsAnswer answer, string name)
     {
         if (_plans is not { Count: > 0 } plans)
             throw new IOException("the node has no networks yet");
-        var destinations = answer.Addresses.Where(address => !plans.Any(plan => InnerAddresses.Contains(plan, address)))
-            .SelectMany(address => ports.Select(port => new Destination(address, port)))
-            .Take(ResolvedAddresses.MostOfOneAnswer).ToList();
+        var addresses = answer.Addresses.Where(address => !plans.Any(plan => InnerAddresses.Contains(plan, address)));
         var lifetimeMs = ResolvedAddresses.LifetimeMs(answer.TtlSeconds);
-        return _host.RunAsync(() => _table.Open(replica, destinations, lifetimeMs));
+        // The ports are read on the table's thread, because the lists may have changed since the question.
+        return _host.RunAsync(() => _table.Open(replica, name, replica.DestinationsOf(name, addresses), lifetimeMs));
     }
 }

@@ -58,6 +58,13 @@ internal static class EgressRules
         return $"add chain {Here} {chain}\nflush chain {Here} {chain}\n" + Rules(chain, nodes.Union(members));
     }
 
+    /// <summary>Returns whether the rules of <see cref="PutNetwork"/> let a replica reach this address.</summary>
+    public static bool IsMember(LimitedReplica replica, NetworkPlan plan, IPAddress address) =>
+        plan.Networks.Where(network => replica.NetworkIds.Contains(network.Id)).Any(network =>
+            (network.Subnet.Contains(address) || network.Ipv6?.Contains(address) == true)
+            && !GatewaysIn(plan, network).Exists(gateway => gateway.Equals(address)
+                || (network.Ipv6 is { } prefix && Ipv6.Of(prefix, gateway).Equals(address))));
+
     public static string RemoveNetwork(string id) => RemoveChain(NameOf("network", id));
 
     /// <summary>The gate passes the frames of these links on to the chains, see <c>LinkBlock</c>.</summary>

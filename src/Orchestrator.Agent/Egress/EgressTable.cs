@@ -1,6 +1,8 @@
+using System.Net;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Egress;
 
@@ -68,6 +70,16 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
             Replace();
     }
 
+    /// <summary>Gives replicas other lists, and ends the connections that these no longer allow.</summary>
+    public void Change(IReadOnlyDictionary<LimitedReplica, ServiceSpec> specs)
+    {
+        foreach (var (replica, spec) in specs)
+            replica.TakeLists(spec);
+        _handle = null;
+        if (_plans.Count > 0)
+            Replace();
+    }
+
     /// <summary>Sets the plans that may be in effect. The nodes of all of them count as nodes.</summary>
     public void Follow(IReadOnlyList<NetworkPlan> plans)
     {
@@ -80,9 +92,10 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     {
         if (_plans.Count > 0 && !IsIntact())
             Replace();
+        EndStaleConnections();
     }
 
-    public void Open(LimitedReplica replica, IReadOnlyCollection<Destination> answer, long lifetimeMs)
+    public void Open(LimitedReplica replica, string name, IReadOnlyCollection<Destination> answer, long lifetimeMs)
     {
         var untilMs = time.NowMs() + lifetimeMs;
         var due = answer.Where(destination => !replica.Resolved.Lasts(destination, untilMs)).ToList();
@@ -101,6 +114,8 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
             replica.Resolved.Remove(destination);
         foreach (var destination in due)
             replica.Resolved.Put(destination, untilMs);
+        foreach (var destination in answer)
+            replica.Resolved.NoteName(destination, name);
     }
 
     /// <summary>Notes the packets that the kernel has refused since the last call.</summary>
@@ -129,14 +144,27 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     }
 
     // The rules accept known connections, so the replica must not inherit those of an earlier holder of its address.
-    private void ForgetConnections(LimitedReplica replica)
+    private void ForgetConnections(LimitedReplica replica) => ForgetConnections(replica, _ => true);
+
+    private void ForgetConnections(LimitedReplica replica, Func<IPEndPoint, bool> isMeant)
     {
         using ConntrackSocket ipv4 = new ConntrackSocket(), ipv6 = new ConntrackSocket(ipv6: true);
         foreach (var (id, address) in replica.Attachment.Addresses)
         {
-            ipv4.DeleteStartedBy(address);
+            ipv4.DeleteStartedBy(address, isMeant);
             if (_plans[^1].Networks.FirstOrDefault(network => network.Id == id)?.Ipv6 is { } prefix)
-                ipv6.DeleteStartedBy(Ipv6.Of(prefix, address));
+                ipv6.DeleteStartedBy(Ipv6.Of(prefix, address), isMeant);
+        }
+    }
+
+    // The rules decide anew about the next packet of a connection that the kernel has forgotten, and refuse it.
+    private void EndStaleConnections()
+    {
+        foreach (var replica in _replicas.Values.Where(each => each.HasStaleConnections && _plans.Count > 0))
+        {
+            ForgetConnections(replica, server => !EgressRules.IsMember(replica, _plans[^1], server.Address)
+                && !replica.MayKeep(new Destination(server.Address, server.Port)));
+            replica.HasStaleConnections = false;
         }
     }
 
@@ -207,6 +235,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
         foreach (var replica in _replicas.Values)
             replica.CountedPackets = 0;
         _handle = FindHandle();
+        EndStaleConnections();
     }
 
     private static void Run(string[] commands)

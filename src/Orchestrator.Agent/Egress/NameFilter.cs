@@ -8,9 +8,8 @@ namespace Orchestrator.Agent.Egress;
 /// <summary>Forwards one replica's questions for allowed names, and refuses the others.</summary>
 /// <param name="replica">The replica.</param>
 /// <param name="refusals">Counts the refused questions.</param>
-/// <param name="open">Lets the replica reach the addresses of an answer on some ports.</param>
-internal sealed class NameFilter(
-    LimitedReplica replica, RefusalCounts refusals, Func<DnsAnswer, IReadOnlyList<int>, Task> open)
+/// <param name="open">Lets the replica reach the addresses of the answer for a name.</param>
+internal sealed class NameFilter(LimitedReplica replica, RefusalCounts refusals, Func<DnsAnswer, string, Task> open)
 {
     // One replica must leave room for the questions of the others.
     private const int WaitingMost = 128;
@@ -20,7 +19,7 @@ internal sealed class NameFilter(
     /// <inheritdoc cref="DnsForwarder"/>
     public async Task<byte[]> ForwardAsync(DnsQuery query, Func<byte[], Task<byte[]>> ask)
     {
-        if (replica.PortsOf(query.Name) is not { Count: > 0 } ports || Rewrite(query) is not { } plain)
+        if (replica.PortsOf(query.Name) is [] || Rewrite(query) is not { } plain)
         {
             refusals.NoteQuestion(replica.ServiceId, query.Name);
             // After "no such name", all resolvers go on with their next search domain.
@@ -31,7 +30,7 @@ internal sealed class NameFilter(
             if (Interlocked.Increment(ref _waiting) > WaitingMost)
                 return DnsMessage.Refusal(query, DnsCode.ServerFailure);
             var answer = await ask(plain);
-            await open(DnsAnswer.Read(answer, query.Name), ports);
+            await open(DnsAnswer.Read(answer, query.Name), query.Name);
             return ForClient(query, answer);
         }
         catch (IOException)

@@ -11,7 +11,12 @@ internal sealed class ResolvedAddresses
     // This extra time lets most repeated answers pass without a change in the kernel.
     private const long SlackMs = 300_000;
 
+    private const int MaxNamesOfDestination = 16;
+
     private readonly Dictionary<Destination, long> _untilMs = [];
+
+    // The kernel keeps no names, so the destinations of an earlier agent have none.
+    private readonly Dictionary<Destination, List<string>> _names = [];
 
     public static long LifetimeMs(uint ttlSeconds) => Math.Min(ttlSeconds * 1000L, TtlMostMs) + GraceMs + SlackMs;
 
@@ -30,5 +35,33 @@ internal sealed class ResolvedAddresses
 
     public void Put(Destination destination, long untilMs) => _untilMs[destination] = untilMs;
 
-    public void Remove(Destination destination) => _untilMs.Remove(destination);
+    public void NoteName(Destination destination, string name)
+    {
+        var earlier = _names.GetValueOrDefault(destination) ?? [];
+        _names[destination] = [.. earlier.Where(each => each != name).TakeLast(MaxNamesOfDestination - 1), name];
+    }
+
+    public void Remove(Destination destination)
+    {
+        _untilMs.Remove(destination);
+        _names.Remove(destination);
+    }
+
+    public bool HasOpened(Destination destination) =>
+        _untilMs.ContainsKey(destination) || _untilMs.ContainsKey(destination with { Port = 0 });
+
+    /// <summary>Opens each known address for the ports that its names have now, and for no others.</summary>
+    public void Review(Func<string, IReadOnlyList<int>> portsOf, bool keepsUnnamed)
+    {
+        var reopened = (
+            from known in _names
+            from name in known.Value
+            from port in portsOf(name)
+            select (Destination: known.Key with { Port = port }, Name: name, UntilMs: _untilMs[known.Key])).ToList();
+        foreach (var destination in _untilMs.Keys.Where(each => !keepsUnnamed || _names.ContainsKey(each)).ToList())
+            Remove(destination);
+        foreach (var (destination, name, untilMs) in reopened.OrderByDescending(each => each.UntilMs))
+            if (_untilMs.ContainsKey(destination) || (_untilMs.Count < Most && _untilMs.TryAdd(destination, untilMs)))
+                NoteName(destination, name);
+    }
 }

@@ -29,4 +29,9 @@ public static class EgressLists
     /// name.</summary>
     public static bool Covers(EgressList list, string entry) =>
         EgressEntry.Parse(entry) is { } wanted && Entries(list).Any(allowed => allowed.Covers(wanted));
+
+    /// <summary>Returns whether two lists have the same entries, in any order and spelling.</summary>
+    public static bool AreAlike(EgressList? one, EgressList? other) =>
+        one is not null && other is not null && one.Allowed.Count <= EntriesMost
+        && one.Allowed.Select(EgressEntry.Parse).ToHashSet().SetEquals(other.Allowed.Select(EgressEntry.Parse));
 }
