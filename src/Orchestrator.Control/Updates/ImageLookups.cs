@@ -14,8 +14,16 @@ internal sealed class ImageLookups(RegistryOptions options, FetchedDocuments fet
 {
     private const int TagPauses = 15;
 
-    // The client repeats nothing, because RegistryQuestions decides when a registry is asked again.
-    private readonly RegistryClient _client = new RegistryClient(options with { AttemptsMax = 1 });
+    private static readonly TimeSpan ShortLimit = TimeSpan.FromSeconds(20), AllPages = TimeSpan.FromMinutes(10);
+
+    // The client only waits out short rate limits. RegistryQuestions decides when a registry is asked after a failure.
+    private readonly RegistryClient _client = new RegistryClient(options with
+    {
+        AttemptsMax = 1,
+        SparesPulls = true,
+        RetryAfterMax = ShortLimit,
+    });
+
     private readonly RegistryQuestions _questions = new RegistryQuestions(pause, TimeProvider.System);
 
     public TimeSpan Pause => pause;
@@ -28,8 +36,8 @@ internal sealed class ImageLookups(RegistryOptions options, FetchedDocuments fet
         image.Registry, $"digest {image}", age, async stop => (await _client.FindDigestAsync(image, stop)).ToString());
 
     public Task<Found<List<VersionTag>>> ListVersionsAsync(ImageReference image) => _questions.AskAsync(
-        image.Registry, $"tags {image.WithoutTag()}", TagPauses * pause,
-        async s => (await _client.ListTagsAsync(image, s)).Select(VersionTag.Parse).OfType<VersionTag>().ToList());
+        image.Registry, $"tags {image.WithoutTag()}", TagPauses * pause, stop => ReadVersionsAsync(image, stop),
+        AllPages);
 
     /// <summary>Reads a new digest of a service's image. Registries count this as a pull.</summary>
     /// <param name="image">The name with the new digest.</param>
@@ -52,6 +60,12 @@ internal sealed class ImageLookups(RegistryOptions options, FetchedDocuments fet
     {
         _questions.Dispose();
         _client.Dispose();
+    }
+
+    private async Task<List<VersionTag>> ReadVersionsAsync(ImageReference image, CancellationToken stop)
+    {
+        var tags = await _client.ListTagsAsync(image, stop, tag => VersionTag.Parse(tag) is { IsCandidate: false });
+        return [.. tags.Select(tag => VersionTag.Parse(tag)!)];
     }
 
     private async Task<ResolvedImage> ResolveAsync(ImageReference image, List<Platform> wanted, CancellationToken stop)

@@ -30,18 +30,33 @@ internal sealed class ManualUpdates(ServerParts parts, ImageLookups lookups)
         if (digest == service.Spec.Container.ImageDigest)
             return answer;
         CheckRejection(state, service, digest, request.Retry);
+        var peers = UpdateGroups.PeersOf(state, service, isAutomatic: false);
+        var updates = new List<Operation>();
+        foreach (var member in peers.Select(peer => new ImageSource(state, peer, nodes, lookups)).Prepend(source))
+        {
+            var next = await ReadAsync(state, member, digest, confinement, stop);
+            var details = new UpdateImage { AppliedBy = caller.Name, Confined = caller.Actor.Confined };
+            updates.Add(next.Update(state, member.Service, details));
+        }
+        foreach (var part in updates.Select(each => each.UpdateImage))
+            part.Snapshots.Add(await AwaitSnapshotsAsync(state.Services[part.ServiceId], work, stop));
+        answer.Snapshots.Add(updates.SelectMany(each => each.UpdateImage.Snapshots));
+        answer.Together.Add(peers.Select(peer => peer.Id));
+        var update = UpdateGroups.Join(updates);
+        var result = await parts.Proposals.ProposeAsync(update, request.RequestId, caller.Actor, stop);
+        answer.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
+        return answer;
+    }
+
+    private static async Task<NewImage> ReadAsync(
+        ClusterState state, ImageSource source, string digest, Confinement confinement, CancellationToken stop)
+    {
+        var service = source.Service;
         var next = Demand(service, await source.ReadAsync(digest, TimeSpan.Zero).WaitAsync(stop));
         if (next.FindObstacle(state, service) is { } obstacle)
             throw Refusals.Precondition($"service {service.Id}: {obstacle}");
         source.CheckPermits(confinement, next);
-        answer.Snapshots.Add(await AwaitSnapshotsAsync(service, work, stop));
-        var update = next.Update(state, service, new UpdateImage
-        {
-            AppliedBy = caller.Name, Confined = caller.Actor.Confined, Snapshots = { answer.Snapshots },
-        });
-        var result = await parts.Proposals.ProposeAsync(update, request.RequestId, caller.Actor, stop);
-        answer.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
-        return answer;
+        return next;
     }
 
     private static void CheckSource(ImageSource source)

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Oci.Registry;
 
@@ -28,7 +29,9 @@ internal sealed class RegistryQuestions(TimeSpan pause, TimeProvider time) : IDi
 
     /// <summary>Returns an answer of at most this age. The task never fails, and goes on if nobody waits.</summary>
     /// <param name="key">Identifies the question.</param>
-    public Task<Found<T>> AskAsync<T>(string registry, string key, TimeSpan age, Func<CancellationToken, Task<T>> ask)
+    /// <param name="limit">The time for a question that needs many requests.</param>
+    public Task<Found<T>> AskAsync<T>(
+        string registry, string key, TimeSpan age, Func<CancellationToken, Task<T>> ask, TimeSpan? limit = null)
         where T : class
     {
         lock (_lock)
@@ -38,7 +41,7 @@ internal sealed class RegistryQuestions(TimeSpan pause, TimeProvider time) : IDi
                 ForgetUnused();
                 var line = _lines.TryGetValue(registry, out var known) ? known : _lines[registry] = new Line(registry);
                 var next = new Question(line);
-                next.Answer = Task.Run(() => RunAsync(next, ask));
+                next.Answer = Task.Run(() => RunAsync(next, ask, limit ?? s_patience));
                 question = _questions[key] = next;
             }
             question.Used = time.GetTimestamp();
@@ -66,7 +69,7 @@ internal sealed class RegistryQuestions(TimeSpan pause, TimeProvider time) : IDi
                 _lines.Remove(unused.Registry);
     }
 
-    private async Task<Found<T>> RunAsync<T>(Question question, Func<CancellationToken, Task<T>> ask)
+    private async Task<Found<T>> RunAsync<T>(Question question, Func<CancellationToken, Task<T>> ask, TimeSpan length)
         where T : class
     {
         await question.Line.Turns.WaitAsync();
@@ -74,8 +77,7 @@ internal sealed class RegistryQuestions(TimeSpan pause, TimeProvider time) : IDi
         {
             if (FindPause(question.Line) is { } reason)
                 return Fail<T>(question, reason, 1);
-            using var patience = new CancellationTokenSource(s_patience, time);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, _stop.Token);
+            using var limit = new TimeLimit(length, time, _stop.Token);
             return new Found<T>(await ask(limit.Token));
         }
         // A strange answer of one registry must not end the leader's work.

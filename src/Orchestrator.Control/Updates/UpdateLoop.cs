@@ -53,6 +53,8 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
             .Where(service => service is { Spec.AutoUpdate: not null, Removing: false, Stopped: false, Run: null })
             .Select(service => new ImageSource(state, service, work.Sessions.Images.Nodes, lookups))
             .Where(source => state.FormatLevel >= FormatLevel.Fourth && !source.IsPinned && !source.IsLocal).ToList();
+        foreach (var rollback in UpdateGroups.FindRollbacks(state).ToList())
+            await work.Proposals.TryProposeAsync([rollback], stop);
         foreach (var gone in _obstacles.Keys.Except(sources.Select(source => source.Service.Id)))
             _obstacles.TryRemove(gone, out _);
         foreach (var stack in sources.GroupBy(source => source.Service.Stack))
@@ -86,39 +88,50 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
 
     private Operation? Examine(ClusterState state, ImageSource source, string digest)
     {
-        var service = source.Service;
-        if (source.FindMissingPermit() is { } denied)
-            return Hold(service, digest, denied);
-        if (Peek(source.ReadAsync(digest, TimeSpan.MaxValue)) is not { } found)
-            return null;
-        if (found.Value is not { } next)
-            return Hold(service, digest, found.Problem);
-        if (next.IsSame)
-            return Hold(service, digest, "only other platforms have changed", isHarmless: true);
-        return (next.FindObstacle(state, service) ?? source.FindMissingPermit(next)) is { } obstacle
-            ? Hold(service, digest, obstacle) : Prepare(state, source, next);
-    }
-
-    private Operation? Prepare(ClusterState state, ImageSource source, NewImage next)
-    {
-        var service = source.Service;
-        var sinceMs = work.Get<SnapshotRequests>().Ask(service.Id);
-        var snapshots = UpdateSnapshots.Find(state, service, work.Sessions.Standbys(), sinceMs);
-        if (snapshots.Obstacle is { } missing)
-            return Hold(service, next.Digest, missing);
+        var (service, updates) = (source.Service, new List<Operation>());
+        var peers = UpdateGroups.PeersOf(state, service, isAutomatic: true)
+            .Select(peer => new ImageSource(state, peer, work.Sessions.Images.Nodes, lookups));
+        foreach (var member in peers.Prepend(source))
+        {
+            var found = Prepare(state, member, digest, isFirst: member == source);
+            if (found.Obstacle is { } reason)
+                return Hold(service, digest, member == source ? reason : $"{member.Service.Id} needs it too: {reason}",
+                    found.IsHarmless);
+            if (found.Update is null)
+                return null;
+            updates.Add(found.Update);
+        }
         _obstacles.TryRemove(service.Id, out _);
         // The publisher may have withdrawn the digest since the last regular question.
-        if (Peek(source.FindDigestAsync(lookups.Pause + 2 * s_period))?.Value != next.Digest)
-            return null;
-        return next.Update(
-            state, service, new UpdateImage { IsAutomatic = true, AppliedBy = User, Snapshots = { snapshots.All } });
+        return Peek(source.FindDigestAsync(lookups.Pause + (2 * s_period)))?.Value == digest
+            ? UpdateGroups.Join(updates) : null;
+    }
+
+    private Prepared Prepare(ClusterState state, ImageSource source, string digest, bool isFirst)
+    {
+        var service = source.Service;
+        if (source.FindMissingPermit() is { } denied)
+            return new Prepared(Obstacle: denied);
+        if (Peek(source.ReadAsync(digest, TimeSpan.MaxValue)) is not { } found)
+            return new Prepared();
+        if (found.Value is not { } next)
+            return new Prepared(Obstacle: found.Problem);
+        if (next.IsSame && isFirst)
+            return new Prepared(Obstacle: "only other platforms have changed", IsHarmless: true);
+        if ((next.FindObstacle(state, service) ?? source.FindMissingPermit(next)) is { } obstacle)
+            return new Prepared(Obstacle: obstacle);
+        var sinceMs = work.Get<SnapshotRequests>().Ask(service.Id);
+        var snapshots = UpdateSnapshots.Find(state, service, work.Sessions.Standbys(), sinceMs);
+        var details = new UpdateImage { IsAutomatic = true, AppliedBy = User, Snapshots = { snapshots.All } };
+        return new Prepared(next.Update(state, service, details), snapshots.Obstacle);
     }
 
     private async Task UpdateAsync(Service service, Operation operation, CancellationToken stop)
     {
         var (update, image) = (operation.UpdateImage, service.Spec.Container.Image);
         var after = string.Concat(update.Snapshots.Take(1).Select(first => $" after snapshot {first.Name}"));
-        var action = $"update service {service.Id}{after} to {image}@{update.Digest}";
+        var ids = update.Together.Select(peer => peer.ServiceId).Prepend(service.Id).ToList();
+        var action = $"update service {string.Join(", ", ids)}{after} to {image}@{update.Digest}";
         var call = new AuditRecord
         {
             AtMs = NowMs, User = User, Method = "Api/UpdateImage", Stack = service.Stack, Action = action,
@@ -126,7 +139,7 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
         var actor = new Actor(Actors.Leader) { Call = call };
         if (await work.Proposals.TryProposeAsync([operation], stop, actor) is not { Refusal: null })
             return;
-        work.Get<SnapshotRequests>().End(service.Id);
+        ids.ForEach(work.Get<SnapshotRequests>().End);
         work.Logger.LogInformation("x-orc-update: {Action}", action);
     }
 
@@ -147,4 +160,7 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
 
     /// <param name="Digest">The digest that the service does not get; empty if the tag could not be looked up.</param>
     private sealed record Obstacle(string Digest, string Text, long SinceMs, bool IsHarmless);
+
+    /// <summary>The update of one service. It has neither value while the registry has not answered.</summary>
+    private sealed record Prepared(Operation? Update = null, string? Obstacle = null, bool IsHarmless = false);
 }

@@ -16,5 +16,5 @@ internal static class UpdateMethods
     }
 
     public static void Lead(LeaderWork work, ImageLookups lookups) =>
-        work.AddLoop(work.Keep(new UpdateLoop(work, lookups)).RunAsync);
+        work.AddLoopUnlessDrill("image updates", work.Keep(new UpdateLoop(work, lookups)).RunAsync);
 }

@@ -40,11 +40,13 @@ internal static class UpdateChanges
             || (update.IsAutomatic && !UpdatePlan.Allows(all, service, update.Digest))
             || (update.IsAutomatic && UpdatePlan.FindCommit(draft.Sources.Values, service) is not null))
             return Refuse.Conflict($"service {service.Id}: its stack has changed meanwhile; try again");
+        StackHistories.NoteRunning(draft, stack.Name);
         var applied = stack.Spec.Clone();
-        foreach (var member in UpdatePlan.StepsOf(all, service).Append(service))
-            if (Replace(draft, applied, member, update) is { } refusal)
+        foreach (var part in draft.Level >= FormatLevel.Fifth ? update.Together.Prepend(update) : [update])
+            if (UpdateService(draft, applied, all, part) is { } refusal)
                 return refusal;
-        Remember(draft, service, update);
+        if (draft.Level >= FormatLevel.Fifth && !update.IsAutomatic)
+            AcceptEverywhere(draft, all, update.Digest);
         var next = new Stack(stack)
         {
             Spec = applied, UpdatedMs = draft.NowMs, Series = null,
@@ -53,6 +55,29 @@ internal static class UpdateChanges
         draft.Put(next);
         StackHistories.Add(draft, stack, next, new PutStack { AppliedBy = update.AppliedBy });
         return null;
+    }
+
+    private static Refusal? UpdateService(Draft draft, StackSpec applied, List<Service> all, UpdateImage update)
+    {
+        if (all.Find(each => each.Id == update.ServiceId) is not { Removing: false } service
+            || service.SpecRevision != update.SpecRevision)
+            return Refuse.Conflict($"service {update.ServiceId}: it has changed meanwhile; try again");
+        foreach (var member in UpdatePlan.StepsOf(all, service).Append(service))
+            if (Replace(draft, applied, member, update) is { } refusal)
+                return refusal;
+        Remember(draft, service, update);
+        return null;
+    }
+
+    // The stack skips a digest that any of its services has rejected, so a retry clears the digest in each service.
+    private static void AcceptEverywhere(Draft draft, List<Service> all, string digest)
+    {
+        foreach (var service in all.Where(each => UpdateRecords.FindRejected(each, digest) is not null))
+        {
+            var next = draft.Service(service.Id)!.Clone();
+            UpdateRecords.Accept(next.UpdateRecord, digest);
+            draft.Put(next);
+        }
     }
 
     private static void See(Service service, string digest, long nowMs)

@@ -17,7 +17,7 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
     {
         var (all, stack) = (ServicesOf(state, service.Stack), state.Stacks.GetValueOrDefault(service.Stack));
         if (service.Spec.AutoUpdate is not { } policy)
-            return new UpdatePlan(stack is not null && UpdateSpecs.FindOwner(stack.Spec, service.Spec) is { } owner
+            return new UpdatePlan(FindLeader(state, all, service) is { } owner
                 ? $"is updated with {owner.Name}" : "gets it with the next apply");
         if (FindRejection(all, service, digest) is { } rejection)
             return new UpdatePlan($"skips it, because {rejection}");
@@ -31,8 +31,10 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
             return new UpdatePlan("waits for the window", atMs);
         var lastMs = all.Where(other => other.Run is null).Select(other => other.Rollout?.FinishedMs ?? 0)
             .Append(stack?.UpdatedMs ?? 0).Where(ms => Math.Abs(nowMs - ms) < pauseMs).DefaultIfEmpty().Max();
-        if ((FindRollout(all) ?? FindCommit(state.Sources.Values, service) ?? FindDependency(all, service, digest)
-            ?? FindIllness(state, service)) is { } reason)
+        var peers = UpdateGroups.PeersOf(state, service, isAutomatic: true);
+        if ((FindRollout(all) ?? FindCommit(state.Sources.Values, service)
+            ?? FindDependency(all.Except(peers), service, digest) ?? FindIllness(state, service)
+            ?? FindIllPeer(state, peers)) is { } reason)
             return new UpdatePlan($"waits, because {reason}", atMs);
         return lastMs > 0 ? new UpdatePlan("waits, because its stack has just changed", lastMs + pauseMs)
             : new UpdatePlan("is updated now", atMs, IsDue: true);
@@ -65,6 +67,11 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
             .Any(run => run.Stack == service.Stack && run.State == GitRunState.Deploying)
             ? "a commit is being deployed" : null;
 
+    private static Service? FindLeader(ClusterState state, List<Service> all, Service service) => all.Find(owner =>
+        owner is { Spec.AutoUpdate: not null, Removing: false, Run: null }
+        && (UpdateSpecs.IsStepOf(owner.Spec, service.Spec)
+            || UpdateGroups.PeersOf(state, owner, isAutomatic: true).Any(peer => peer.Id == service.Id)));
+
     private static string? FindRollout(IEnumerable<Service> all) =>
         all.Where(service => service is { Removing: false, Run: null } && service.IsUnderWay())
             .Select(service => $"a rollout of {service.Id} is under way").FirstOrDefault();
@@ -89,6 +96,10 @@ public sealed record UpdatePlan(string Text, long AtMs = 0, bool IsDue = false)
         return slots.Count(slot => asked.Contains(slot.Key) && IsWell(service, slot.Value)) == asked.Count ? null
             : "not all of its replicas serve";
     }
+
+    private static string? FindIllPeer(ClusterState state, IEnumerable<Service> peers) => peers
+        .Where(peer => AskedSlots.Of(state, peer).Count > 0 && FindIllness(state, peer) is not null)
+        .Select(peer => $"{peer.Id} is updated with it, and not all of its replicas serve").FirstOrDefault();
 
     private static bool IsWell(Service service, SlotReplicas slot) => slot.All.Any(replica => replica.IsServing())
         || (service.Spec.IsJob() && slot.Newest?.State() == ReplicaState.Complete);

@@ -1,6 +1,6 @@
-using System.ComponentModel;
-using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Oci.Registry;
 
@@ -10,7 +10,7 @@ namespace Orchestrator.Oci.Registry;
 /// <param name="searchPath">The directories in which the program is searched, as in $PATH.</param>
 public sealed class CredentialProgram(string name, string? searchPath)
 {
-    private const int AnswerCharsMax = 1 << 16;
+    private const int MaxAnswerBytes = 1 << 16;
     private const string NotFound = "credentials not found";
 
     /// <summary>The time limit for the answer. It is long, because some helpers ask the user for a passphrase.
@@ -26,68 +26,44 @@ public sealed class CredentialProgram(string name, string? searchPath)
     /// <exception cref="CredentialProgramException">The helper is missing or fails.</exception>
     public async Task<RegistryCredentials?> FindAsync(string address, CancellationToken cancellation)
     {
-        using var helper = Start();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Patience);
+        var result = await AskAsync(address, cancellation);
+        var answer = result.Text.Trim();
+        if (result.ExitCode == 0)
+            return Read(answer);
+        return answer.StartsWith(NotFound, StringComparison.OrdinalIgnoreCase) ? null
+            : throw new CredentialProgramException(
+                $"the program {Program}, which keeps docker's logins, gives none for {address}: "
+                + (answer.Length > 0 ? answer : $"it failed with exit code {result.ExitCode}"));
+    }
+
+    private async Task<ProgramResult> AskAsync(string address, CancellationToken cancellation)
+    {
+        // The helper shares the standard error, because it may ask the user there.
+        var helper = new OutsideProgram(FindPath(), "get")
+        {
+            Pipes = ProgramPipes.Input | ProgramPipes.Output,
+            Input = Encoding.UTF8.GetBytes(address),
+            MaxOutputBytes = MaxAnswerBytes,
+        };
         try
         {
-            var answer = await AskAsync(helper, address, limit.Token);
-            if (helper.ExitCode == 0)
-                return Read(answer);
-            return answer.StartsWith(NotFound, StringComparison.OrdinalIgnoreCase) ? null
-                : throw new CredentialProgramException(
-                    $"the program {Program}, which keeps docker's logins, gives none for {address}: "
-                    + (answer.Length > 0 ? answer : $"it failed with exit code {helper.ExitCode}"));
+            return await helper.TryRunAsync(Patience, cancellation);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (ProgramException e)
         {
-            throw new CredentialProgramException(
-                $"the program {Program}, which keeps docker's logins, did not answer within "
-                + $"{Patience.TotalSeconds:0} s");
-        }
-        finally
-        {
-            if (!helper.HasExited)
-                helper.Kill(entireProcessTree: true);
+            throw new CredentialProgramException(e.Fault != ProgramFault.Late ? e.Message
+                : $"the program {Program}, which keeps docker's logins, did not answer within "
+                    + $"{Patience.TotalSeconds:0} s");
         }
     }
 
-    private Process Start()
+    private string FindPath()
     {
         var path = name.Contains('/', StringComparison.Ordinal) ? null
             : (searchPath ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries)
                 .Select(d => Path.Combine(d, Program)).FirstOrDefault(File.Exists);
-        if (path is null)
-            throw new CredentialProgramException(
-                $"the program {Program} keeps the logins, but it is not installed; {Remedy}");
-        try
-        {
-            return Process.Start(
-                new ProcessStartInfo(path, ["get"]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        }
-        catch (Win32Exception e)
-        {
-            throw new CredentialProgramException($"the program {path} cannot be started: {e.Message}");
-        }
-    }
-
-    private static async Task<string> AskAsync(Process helper, string address, CancellationToken cancellation)
-    {
-        try
-        {
-            await helper.StandardInput.WriteAsync(address.AsMemory(), cancellation);
-            helper.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The helper ended before it had read the registry's name. Ignore this error, because the helper's output
-            // explains the reason.
-        }
-        var answer = new char[AnswerCharsMax];
-        var length = await helper.StandardOutput.ReadBlockAsync(answer, cancellation);
-        helper.StandardOutput.Close();
-        await helper.WaitForExitAsync(cancellation);
-        return new string(answer, 0, length).Trim();
+        return path ?? throw new CredentialProgramException(
+            $"the program {Program} keeps the logins, but it is not installed; {Remedy}");
     }
 
     private RegistryCredentials Read(string answer)

@@ -11,6 +11,7 @@ internal sealed class MirrorConnection(RegistryMirror mirror, RegistryOptions op
         options with
         {
             AttemptsMax = 1,
+            SparesPulls = false,
             ConnectTimeout = Shorter(options.ConnectTimeout, 3),
             IdleTimeout = Shorter(options.IdleTimeout, 10),
         }, mirror.Address.Server);

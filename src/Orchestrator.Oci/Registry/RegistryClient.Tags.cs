@@ -4,28 +4,30 @@ namespace Orchestrator.Oci.Registry;
 
 public sealed partial class RegistryClient
 {
-    private const int TagsOfPage = 1000, TagsMost = 200_000;
+    private const int TagsOfPage = 1000, TagsMost = 200_000, PageLimit = 10_000;
 
     /// <summary>Lists the tags of an image's repository in ordinal order. Mirrors are not asked, because they may have
     /// only some of the tags.</summary>
+    /// <param name="keeps">Chooses the tags. Only these count for the limit.</param>
     /// <exception cref="RegistryException"/>
-    public async Task<IReadOnlyList<string>> ListTagsAsync(ImageReference image, CancellationToken cancellation)
+    public async Task<IReadOnlyList<string>> ListTagsAsync(
+        ImageReference image, CancellationToken cancellation, Func<string, bool>? keeps = null)
     {
         var purpose = new RegistryPurpose(image, RegistryAccess.Pull);
-        var tags = new SortedSet<string>(StringComparer.Ordinal);
+        var (kept, ends) = (new SortedSet<string>(StringComparer.Ordinal), new HashSet<string>());
         var page = _connection.Address(image, $"tags/list?n={TagsOfPage}");
-        for (int before; page is { } address;)
+        while (page is { } address)
         {
-            before = tags.Count;
+            var tags = new SortedSet<string>(StringComparer.Ordinal);
             page = await _connection.RetryAsync(c => ReadTagsAsync(purpose, address, tags, c), cancellation);
-            if (tags.Count > TagsMost)
+            kept.UnionWith(keeps is null ? tags : tags.Where(keeps));
+            if (kept.Count > TagsMost || ends.Count > PageLimit)
                 throw purpose.Fail(RegistryFailure.Unsupported, $"the repository has more than {TagsMost} tags");
-            // Stop if a page has no new tags. Some registries ignore the parameter for the next page, and would send
-            // the same page for ever.
-            if (tags.Count == before)
+            // Some registries ignore the parameter for the next page, and would send the same page for ever.
+            if (tags.Max is null || !ends.Add(tags.Max))
                 break;
         }
-        return [.. tags];
+        return [.. kept];
     }
 
     /// <returns>The address of the next page, or null if this was the last one.</returns>

@@ -35,11 +35,13 @@ public sealed partial class RegistryClient : IDisposable
 
     private readonly RegistryConnection _connection;
     private readonly PullSources _sources;
+    private readonly bool _sparesPulls;
 
     public RegistryClient(RegistryOptions options)
     {
         _connection = new RegistryConnection(options);
         _sources = new PullSources(options, _connection);
+        _sparesPulls = options.SparesPulls;
     }
 
     /// <summary>Finds the image that a reference names now, with its config for the platform (null: this
@@ -222,7 +224,7 @@ public sealed partial class RegistryClient : IDisposable
     }
 
     /// <summary>Requests the digest by HEAD. Null: the registry did not name it, so the caller must use GET.</summary>
-    private static async Task<Digest?> ReadDigestAsync(
+    private async Task<Digest?> ReadDigestAsync(
         RegistryConnection source, RegistryPurpose purpose, CancellationToken cancellation)
     {
         try
@@ -232,7 +234,8 @@ public sealed partial class RegistryClient : IDisposable
             if (response.IsSuccessStatusCode)
                 return NamedDigest(response);
             var refusal = await RegistryRefusal.OfAsync(purpose, response, cancellation);
-            return refusal is { IsTransient: true, Status: not HttpStatusCode.TooManyRequests } ? throw refusal : null;
+            var isFinal = refusal.Status == HttpStatusCode.TooManyRequests ? _sparesPulls : refusal.IsTransient;
+            return isFinal ? throw refusal : null;
         }
         catch (RegistryException e) when (e.Failure == RegistryFailure.Unauthorized)
         {

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using System.Security.Authentication;
+using Orchestrator.Execution;
 using Orchestrator.Outside;
 
 namespace Orchestrator.Oci.Registry;
@@ -86,31 +87,28 @@ internal sealed class RegistryConnection : IDisposable
         RegistryPurpose purpose, HttpResponseMessage response, Func<Stream, Action, CancellationToken, Task<T>> read,
         CancellationToken cancellation)
     {
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        silence.CancelAfter(_options.StallTimeout);
-        return await GuardAsync(purpose, ReadBodyAsync, silence, () => _options.StallTimeout, cancellation);
+        using var silence = new TimeLimit(_options.StallTimeout, cancellation);
+        return await GuardAsync(purpose, ReadBodyAsync, silence, cancellation);
 
         async Task<T> ReadBodyAsync(CancellationToken c)
         {
             await using var body = await response.Content.ReadAsStreamAsync(c);
-            return await read(body, () => silence.CancelAfter(_options.StallTimeout), c);
+            return await read(body, silence.Restart, c);
         }
     }
 
     /// <summary>Runs network code, and converts its errors into a <see cref="RegistryException"/>.</summary>
     public async Task<T> GuardAsync<T>(RegistryPurpose purpose, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        silence.CancelAfter(_options.IdleTimeout);
-        return await GuardAsync(purpose, work, silence, () => _options.IdleTimeout, cancellation);
+        using var silence = new TimeLimit(_options.IdleTimeout, cancellation);
+        return await GuardAsync(purpose, work, silence, cancellation);
     }
 
     /// <param name="silence">Cancels the work when the registry does not respond for too long. The work may extend the
     /// time.</param>
-    /// <param name="limit">The time limit that the error message names.</param>
     private async Task<T> GuardAsync<T>(
-        RegistryPurpose purpose, Func<CancellationToken, Task<T>> work, CancellationTokenSource silence,
-        Func<TimeSpan> limit, CancellationToken cancellation)
+        RegistryPurpose purpose, Func<CancellationToken, Task<T>> work, TimeLimit silence,
+        CancellationToken cancellation)
     {
         try
         {
@@ -118,7 +116,7 @@ internal sealed class RegistryConnection : IDisposable
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
-            var waited = silence.IsCancellationRequested ? limit() : ConnectTimeout;
+            var waited = silence.IsExpired ? silence.Length : ConnectTimeout;
             throw purpose.Fail(
                 RegistryFailure.Unreachable, $"unreachable: no answer for {waited.TotalSeconds:0.#} s", null, e);
         }
@@ -195,30 +193,26 @@ internal sealed class RegistryConnection : IDisposable
         request.Options.Set(OutsideClient.MayUsePlainHttp, purpose.Blob is not null);
         var isWholeBlob = purpose.Blob is not null && request.Method == HttpMethod.Get && request.Headers.Range is null;
         var limit = _options.IdleTimeout * (isWholeBlob && _options.IdleTimeout.Ticks > 0 ? BlobPatienceFactor : 1);
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        silence.CancelAfter(limit);
+        using var silence = new TimeLimit(limit, cancellation);
         return await GuardAsync(
-            purpose, c => _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, c), silence, () => limit,
-            cancellation);
+            purpose, c => _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, c), silence, cancellation);
     }
 
     private async Task<HttpResponseMessage> SendContentAsync(RegistryPurpose purpose, HttpRequestMessage request, CancellationToken cancellation)
     {
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var blob = request.Content as BlobContent;
         var endsUpload = blob is null && request.Method == HttpMethod.Put && purpose.Blob is not null;
-        var limit = endsUpload ? _options.UploadEndTimeout : _options.IdleTimeout;
-        silence.CancelAfter(limit);
+        using var silence = new TimeLimit(endsUpload ? _options.UploadEndTimeout : _options.IdleTimeout, cancellation);
         if (blob is not null)
         {
-            blob.OnProgress = () => silence.CancelAfter(_options.IdleTimeout);
-            blob.OnEnd = () => silence.CancelAfter(limit = _options.UploadEndTimeout);
+            blob.OnProgress = () => silence.Restart(_options.IdleTimeout);
+            blob.OnEnd = () => silence.Restart(_options.UploadEndTimeout);
         }
         try
         {
             return await GuardAsync(
                 purpose, c => _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, c),
-                silence, () => limit, cancellation);
+                silence, cancellation);
         }
         catch (RegistryException) when (blob?.Failure is not null)
         {

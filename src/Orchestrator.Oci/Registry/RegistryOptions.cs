@@ -50,6 +50,10 @@ public sealed record RegistryOptions
     /// <summary>The number of attempts for a request if the network or the registry (5xx) fails.</summary>
     public int AttemptsMax { get; init; } = 4;
 
+    /// <summary>If true, a rate limit is waited out even if other failures get only one attempt. A HEAD that it refuses
+    /// is not repeated as a GET, which would tell the reason but may count as a pull.</summary>
+    public bool SparesPulls { get; init; }
+
     /// <summary>The delay before the second attempt. It doubles with each further one.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(200);
 

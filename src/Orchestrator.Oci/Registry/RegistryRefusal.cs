@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Orchestrator.Execution;
 using Orchestrator.Outside;
 
 namespace Orchestrator.Oci.Registry;
@@ -81,8 +82,7 @@ internal static partial class RegistryRefusal
         CancellationToken cancellation)
     {
         var line = $"{(int)response.StatusCode} {response.ReasonPhrase}";
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_reasonTimeout);
+        using var limit = new TimeLimit(s_reasonTimeout, cancellation);
         try
         {
             await using var body = await response.Content.ReadAsStreamAsync(limit.Token);

@@ -11,11 +11,16 @@ internal sealed class RegistryRetries
     private readonly ResiliencePipeline _pipeline;
     private volatile RegistryException? _lastLimit;
 
-    public RegistryRetries(RegistryOptions options) => _pipeline = options.AttemptsMax <= 1
-        ? ResiliencePipeline.Empty
-        : new ResiliencePipelineBuilder { TimeProvider = options.Time }
-            .AddRetry(ForRateLimits(new RateLimitRule(options.RetryAfterMax) { FirstPause = options.RetryDelay }))
-            .AddRetry(ForFailures(options)).Build();
+    public RegistryRetries(RegistryOptions options)
+    {
+        var builder = new ResiliencePipelineBuilder { TimeProvider = options.Time };
+        var rule = new RateLimitRule(options.RetryAfterMax) { FirstPause = options.RetryDelay };
+        if (options.AttemptsMax > 1 || options.SparesPulls)
+            builder.AddRetry(ForRateLimits(rule));
+        if (options.AttemptsMax > 1)
+            builder.AddRetry(ForFailures(options));
+        _pipeline = builder.Build();
+    }
 
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> attempt, CancellationToken cancellation) =>
         await _pipeline.ExecuteAsync(async stop => await attempt(stop), cancellation);

@@ -33,6 +33,36 @@ public sealed class UpdateLoopTests
         await lab.AwaitDigestAsync(mended);
     }
 
+    [Fact]
+    public async Task Services_with_one_image_are_updated_and_rolled_back_together()
+    {
+        await using var lab = await UpdateLab.StartAsync();
+        var first = await lab.PushAsync("1", "first");
+        await lab.ApplyAsync($"{AtOnce}}}, worker: {{image: '{lab.Address}/app:1', {AtOnce}");
+        Service Worker() => lab.Team.State.Services["shop/worker"];
+
+        await lab.AwaitDigestAsync(await lab.PushAsync("1", "second"));
+        Assert.Equal(lab.Web.SpecRevision, Worker().SpecRevision);
+        await lab.Team.Owner.AskAsync("Api/SteerRollout", "'service':'worker','verb':'ROLLOUT_UNDO'");
+
+        await lab.AwaitDigestAsync(first);
+    }
+
+    [Fact]
+    public async Task A_failed_digest_also_stays_away_from_a_service_without_the_key()
+    {
+        await using var lab = await UpdateLab.StartAsync();
+        var first = await lab.PushAsync("1", "first");
+        await lab.ApplyAsync("");
+        lab.Bad = await lab.PushAsync("1", "bad");
+        await lab.Team.Owner.AskAsync("Api/UpdateImage", new UpdateImageRequest { Service = "web" });
+        await lab.RunUntilAsync(() => lab.Web.IsRollback() && !lab.Web.IsUnderWay());
+
+        Assert.Contains("orc image update --retry shop/web", await lab.ApplyAsync("user: ann"));
+
+        Assert.Equal(first, lab.Web.Spec.Container.ImageDigest);
+    }
+
     [Theory]
     [InlineData("min_age: 1h", "waits for the minimum age")]
     [InlineData("min_age: 0s, window: '0 0 29 feb *', time_zone: Europe/Berlin", "waits for the window")]

@@ -67,10 +67,10 @@ public sealed class UpdatePlanTests
     }
 
     [Fact]
-    public void One_service_of_a_stack_is_updated_at_a_time_and_its_dependency_first()
+    public void Services_with_other_policies_are_updated_one_at_a_time_and_a_dependency_first()
     {
         var web = Followed("web").With(spec => spec.DependsOn.Add(new Dependency { Service = "work" }));
-        var story = new UpdateStory(web, Followed("work"));
+        var story = new UpdateStory(web, Followed("work").With(spec => spec.AutoUpdate.EveryMs = HourMs));
         story.See("b");
         story.See("b", "work");
         story.Cluster.Skip(HourMs);

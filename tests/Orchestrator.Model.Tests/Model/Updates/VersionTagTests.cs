@@ -14,12 +14,20 @@ public sealed class VersionTagTests
     [InlineData("22.04", "20.04 24.04 24.10", "24.10")]
     [InlineData("2025.10", "2025.12 2026.1 99.1", "2025.12 2026.1")]
     [InlineData("jdk-17", "jdk-21 jre-25", "jdk-21")]
+    [InlineData("v1.2.3-ls45", "v1.2.3-ls9 v1.2.3-ls100 v1.3.0-ls50 v1.4.0", "v1.2.3-ls100 v1.3.0-ls50")]
+    [InlineData("7.4-debian-12-r0", "7.5-debian-12-r3 7.5-debian-12-r10 7.6-debian-13-r0", "7.5-debian-12-r10")]
+    [InlineData("1.41.3.9314", "1.42.1.10060", "1.42.1.10060")]
+    [InlineData("1.41.3.9314-a0bfb8370-ls245", "1.42.1.10060-4e8b05daf-ls280", "1.42.1.10060-4e8b05daf-ls280")]
+    [InlineData("1.2.3-1", "1.2.3-2 1.2.3-4e8b05daf", "1.2.3-2")]
+    [InlineData("2025.01.1", "2025.1.1 2025.02.0", "2025.02.0")]
+    [InlineData("v2.0.0-rc.1", "v1.9.0 v2.0.0-rc.2 v2.0.0 v2.1.0-beta", "v2.0.0")]
+    [InlineData("18-beta1-alpine", "18 18-alpine", "18-alpine")]
     public void Newer_tags_have_the_same_form(string own, string tags, string expected) =>
         Assert.Equal(expected, string.Join(' ', FindNewer(own, tags.Split(' '))));
 
     [Theory]
     [InlineData("latest")]
-    [InlineData("1.0-rc1")]
+    [InlineData("1.0-nightly")]
     [InlineData("2.1.0-SNAPSHOT")]
     [InlineData("2026-12-30")]
     [InlineData("bookworm-20261230")]
