@@ -11,6 +11,7 @@ using Orchestrator.Model.Reconciling;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Simulation;
@@ -42,6 +43,9 @@ internal class Rules
 
     public virtual IReadOnlyList<Operation> Sleep(ClusterState state, SleepFacts facts, long nowMs) =>
         new SleepPlan(state, facts, nowMs).Next();
+
+    /// <summary>Returns what a command that waits for a stack sees of it.</summary>
+    public virtual WatchStackResponse Watched(ClusterState state, string stack) => ServiceCounts.OfStack(state, stack);
 
     /// <summary>Returns the facts by which the leader decides about standbys.</summary>
     public virtual StandbyFacts Seen(StandbyFacts facts) => facts;

@@ -25,7 +25,8 @@ public sealed class SeedTests
         28037379810661, 900000124, 930002551, 940000533, 9100012583, 9300013601, 9300015789, 9300036356,
         11397281483798, 21158934985252, 1015422338140108,
         2000000000000039, 3000000000000040, 3000000000000425, 3000000000000547, 3000000000002003, 3000000000002046,
-        3000000000002305,
+        3000000000002305, 3000000077000070, 3000000077000168, 6900178, 5000000031200402, 5000000044100466,
+        5000000052301251, 5000000052300619, 5000000052301590,
     ];
 
     [Theory, Slow(Part.Search)]
@@ -34,6 +35,7 @@ public sealed class SeedTests
     [InlineData(LeaseStory.FirstSeed, 200)]
     [InlineData(DataStory.FirstSeed, 200)]
     [InlineData(SleepStory.FirstSeed, 200)]
+    [InlineData(ChangeStory.FirstSeed, 400)]
     public void Everything_holds_whatever_happens(ulong offset, int seeds)
     {
         var first = offset + FirstSeed.New();
@@ -59,6 +61,7 @@ public sealed class SeedTests
     [InlineData(LeaseStory.FirstSeed)]
     [InlineData(DataStory.FirstSeed)]
     [InlineData(SleepStory.FirstSeed)]
+    [InlineData(ChangeStory.FirstSeed)]
     public void Everything_holds_for_fixed_seeds(ulong first) => Assert.All(
         Sweep.Of(first, 10, () => new Rules(), stopsAtFailure: true),
         outcome => Assert.True(outcome.Failure is null, $"make sim SEED={outcome.Seed}: {outcome.Failure}"));

@@ -62,6 +62,8 @@ internal static class PlantedBugs
         Plant<ChoiceIgnored, WaitingServices>("the named command does not work", DataStory.FirstSeed + 112),
         Plant<SleepNotConfirmed, SleepingServices>("a drowsy service stops at once", SleepStory.FirstSeed + 7),
         Plant<WaitingRequestsIgnored, SleepingServices>("a request wakes nothing", SleepStory.FirstSeed + 1),
+        Plant<MonitorNotAwaited, TrueVerdicts>("a version is up before its monitor has passed", ChangeStory.FirstSeed),
+        Plant<ApplyRestartsAll, PlannedReplacements>("an apply replaces unchanged services", ChangeStory.FirstSeed),
     ];
 
     public static PlantedBug Named(string name) => All.Single(bug => bug.Name == name);

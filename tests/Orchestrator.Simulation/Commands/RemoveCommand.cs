@@ -24,20 +24,11 @@ internal sealed class RemoveCommand(string name, string nodeId, bool force) : Vo
         if (force || (!isWanted && !copy.LeftBehind))
             call.Cluster.Records.Confirm(name, [], "");
         if (isUp)
-            RemoveFiles(call, node.Id, keepsFiles: copy.LeftBehind || obstacle is { NeedsDecision: true });
+            call.Reach(node.Id).Pool.SetAside(name);
         var leavesFiles = !isUp && !(copy.LeftBehind && copy.RemovedNode.Length > 0);
         yield return call.Propose(new Operation
         {
             ForgetVolume = new ForgetVolume { Name = name, NodeId = node.Id, Force = force, LeavesFiles = leavesFiles },
         });
-    }
-
-    private void RemoveFiles(CommandCall call, string id, bool keepsFiles)
-    {
-        var machine = call.Reach(id);
-        if (keepsFiles)
-            machine.Pool.SetAside(name);
-        else if (machine.Pool.Files.Remove(name, out var files))
-            call.Cluster.Checks.Deleted(machine, name, files.Records, "by orc volume rm");
     }
 }

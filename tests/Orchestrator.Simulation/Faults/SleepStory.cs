@@ -13,7 +13,8 @@ internal static class SleepStory
     public const ulong FirstSeed = 4_000_000_000_000_000;
 
     /// <summary>Returns whether only servers and sessions fail in this run, so that no request may be lost.</summary>
-    public static bool IsGentle(SimulatedCluster cluster) => cluster.Sleeps && cluster.Seed % 2 == 1;
+    public static bool IsGentle(SimulatedCluster cluster) =>
+        cluster is { Sleeps: true, ChangesStacks: false } && cluster.Seed % 2 == 1;
 
     public static void Begin(SimulatedCluster cluster, long untilMs)
     {

@@ -45,6 +45,8 @@ internal sealed class Checks(SimulatedCluster cluster)
         new RegistryImages(cluster),
         new Outages(cluster),
         new SleepingServices(cluster),
+        new TrueVerdicts(cluster),
+        new PlannedReplacements(cluster),
     ];
 
     // The other invariants assume that the state never goes back.

@@ -25,7 +25,7 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
     {
         foreach (var replica in ChangedReplicas.Replicas(entry.Change, entry.State)
             .Concat(NewlyWithTraffic(before, entry))
-            .Concat(OnReturnedNodes(entry)))
+            .Concat(OnReturnedNodes(entry)).Concat(OnSilentNodes(entry.State)))
             if (Oracle.IsBackend(entry.State, replica))
                 _lastBackendMs[replica.Id] = Cluster.Time.NowMs;
         _stoppedByRemoval.UnionWith(entry.Change.Operations.Select(o => o.SetDesired?.ReplicaId).OfType<string>()
@@ -39,6 +39,10 @@ internal sealed class Endpoints(SimulatedCluster cluster) : Invariant(cluster)
         .OfType<string>().Distinct().Where(id =>
             before.Services.GetValueOrDefault(id)?.Rollout?.WithoutTraffic.Count > 0)
             .SelectMany(id => entry.State.ReplicasOf(id).All);
+
+    // They are backends from the end of the last other replica to the start of its successor, which may be a moment.
+    private static IEnumerable<Replica> OnSilentNodes(ClusterState state) =>
+        state.Nodes.Values.Where(node => node.SilentSinceMs > 0).SelectMany(n => state.ReplicasOn(n.Id).All.Values);
 
     // The replicas of a returning node are backends again, until its agent or the reconciler stops them.
     private static IEnumerable<Replica> OnReturnedNodes(LogEntry entry) =>

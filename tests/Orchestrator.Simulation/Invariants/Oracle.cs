@@ -27,7 +27,7 @@ internal static class Oracle
     }
 
     /// <summary>Returns whether the slot may start on this node. It must start where its data is, or else on a copy
-    /// that the service does not use yet.</summary>
+    /// that the service does not use yet. A copy that another service still has comes first.</summary>
     public static bool HasData(ClusterState state, Service service, ServiceSpec spec, int slot, Node node)
     {
         var path = spec.Container.Mounts.FirstOrDefault(m => m.Type == MountType.Bind)?.Source;
@@ -42,7 +42,10 @@ internal static class Oracle
         var free = volume.Copies.Where(c => c.Users.All(u => u.ServiceId != service.Id)).ToList();
         free.RemoveAll(
             c => path is not null && state.Nodes.TryGetValue(c.NodeId, out var at) && !Allows(service.Spec, at));
-        var wanted = own.Count > 0 ? own : free;
+        var inUse = free.FindAll(c => c.Users.Any(u =>
+            state.Services.GetValueOrDefault(u.ServiceId) is { Removing: false } other
+            && (!u.OfSlot || other.Spec.Mode == ServiceMode.Global || u.Slot <= Math.Max(1, other.Spec.Replicas))));
+        var wanted = own.Count > 0 ? own : inUse.Count > 0 ? inUse : free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
 

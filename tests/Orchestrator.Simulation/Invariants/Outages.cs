@@ -55,7 +55,7 @@ internal sealed class Outages(SimulatedCluster cluster) : Invariant(cluster)
     }
 
     // A program that ends successfully may be meant to rest. SleepingServices checks that a wanted service wakes.
-    private bool IsDown(Service service) => !service.IsAsleep()
+    private bool IsDown(Service service) => !service.IsAsleep() && !service.Stopped
         && service is { Removing: false, Run: null, Spec: { Mode: ServiceMode.Replicated, Replicas: > 0, Job: null } }
         && Cluster.Log.Newest.ReplicasOf(service.Id).All.All(replica => replica.State() != ReplicaState.Complete)
         && !Cluster.Machines.Where(machine => machine.IsOn).SelectMany(machine => machine.Containers.Values)

@@ -36,7 +36,19 @@ internal sealed class ReplicasAdvance(SimulatedCluster cluster) : Invariant(clus
             throw Violation($"replica {after.Id} was to be shut and is wanted again");
         if (before.NodeId.Length > 0 && before.NodeId != after.NodeId)
             throw Violation($"replica {after.Id} moved from {before.NodeId} to {after.NodeId}");
-        if (before.Slot != after.Slot || before.ServiceId != after.ServiceId || before.SpecRevision != after.SpecRevision || !before.Spec.Equals(after.Spec))
+        if (before.Slot != after.Slot || before.ServiceId != after.ServiceId
+            || before.SpecRevision != after.SpecRevision
+            || !(before.Spec.Equals(after.Spec) || (Cluster.ChangesStacks && HasOnlyOtherLimits(before, after))))
             throw Violation($"replica {after.Id} became another one");
+    }
+
+    // A running replica can take other egress lists. Its level can change only before it has a node.
+    private static bool HasOnlyOtherLimits(Replica before, Replica after)
+    {
+        var spec = before.Spec.Clone();
+        (spec.Egress, spec.DemandedEgress) = (after.Spec.Egress, after.Spec.DemandedEgress);
+        if (!before.IsPlaced())
+            (spec.Container.Isolation, spec.Raised) = (after.Spec.Container.Isolation, after.Spec.Raised);
+        return spec.Equals(after.Spec);
     }
 }

@@ -61,7 +61,9 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
                     || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up))))
                     throw Violation($"{service.Id}.{number} is wanted, asked are {asked.Count}{(service.Removing ? ", it is being removed" : "")}");
                 if (up.Count > (service.Rollout?.WithoutTraffic.Count > 0 ? 4 : 2)
-                    || up.Where(r => r.IsServing() && !IsLeaving(state, service, r)).CountBy(r => KeepsOld(service) ? r.SpecRevision : 0).Any(c => c.Value > 1))
+                    || up.Where(r => r.IsServing() && !IsLeaving(state, service, r))
+                        .CountBy(r => (KeepsOld(service) ? r.SpecRevision : 0, LimitsOf(service, r)))
+                        .Any(c => c.Value > 1))
                     throw Violation($"{service.Id}.{number} has {up.Count} replicas, {up.Count(r => r.IsServing())} serve: {string.Join(' ', up.Select(r => r.Id))}");
             }
         }
@@ -82,6 +84,11 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
     private static bool KeepsOld(Service service) =>
         service.Rollout?.WithoutTraffic.Count > 0 || service.History.Select(v => v.Spec).Append(service.Spec)
             .Any(s => s.Update?.Order == RolloutOrder.StartFirst);
+
+    // A replica also serves beside its successor with other limits, if its policy asks for updates without a gap.
+    private static (Isolation, EgressList?, EgressList?) LimitsOf(Service service, Replica replica) =>
+        KeepsOld(service) || service.Spec.Update?.BlueGreen == true || replica.Spec.Update?.BlueGreen == true
+            ? (replica.Spec.Container.Isolation, replica.Spec.Egress, replica.Spec.DemandedEgress) : default;
 
     private static string Text(IEnumerable<Operation> operations) => string.Join("; ", operations.Select(ChangeText.Of));
 }

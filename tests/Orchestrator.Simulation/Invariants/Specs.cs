@@ -38,8 +38,9 @@ internal sealed class Specs(SimulatedCluster cluster) : Invariant(cluster)
 
     private void CheckRolledBack(Service before, Service now)
     {
-        var good = before.History.LastOrDefault(v => v.Good);
-        if (before.Spec.Update?.FailureAction != FailureAction.Rollback || good is null
+        var good = before.History.LastOrDefault(v => v.Good && !v.Undone);
+        var isUpdate = before.UpdateRecord?.Updates.LastOrDefault()?.Digest == before.Spec.Container.ImageDigest;
+        if ((before.Spec.Update?.FailureAction != FailureAction.Rollback && !isUpdate) || good is null
             || now.SpecRevision != good.SpecRevision
             || !now.Spec.Equals(new ServiceSpec(good.Spec) { Replicas = now.Spec.Replicas })
             || (good.Spec is { Job: null, Mode: ServiceMode.Replicated } && before.Spec.Job is null

@@ -25,10 +25,11 @@ internal sealed class SimulatedCluster
     {
         (Dice, Rules, Trace) = (new(seed), rules, new(Time, traces));
         Seed = seed;
-        Sleeps = seed >= SleepStory.FirstSeed;
-        HasStandbys = !Sleeps && seed >= StandbyStory.FirstSeed;
-        ExtendsLeases = !Sleeps && seed >= LeaseStory.FirstSeed;
-        KeepsData = !Sleeps && seed >= DataStory.FirstSeed;
+        ChangesStacks = seed >= ChangeStory.FirstSeed;
+        Sleeps = ChangesStacks ? seed % 3 == 0 : seed >= SleepStory.FirstSeed;
+        HasStandbys = seed is >= StandbyStory.FirstSeed and < SleepStory.FirstSeed;
+        ExtendsLeases = HasStandbys && seed >= LeaseStory.FirstSeed;
+        KeepsData = HasStandbys && seed >= DataStory.FirstSeed;
         LosesOnlyServers = ExtendsLeases && !KeepsData && Dice.Chance(20);
         Records = new WrittenRecords(this);
         Network = new(Time, Dice);
@@ -64,6 +65,12 @@ internal sealed class SimulatedCluster
     /// <summary>Whether services sleep in this run, and get requests.</summary>
     public bool Sleeps { get; }
 
+    /// <summary>Whether users also demand isolation, stop stacks and update digests in this run.</summary>
+    public bool ChangesStacks { get; }
+
+    /// <summary>The time at which the failures have ended, or null before that.</summary>
+    public long? CalmSinceMs { get; private set; }
+
     public bool HasStandbys { get; }
 
     public bool ExtendsLeases { get; }
@@ -88,6 +95,8 @@ internal sealed class SimulatedCluster
             Address = $"192.168.0.{_machines.Count + 1}", PullsAhead = !Dice.Chance(5), KeepsStandbys = HasStandbys,
             ExtendsLeases = ExtendsLeases, WakesServices = Sleeps,
         };
+        if (ChangesStacks)
+            ChangeStory.Describe(description, Dice);
         var machine = new SimulatedMachine(this, $"n{_machines.Count + 1}", description) { Labels = { ["zone"] = Dice.Of(SpecChoice.Zones) } };
         _machines.Add(machine);
         Trace.Write(machine.Name, $"joins with {Amount.Cpus(description.NanoCpus)}, {Amount.Bytes(description.MemoryBytes)}, zone {machine.Labels["zone"]}");
@@ -121,6 +130,7 @@ internal sealed class SimulatedCluster
     public void Calm()
     {
         Trace.Write("all", $"calm begins");
+        CalmSinceMs = Time.NowMs;
         Network.HealAll();
         Log.SlowMs = 0;
         foreach (var server in _servers)

@@ -81,6 +81,8 @@ internal static class SimulationRun
             StandbyStory.Begin(cluster, trouble *= 2);
         else if (cluster.Sleeps)
             SleepStory.Begin(cluster, trouble *= 2);
+        if (cluster.ChangesStacks)
+            ChangeStory.Begin(cluster, trouble);
         cluster.Start();
         if (cluster.ExtendsLeases || SleepStory.IsGentle(cluster))
             return trouble;
@@ -98,6 +100,8 @@ internal static class SimulationRun
             Commands.Advice.Follow(cluster);
         foreach (var removal in Users.RemoveLostNode.OfHeldReplicas(cluster))
             cluster.User.Ask(removal);
+        foreach (var start in cluster.ChangesStacks ? Users.SwitchStack.StartAll(cluster.Log.Newest) : [])
+            cluster.User.Ask(start);
         foreach (var action in Users.SteerRollout.ResumeAndPromoteAll(cluster.Log.Newest))
             cluster.User.Ask(action);
     }

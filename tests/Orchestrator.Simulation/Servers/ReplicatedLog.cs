@@ -77,7 +77,7 @@ internal sealed class ReplicatedLog(SimulatedCluster cluster)
         foreach (var server in cluster.Servers.Where(server => server.IsUp))
             server.Crash(machine: true);
         _pending.Clear();
-        var snapshot = Restoring.Begin(backup).ToSnapshot().Clone();
+        var snapshot = Restoring.Begin(backup, nowMs: 0).ToSnapshot().Clone();
         snapshot.Cluster.RestoreId = $"restore{_entries.Count}";
         var state = ClusterState.FromSnapshot(snapshot);
         cluster.Trace.Write("all", $"the cluster is restored from revision {backup.Revision}");
@@ -90,6 +90,9 @@ internal sealed class ReplicatedLog(SimulatedCluster cluster)
     private static ClusterState Found(Rules rules)
     {
         var cluster = new Cluster { Id = "sim", FormatLevel = rules.FirstLevel };
+        // A machine can be lost as the calm begins, and the run must see its job fail within the time for recovery.
+        if (rules.FirstLevel >= FormatLevel.Fifth)
+            cluster.Silence = new SilenceSettings { JobLostAfterMs = 240_000 };
         var change = new Change { Operations = { new Operation { PutCluster = cluster } } };
         return rules.Apply(ClusterState.Empty, change, revision: 0, term: 0, server: "").State;
     }

@@ -1,4 +1,6 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Simulation.Faults;
 using Orchestrator.Simulation.Running;
@@ -8,9 +10,7 @@ namespace Orchestrator.Simulation.Users;
 internal sealed class ApplyStack(StackSpec spec) : UserAction
 {
     public static UserAction? Choose(SimulatedCluster cluster, ClusterState seen) =>
-        new ApplyStack(Reduced(
-            SleepStory.WithSleep(cluster, SpecChoice.Stack(cluster.Dice, cluster.Dice.Of("shop", "blog"))),
-            cluster.Rules.FirstLevel));
+        Choose(cluster, SpecChoice.Stack(cluster.Dice, cluster.Dice.Of("shop", "blog")));
 
     public override string Text => $"apply {spec.Name}: {string.Join(", ", spec.Services.Select(SpecChoice.Describe))}";
 
@@ -22,9 +22,12 @@ internal sealed class ApplyStack(StackSpec spec) : UserAction
     };
 
     public override bool IsDone(ClusterState state) =>
-        state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Equals(spec) == true
+        state.Stacks.GetValueOrDefault(spec.Name) is { } stack && Written(stack.Spec).Equals(Written(spec))
         && spec.Services.All(s => state.Services.GetValueOrDefault($"{spec.Name}/{s.Name}") is { Removing: false } service && IsAsAsked(service, s))
         && state.Services.Values.Count(s => s.Stack == spec.Name && s is { Removing: false, Run: null }) == spec.Services.Count;
+
+    private static ApplyStack Choose(SimulatedCluster cluster, StackSpec stack) => new ApplyStack(
+        Reduced(ChangeStory.WithPolicies(cluster, SleepStory.WithSleep(cluster, stack)), cluster.Rules.FirstLevel));
 
     // Contents that the leader already has are not sent again.
     private IEnumerable<Secret> Contents(ClusterState state) => spec.Services.SelectMany(s => s.Container.Secrets).DistinctBy(m => m.Version)
@@ -40,5 +43,16 @@ internal sealed class ApplyStack(StackSpec spec) : UserAction
 
     // The new version may have been rolled back already, but then it is in the history.
     private static bool IsAsAsked(Service service, ServiceSpec asked) =>
-        service.Spec.Equals(asked) || service.History.Any(v => v.Spec.Equals(asked));
+        service.History.Select(v => v.Spec).Append(service.Spec).Any(kept => Written(kept).Equals(Written(asked)));
+
+    // Demands and updates of digests come from other requests, which have their own checks.
+    private static ServiceSpec Written(ServiceSpec service) => service.WithoutDemands().WithDigest("", []);
+
+    private static StackSpec Written(StackSpec stack)
+    {
+        var written = stack.Clone();
+        written.Services.Clear();
+        written.Services.Add(stack.Services.Select(Written));
+        return written;
+    }
 }

@@ -13,6 +13,12 @@ internal sealed class SteerRollout(Service service, RolloutVerb verb) : UserActi
             ? new SteerRollout(service, cluster.Dice.Of(Enum.GetValues<RolloutVerb>()))
             : null;
 
+    /// <summary>Prefers a service whose rollout is under way.</summary>
+    public static UserAction? Of(SimulatedCluster cluster, ClusterState seen, RolloutVerb verb) =>
+        (cluster.Dice.Of(seen.Services.Values, s => !s.Removing && s.History.Count > 0 && s.IsUnderWay())
+            ?? cluster.Dice.Of(seen.Services.Values, s => !s.Removing)) is { } service
+            ? new SteerRollout(service, verb) : null;
+
     /// <summary>Returns requests that resume all paused rollouts and promote all canaries, so that the rollouts can
     /// finish.</summary>
     public static IEnumerable<UserAction> ResumeAndPromoteAll(ClusterState seen) =>

@@ -19,7 +19,7 @@ internal static class UpdateImage
         var spec = seen.Stacks[stack].Spec.Clone();
         var bad = spec.Services.Where(s => !s.IsScheduled() && SimulatedProgram.KindOf(s.Container.Image) != SimulatedProgram.Good).ToList();
         foreach (var service in bad)
-            service.Container.Image = SimulatedProgram.Image(SimulatedProgram.Good, 99);
+            SetImage(service, SimulatedProgram.Image(SimulatedProgram.Good, 99));
         return bad.Count > 0 ? new ApplyStack(spec) : null;
     }
 
@@ -28,7 +28,10 @@ internal static class UpdateImage
         var spec = stack.Clone();
         // Scheduled jobs keep their images, because a job needs a program that ends.
         if (!spec.Services[service].IsScheduled())
-            spec.Services[service].Container.Image = image;
+            SetImage(spec.Services[service], image);
         return spec;
     }
+
+    private static void SetImage(ServiceSpec service, string image) =>
+        (service.Container.Image, service.Container.ImageDigest) = (image, "");
 }
