@@ -66,7 +66,9 @@ internal sealed class CheckoutWriter(GitClient git, Checkout checkout, string co
         }
         catch (GitProblemException e) when (e.Problem.Kind is GitProblemKind.Denied or GitProblemKind.NoRef)
         {
-            checkout.Unreadable[module.Name] = $"the submodule {module.Name} is missing: {e.Message}";
+            var remedy = git.Url.IsSsh && e.Problem.Kind == GitProblemKind.Denied
+                ? "; GitHub takes a deploy key only once, so use a machine user there, or HTTPS with a token" : "";
+            checkout.Unreadable[module.Name] = $"the submodule {module.Name} is missing: {e.Message}{remedy}";
             checkout.IsFinal = false;
             return;
         }

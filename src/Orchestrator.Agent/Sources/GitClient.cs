@@ -104,7 +104,7 @@ internal sealed partial class GitClient
         string address, SandboxResult result, CancellationToken stop)
     {
         if (!GitFailures.IsWrongHostKey(result))
-            return new GitFailures(Url, address, _options.Hostname).FindRemote(result);
+            return new GitFailures(GitUrl.Parse(address) ?? Url, address, _options.Hostname).FindRemote(result);
         // The program ssh names the key only if one of the same type is pinned.
         var fingerprint = Fingerprint().Match(result.Errors) is { Success: true } named ? named.Groups[1].Value
             : HostKeys.FingerprintOf((await ScanHostAsync(stop))[0]);

@@ -45,7 +45,9 @@ internal sealed partial class GitFailures(GitUrl url, string address, string nod
                 + "and give a token that may read it with --token-file");
         if (result.Says("unable to access") && result.Says("certificate"))
             return Unreachable(result, "; if the forge has its own CA, name it with --ca-file");
-        if (result.Says("unable to access") || SshFailure().IsMatch(result.Errors))
+        // The refusal repeats the name of the host, which may look like a failure of the server.
+        if (result.Says("unable to access")
+            || (SshFailure().IsMatch(result.Errors) && !result.Says("Permission denied (publickey")))
             return Unreachable(result);
         return !url.IsSsh || !result.Says("Could not read from remote repository") ? null
             : Denied($"{url.Host} refuses the deploy key for {url.Path}, or has no such repository "

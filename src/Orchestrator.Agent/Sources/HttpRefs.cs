@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Trust;
 using Orchestrator.Outside;
@@ -24,8 +25,7 @@ internal static partial class HttpRefs
     public static async Task<Dictionary<string, string>?> TryListAsync(
         GitSettings settings, string prefix, string? login, SourceOptions options, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_limit);
+        using var limit = new TimeLimit(s_limit, stop);
         try
         {
             using var client = OutsideClient.Create(new OutsideOptions

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Linux.Confining;
@@ -58,19 +59,18 @@ internal sealed class Sandbox(string cgroupParent)
     {
         stop.ThrowIfCancellationRequested();
         var group = _free.TryPop(out var free) && free.Directories.All(Directory.Exists) ? free : MakeGroup();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(job.Limit);
+        using var limit = new TimeLimit(job.Limit, stop);
         try
         {
             var kills = group.OomKills();
             await using var process = new PipedProcess(CommandOf(job, group), readsErrors: true);
             var errors = ReadErrorsAsync(process.Errors, limit.Token);
-            _ = WriteAsync(process.Input, job.Input, limit.Token);
+            WriteAsync(process.Input, job.Input, limit.Token).Detach();
             await read(process.Output, limit.Token);
             var code = (await process.Ended.WaitAsync(limit.Token)).Code;
             return new SandboxResult(code, await errors) { IsOutOfMemory = code != 0 && group.OomKills() > kills };
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsExpired)
         {
             return new SandboxResult(KilledCode, "") { IsLate = true };
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Transport;
 
@@ -34,12 +35,9 @@ internal sealed class ServerSockets : IAsyncDisposable
         // The path of a socket must be short, so it leads through a descriptor. .NET deletes that path at the end, when
         // the descriptor may mean another directory. So the socket begins with a name that no other one has.
         using var directory = FileSystem.Open(Place, OpenFlags.Directory | OpenFlags.CloseOnExec);
-        var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         var path = $"/proc/self/fd/{directory.Number()}/{Path.GetFileName(Place)}";
-        listener.Bind(new UnixDomainSocketEndPoint(path));
+        var listener = UnixListener.Open(path, owner: (Sandbox.User, Sandbox.User));
         File.Move(Path.Combine(Place, Path.GetFileName(Place)), Path.Combine(Place, name));
-        FileSystem.ChangeOwner(Path.Combine(Place, name), Sandbox.User, Sandbox.User);
-        listener.Listen();
         _serving.Add(ServeAsync(listener, server));
     }
 
@@ -74,12 +72,11 @@ internal sealed class ServerSockets : IAsyncDisposable
     private async Task ForwardAsync(Socket accepted, string server)
     {
         await using var inner = new NetworkStream(accepted, ownsSocket: true);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limit.CancelAfter(s_connectLimit);
+        using var limit = new TimeLimit(s_connectLimit, _stop.Token);
         try
         {
             await using var outer = new NetworkStream(await ServerAddress.ConnectAsync(server, limit.Token), true);
-            await await Task.WhenAny(inner.CopyToAsync(outer, _stop.Token), outer.CopyToAsync(inner, _stop.Token));
+            await StreamRelay.RunAsync(inner, outer, TimeSpan.Zero, _stop.Token);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {

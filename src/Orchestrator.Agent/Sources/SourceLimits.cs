@@ -1,3 +1,5 @@
+using Orchestrator.Transport;
+
 namespace Orchestrator.Agent.Sources;
 
 /// <summary>The limits for one source. Those of a commit include its submodules.</summary>
@@ -23,9 +25,9 @@ internal sealed record SourceLimits
 
     public int LogChars { get; init; } = 1 << 20;
 
-    public TimeSpan Poll { get; init; } = TimeSpan.FromSeconds(45);
+    public TimeSpan Poll { get; init; } = NodeTimeouts.GitQuestion.Work;
 
-    public TimeSpan Read { get; init; } = TimeSpan.FromMinutes(10);
+    public TimeSpan Read { get; init; } = NodeTimeouts.GitFetch.Work;
 
     /// <summary>The time for a deployment with its builds. The source's own time for the wait is added.</summary>
     public TimeSpan Deploy { get; init; } = TimeSpan.FromHours(2);

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Sources;
@@ -118,13 +119,13 @@ internal sealed partial class SourceNode : IAsyncDisposable
         GitRemote remote, SemaphoreSlim turns, TimeSpan time, Func<CancellationToken, Task> work,
         CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, _stop.Token);
+        using var limit = new TimeLimit(Timeout.InfiniteTimeSpan, stop, _stop.Token);
         await _cleared;
         turns = remote.Purpose == GitPurpose.Branch ? turns : _pulls;
         await turns.WaitAsync(limit.Token);
         try
         {
-            limit.CancelAfter(time);
+            limit.Restart(time);
             await work(limit.Token);
             return null;
         }

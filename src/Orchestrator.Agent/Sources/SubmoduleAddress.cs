@@ -9,6 +9,7 @@ internal static class SubmoduleAddress
     public static string? Resolve(string parent, string written)
     {
         var own = GitUrl.Parse(parent)!;
+        written = GitUrl.WithoutUser(written);
         var (server, path) = Split(parent);
         if (written.StartsWith("../", StringComparison.Ordinal) || written.StartsWith("./", StringComparison.Ordinal))
             path = Path.GetFullPath($"/{path}/{written}")[1..];

@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Linux;
 using Orchestrator.Model;
@@ -12,7 +11,7 @@ namespace Orchestrator.Cli.Checkouts;
 /// mainly gives each refusal a reason.</summary>
 /// <param name="root">The path at which the stack sees the repository.</param>
 [SupportedOSPlatform("linux")]
-internal sealed partial class CheckoutFiles(string root, SourceStepOrder order, SecretMask mask)
+internal sealed class CheckoutFiles(string root, SourceStepOrder order, SecretMask mask)
 {
     private const int LinksMost = 40, TextBytesMost = 4 << 20;
 
@@ -41,7 +40,7 @@ internal sealed partial class CheckoutFiles(string root, SourceStepOrder order, 
         if (_decrypted.Contains(name))
             return new MemoryStream(bytes);
         var text = Encoding.UTF8.GetString(bytes);
-        if (CipherText().IsMatch(text))
+        if (CipherText.IsIn(text))
             throw new IOException($"{name} has values that SOPS has encrypted, but lacks the data to decrypt them");
         mask.AddPlain(text);
         return new MemoryStream(bytes);
@@ -105,7 +104,4 @@ internal sealed partial class CheckoutFiles(string root, SourceStepOrder order, 
 
     private static IOException Leaves(string link) =>
         new IOException($"the link {link} leaves the repository, and a source reads only its own files");
-
-    [GeneratedRegex(@"ENC\[AES256_GCM,data:[A-Za-z0-9+/=]*,iv:[A-Za-z0-9+/=]{44},tag:")]
-    private static partial Regex CipherText();
 }

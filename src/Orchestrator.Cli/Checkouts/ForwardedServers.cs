@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
 using Orchestrator.Transport;
@@ -21,8 +22,7 @@ internal static class ForwardedServers
     private static async Task<Stream> ConnectAsync(
         string address, int number, SslClientAuthenticationOptions tls, CancellationToken stop)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(s_limit);
+        using var limit = new TimeLimit(s_limit, stop);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {

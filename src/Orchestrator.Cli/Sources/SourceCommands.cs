@@ -29,7 +29,7 @@ internal static class SourceCommands
         options.AddTo(command);
         return shell.On(command, async (session, parse, stop) =>
         {
-            var known = new GitSettings { Url = parse.GetRequiredValue(url), Directory = "." };
+            var known = new GitSettings { Url = GitUrl.WithoutUser(parse.GetRequiredValue(url)), Directory = "." };
             var repository = SourceLayout.NameFrom(GitUrl.Parse(known.Url)?.Repository ?? throw new RefusedException(
                 $"the address must be {GitUrl.Accepted}; give a token with --token-file", ExitCode.Usage));
             var request = await options.ReadAsync(session, parse, known, stop);

@@ -33,10 +33,17 @@ internal static class SourceKeyCommands
     public static Command DeployKey(Shell shell)
     {
         var (name, rotate) = (SourceClient.Name(), Flag.Switch("--rotate", "replace the key at once"));
-        var command = new Command("deploy-key", "Print the public key for the forge") { name, rotate };
+        var rsa = Flag.Switch("--rsa", "with --rotate: make an RSA key, which Azure DevOps Server needs");
+        var command = new Command("deploy-key", "Print the public key for the forge") { name, rotate, rsa };
         return shell.On(command, async (session, parse, stop) =>
         {
-            SourceKey? change = parse.GetValue(rotate) ? SourceKey.Deploy : null;
+            SourceKey? change = (parse.GetValue(rotate), parse.GetValue(rsa)) switch
+            {
+                (false, true) => throw new RefusedException("--rsa replaces the key, so add --rotate", ExitCode.Usage),
+                (true, true) => SourceKey.DeployRsa,
+                (true, _) => SourceKey.Deploy,
+                _ => null,
+            };
             var keys = await FindKeysAsync(session, parse.GetRequiredValue(name), change, isForced: false, stop);
             return keys.DeployKey.Length > 0 ? session.Say(keys, keys.DeployKey)
                 : throw new RefusedException("this source has no deploy key, because its address is not for SSH");

@@ -31,6 +31,7 @@ internal sealed class SourceOptions
         _profiles = Flag.Many("--profile", "NAME", "include the services of this profile"),
         _envFiles = Flag.Many("--env-file", "FILE", "file with variables in the stack's directory [.env]"),
         _previewEnvFiles = Flag.Many("--preview-env-file", "FILE", "file with variables for previews [as --env-file]"),
+        _previewBots = Flag.Many("--preview-bot", "NAME", "trust the requests of this bot [they count as forks]"),
         _adopt = Flag.Many("--adopt", "STACK", "let the repository take over this stack and its data");
 
     private readonly Option<long?> _every = Flag.Milliseconds("--every", "time between polls [3m]"),
@@ -42,6 +43,7 @@ internal sealed class SourceOptions
         _previews = Flag.Switch("--previews", "make a preview for each pull request; it needs a token"),
         _previewForks = Flag.Switch("--preview-forks", "also for requests from forks, without data and secrets"),
         _previewSops = Flag.Switch("--preview-sops", "decrypt the files of requests that come from no fork"),
+        _previewStatuses = Flag.Switch("--preview-statuses", "at GitLab, previews join the request's pipeline"),
         _allowHttp = Flag.Switch("--allow-http", "send the token without TLS");
 
     private readonly Option<Forge?> _forge =
@@ -54,7 +56,7 @@ internal sealed class SourceOptions
         [
             _branch, _tags, _directory, _stack, _files, _profiles, _envFiles, _adopt, _approve, _repair, _keepFailed,
             _every, _timeout, _hostKey, _tokenFile, _user, _caFile, _allowHttp, _forge, _forgeUrl, _dashboardUrl,
-            _previews, _previewEnvFiles, _previewSops, _previewForks,
+            _previews, _previewEnvFiles, _previewSops, _previewForks, _previewBots, _previewStatuses,
         ];
         Array.ForEach(all, command.Add);
     }
@@ -113,6 +115,8 @@ internal sealed class SourceOptions
         settings.Previews = Given(parse, _previews) ?? settings.Previews;
         settings.PreviewsForks = Given(parse, _previewForks) ?? settings.PreviewsForks;
         settings.PreviewsUseSops = Given(parse, _previewSops) ?? settings.PreviewsUseSops;
+        settings.PreviewsPostStatuses = Given(parse, _previewStatuses) ?? settings.PreviewsPostStatuses;
+        Replace(settings.PreviewBots, parse.GetValue(_previewBots));
         Replace(settings.PreviewEnvFiles, parse.GetValue(_previewEnvFiles));
     }
 

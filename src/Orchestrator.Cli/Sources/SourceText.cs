@@ -111,6 +111,8 @@ internal static class SourceText
         (source.Settings.KeepsFailed, "keep failed"), (source.Keys.HasToken, "token"),
         (source.Keys.HasWebhook, "webhook"), (source.Settings.Previews, "previews"),
         (source.Settings.PreviewsUseSops, "preview sops"), (source.Settings.PreviewsForks, "preview forks"),
+        (source.Settings.PreviewsPostStatuses, "preview statuses"),
+        (source.Settings.PreviewBots.Count > 0, $"preview bots {string.Join(' ', source.Settings.PreviewBots)}"),
     }.Where(each => each.IsOn).Select(each => each.Word);
 
     private static string NameOf(GitCommit? commit) => commit is null ? "-" : GitRuns.NameOf(commit);

@@ -2,9 +2,11 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Relaying;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Sources;
+using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Sources;
 
@@ -13,7 +15,7 @@ internal sealed class GitOrders(NodeRelay relay, TimeProvider time)
 {
     private const string Service = "/orchestrator.v1.NodeGit/";
     private const int NodesTried = 5, MessageMost = 600, DetailMost = 100;
-    private static readonly TimeSpan s_question = TimeSpan.FromMinutes(2), s_fetch = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan s_question = NodeTimeouts.GitQuestion.Wait, s_fetch = NodeTimeouts.GitFetch.Wait;
 
     public static GitProblem NoNode => new GitProblem
     {
@@ -107,18 +109,17 @@ internal sealed class GitOrders(NodeRelay relay, TimeProvider time)
         Node node, Order order, Func<T, GitProblem?> problemIn, CancellationToken stop)
         where T : class, IMessage<T>, new()
     {
-        using var limit = new CancellationTokenSource(order.Limit, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        using var limit = new TimeLimit(order.Limit, time, stop);
         try
         {
-            var answer = await relay.AskAsync<T>(node, Service + order.Method, NodeRelay.Only(order.Body), both.Token);
+            var answer = await relay.AskAsync<T>(node, Service + order.Method, NodeRelay.Only(order.Body), limit.Token);
             return (answer, problemIn(answer));
         }
         catch (RpcException e)
         {
             return (new T(), ProblemOf(node, e));
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsExpired)
         {
             return (new T(), ProblemOf(node, $"it has not answered within {order.Limit.TotalMinutes:0} min"));
         }

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
+using Orchestrator.Units;
 
 namespace Orchestrator.Control.Sources;
 
@@ -7,8 +8,9 @@ namespace Orchestrator.Control.Sources;
 /// <param name="turns">Limits the polls that one host gets at once.</param>
 internal sealed class PollLoop(SourceParts parts, GitSource followed, Func<string, SemaphoreSlim> turns)
 {
-    private const long RetryMs = 5000, SetupMs = 900_000, SpreadMs = 3000;
-    private const int DoublingsMost = 10;
+    private const long SetupMs = 900_000, SpreadMs = 3000;
+    private static readonly Backoff Retries = new Backoff(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(5120));
+    private static readonly Backoff RetriesDuringSetup = Retries with { Longest = TimeSpan.FromSeconds(20) };
     private static readonly TimeSpan s_gap = TimeSpan.FromMilliseconds(500);
 
     private readonly PollSignal _signal = parts.Memory.SignalOf(followed.Id);
@@ -64,9 +66,8 @@ internal sealed class PollLoop(SourceParts parts, GitSource followed, Func<strin
             return interval - Random.Shared.NextInt64(interval / 10);
         }
         // The user of a new source is entering its deploy key at this moment.
-        var doublings = Math.Min(_failures++, source.Head is null && parts.NowMs - source.CreatedMs < SetupMs ? 2
-            : DoublingsMost);
-        return Math.Min(interval, RetryMs << doublings);
+        var isNew = source.Head is null && parts.NowMs - source.CreatedMs < SetupMs;
+        return Math.Min(interval, (isNew ? RetriesDuringSetup : Retries).MsAfter(++_failures));
     }
 
     private async Task WaitAsync(long delayMs, CancellationToken stop)

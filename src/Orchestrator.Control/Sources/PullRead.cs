@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
+using Orchestrator.Units;
 
 namespace Orchestrator.Control.Sources;
 
@@ -11,15 +12,12 @@ namespace Orchestrator.Control.Sources;
 internal sealed class PullRead(SourceParts parts, GitSource followed, GitPull asked, SemaphoreSlim turns)
 {
     private const int AttemptsMost = 7, NameMost = 200;
-    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(5);
+    private static readonly Backoff Retries = new Backoff(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(640));
 
     public async Task RunAsync(CancellationToken stop)
     {
-        for (var attempt = 0; !await TryAsync(isLast: attempt == AttemptsMost, stop);)
-        {
-            await Task.Delay(s_retry * (1 << attempt), parts.Time, stop);
-            attempt = Math.Min(attempt + 1, AttemptsMost);
-        }
+        for (var failures = 0; !await TryAsync(isLast: failures >= AttemptsMost, stop);)
+            await Task.Delay(Retries.After(++failures), parts.Time, stop);
     }
 
     private async Task<bool> TryAsync(bool isLast, CancellationToken stop)

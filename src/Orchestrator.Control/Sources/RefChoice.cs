@@ -10,6 +10,9 @@ internal sealed record RefChoice(string Ref, GitCommit Commit, string Ancestor, 
 {
     private const string TagPrefix = "refs/tags/";
 
+    private const SemVersionStyles Styles =
+        SemVersionStyles.AllowV | SemVersionStyles.OptionalPatch | SemVersionStyles.AllowLeadingZeros;
+
     public static string? FindError(string tags) => tags.Length == 0 || SemVersionRange.TryParseNpm(tags, out _) ? null
         : $"tags is '{GitRuns.Clean(tags, 100)}'; it must be a range of versions, such as 1.x, ^1.2 or '>=1.2 <3'";
 
@@ -66,8 +69,7 @@ internal sealed record RefChoice(string Ref, GitCommit Commit, string Ancestor, 
         || (source.Accepted.Length > 0 && id.StartsWith(source.Accepted, StringComparison.Ordinal));
 
     private static SemVersion? VersionOf(GitCommit commit) =>
-        SemVersion.TryParse(commit.Tag, SemVersionStyles.AllowV | SemVersionStyles.OptionalPatch, out var version, 100)
-            ? version : null;
+        SemVersion.TryParse(commit.Tag, Styles, out var version, 100) ? version : null;
 
     private static RefChoice Missing(string message) =>
         new RefChoice("", new GitCommit(), "", new GitProblem { Kind = GitProblemKind.NoRef, Message = message });

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Orchestrator.Control.Dispatching;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Sources;
@@ -13,6 +14,7 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
 {
     private const int Done = 0, Failed = 1, Usage = 2, ErrorMost = 1000, DisturbedAttemptsMost = 5;
     private static readonly TimeSpan s_longest = TimeSpan.FromHours(1), s_tokenLife = TimeSpan.FromHours(2);
+    private static readonly TimeSpan SuccessorPeriod = TimeSpan.FromSeconds(1);
 
     private readonly List<AgentSession?> _sessions = parts.ListSessions();
 
@@ -20,14 +22,13 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(s_longest, parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        using var limit = new TimeLimit(s_longest, parts.Time, stop);
         EndGitRun? end;
         try
         {
-            end = run.IsUnderWay() ? await ResumeAsync(both.Token) : await BeginAsync(both.Token);
+            end = await WorkUntilReplacedAsync(limit.Token);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        catch (OperationCanceledException) when (limit.IsExpired)
         {
             end = End(GitRunState.Failed, "it has not ended within an hour; what it has applied stays");
         }
@@ -38,6 +39,27 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
         log.Add(PrivateText.Show(end.Message));
         (end.Run, end.Log) = (run.Number, log.Pack());
         await parts.ProposeAsync(source, new ChangeSource { End = end }, stop);
+    }
+
+    private async Task<EndGitRun?> WorkUntilReplacedAsync(CancellationToken stop)
+    {
+        (EndGitRun? Own, EndGitRun? Replaced) ends = default;
+        await Together.RunAsync(
+            stop,
+            async ended => ends.Own = run.IsUnderWay() ? await ResumeAsync(ended) : await BeginAsync(ended),
+            async ended => ends.Replaced = await AwaitSuccessorAsync(ended));
+        return ends.Own ?? ends.Replaced;
+    }
+
+    private async Task<EndGitRun> AwaitSuccessorAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(SuccessorPeriod, parts.Time, stop);
+            if (parts.Find(source) is { } now && now.FindRun(run.Number) is { RolledBack: false } own
+                && SourceSteps.FindSuccessor(parts.State, now, own, parts.NowMs) is { } next)
+                return End(GitRunState.Failed, $"it was not up in time, so run {next.Number} has taken its place");
+        }
     }
 
     private void AddAddress(EndGitRun end)
@@ -154,7 +176,7 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
     private static Task<EndGitRun> JudgeAppliedAsync(
         RunVerdict verdict, DeployResult result, string error, CancellationToken stop) => result switch
         {
-            { Problem: null, ExitCode: Done } => Task.FromResult(RunVerdict.Success),
+            { Problem: null, ExitCode: Done } => Task.FromResult(verdict.Succeed()),
             { Problem: null, ExitCode: Failed } => verdict.FailAsync(error, stop),
             _ => verdict.AwaitAsync(stop),
         };

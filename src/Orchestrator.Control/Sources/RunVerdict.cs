@@ -4,6 +4,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 using Orchestrator.Model.Users;
 
 namespace Orchestrator.Control.Sources;
@@ -11,7 +12,18 @@ namespace Orchestrator.Control.Sources;
 /// <summary>Ends a run that has applied its stack, and rolls the stack back after a failure.</summary>
 internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run, RunLog log)
 {
-    public static EndGitRun Success => new EndGitRun { State = GitRunState.Succeeded, Message = "all services are up" };
+    /// <summary>Ends a run whose verdict is good. Its exit code does not tell whether it waits for a person.</summary>
+    public EndGitRun Succeed()
+    {
+        var waited = new WaitSoFar(TimeSpan.Zero, new Dictionary<string, int>());
+        var services = ServiceProgress.Of(
+            ServiceCounts.OfStack(parts.State, run.Stack), waited, new AppliedChange(run.AppliedRevision));
+        var verdict = StackJudge.Conclude(run.Stack, services);
+        return new EndGitRun
+        {
+            State = GitRunState.Succeeded, Message = verdict.IsPlanned ? verdict.Message : "all services are up",
+        };
+    }
 
     /// <summary>Judges the rollout on the leader, because the node that waited for it is gone.</summary>
     public async Task<EndGitRun> AwaitAsync(CancellationToken stop)
@@ -23,7 +35,11 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         if (verdict.State == VerdictState.StillWorking)
             verdict = await JudgeAsync(0, stop);
         log.Add(PrivateText.Hide(string.Join('\n', verdict.Services)));
-        return verdict.State == VerdictState.Up ? Success : await FailAsync(verdict.Message, stop);
+        if (verdict.State == VerdictState.Up || verdict.Planned)
+            return Succeed();
+        // A rollback would overrule the person who has paused the rollout.
+        return verdict.State == VerdictState.WaitsForPerson ? Failure(verdict.Message)
+            : await FailAsync(verdict.Message, stop);
     }
 
     public async Task<EndGitRun> FailAsync(string reason, CancellationToken stop)
@@ -34,7 +50,13 @@ internal sealed class RunVerdict(SourceParts parts, GitSource source, GitRun run
         try
         {
             var request = new RevertStackRequest { Stack = run.Stack, Number = run.EarlierApply };
-            await parts.Stacks.RevertAsync(request, CreateCaller(), stop);
+            // The failed version must not stay because one directory cannot take its edits back.
+            var consent = new Consent([])
+            {
+                Command = $"orc stack rollback {run.Stack} --to {run.EarlierApply}",
+                Covers = risk => risk.Kind == RiskKind.StuckEdit,
+            };
+            await parts.Stacks.RevertAsync(request, consent, CreateCaller(), stop);
             return Failure($"{reason}; the stack was rolled back to apply {run.EarlierApply}");
         }
         catch (RpcException e)

@@ -1,19 +1,19 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Sources;
+using Orchestrator.Units;
 
 namespace Orchestrator.Control.Sources;
 
 /// <summary>Keeps a task for the polls of each source, and starts the runs that are due.</summary>
 internal sealed class SourceLoop(SourceParts parts)
 {
-    private const int PollsOfHost = 4, RunsAtOnce = 16, DoublingsMost = 6;
+    private const int PollsOfHost = 4, RunsAtOnce = 16;
     private const int PreviewsAtOnce = 4, PullReadsAtOnce = 2, PullReadsOfSource = 20;
     private const string AllPulls = "pull requests";
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(2), s_pause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(3);
+    private static readonly Backoff Retries = new Backoff(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(192));
 
     private readonly Dictionary<string, Task> _polls = [];
     private readonly Dictionary<(string Id, int Run), Task> _runs = [];
@@ -61,19 +61,20 @@ internal sealed class SourceLoop(SourceParts parts)
         foreach (var pull in PullRules.FindUnread(parts.State, source)
             .Where(pull => !_reads.ContainsKey((source.Id, pull.Number, pull.Commit))).Take(room).ToList())
             _reads[(source.Id, pull.Number, pull.Commit)] =
-                GuardAsync(source, () => new PullRead(parts, source, pull, turns).RunAsync(stop), stop);
+                TryAsync("checkout of a pull request", source, new PullRead(parts, source, pull, turns).RunAsync, stop);
     }
 
     private async Task FollowAsync(GitSource seen, CancellationToken stop)
     {
         if (!_polls.ContainsKey(seen.Id))
-            _polls[seen.Id] = GuardAsync(seen, () => PollAsync(seen, stop), stop);
+            _polls[seen.Id] = TryAsync("polls", seen, ended => PollAsync(seen, ended), stop);
         // An attempt may have ended since the state was read, so the decisions need the newest one.
         if (parts.Find(seen) is not { } source)
             return;
         foreach (var run in SourceSteps.FindDue(source).Where(run => !_runs.ContainsKey((source.Id, run.Number))))
             if (run.IsUnderWay() || HasRoom(source, isPreview: run.Pull is not null))
-                _runs[(source.Id, run.Number)] = GuardAsync(source, () => AttemptAsync(source, run, stop), stop);
+                _runs[(source.Id, run.Number)] =
+                    TryAsync("runs", source, ended => AttemptAsync(source, run, ended), stop);
         var drifts = source.Settings.RepairsDrift ? parts.Memory.DriftsOf(parts.State, source) : [];
         foreach (var needed in SourceSteps.FindNeeded(parts.State, source, drifts, parts.NowMs).ToList())
             await parts.ProposeAsync(source, new ChangeSource { Queue = needed }, stop);
@@ -117,26 +118,16 @@ internal sealed class SourceLoop(SourceParts parts)
     private async Task BackOffAsync(GitSource source, GitRun run, CancellationToken stop)
     {
         var (signal, began) = (parts.Memory.SignalOf(source.Id), parts.NowMs);
-        for (var left = 1 << Math.Clamp(run.Attempts - 1, 0, DoublingsMost); left > 0; left--)
+        for (var left = Retries.After(Math.Max(1, run.Attempts)); left > TimeSpan.Zero; left -= Retries.First)
         {
-            await Task.Delay(s_retry, parts.Time, stop);
+            await Task.Delay(Retries.First, parts.Time, stop);
             if (signal.PolledMs > began && parts.Find(source)?.Problem is null)
                 return;
         }
     }
 
-    // The fault of one source must not stop the other work of the leader.
-    private async Task GuardAsync(GitSource source, Func<Task> work, CancellationToken stop)
-    {
-        try
-        {
-            await work();
-        }
-        catch (Exception e)
-        {
-            if (e is not (OperationCanceledException or NotLeaderException) && !stop.IsCancellationRequested)
-                parts.Work.Logger.LogError(e, "the work for source {Source} has failed, and starts again", source.Name);
-            await Task.Delay(s_retry, parts.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    // The next round decides with the newest state whether failed work is still needed.
+    private Task<bool> TryAsync(
+        string name, GitSource source, Func<CancellationToken, Task> run, CancellationToken stop) =>
+        parts.Work.Supervisor.TryAsync(new BackgroundLoop(name, run) { Subject = $"source {source.Name}" }, stop);
 }

@@ -31,6 +31,6 @@ internal sealed class SourceMethods(ServerParts parts, NodeRelay relay, StackCal
     {
         var watches = new Watches(parts.Store, parts.Leader, parts.Time);
         var shared = new SourceParts(work, work.Keep(new SourceWork(work)), _orders, stacks, watches);
-        work.AddLoop(new SourceLoop(shared).RunAsync);
+        work.AddLoop("Git sources", new SourceLoop(shared).RunAsync);
     }
 }

@@ -55,6 +55,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
             case SourceKey.Age: AddAgeKey(source, secrets); break;
             case SourceKey.OldAge: RetireAgeKeys(known, source, secrets, request.Force); break;
             case SourceKey.Deploy when source.Keys.DeployKey.Length > 0: MakeDeployKey(source, secrets); break;
+            case SourceKey.DeployRsa when source.Keys.DeployKey.Length > 0: MakeDeployKey(source, secrets, true); break;
             case SourceKey.Webhook: secrets.WebhookSecret = CreateWebhookSecret(); break;
             default: throw Refusals.Invalid($"source {known.Name} has no such key; a deploy key needs an SSH address");
         }
@@ -70,6 +71,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
         CancellationToken stop)
     {
         var (before, settings) = (source.Settings, source.Settings = request.Settings ?? new GitSettings());
+        settings.Url = GitUrl.WithoutUser(settings.Url);
         secrets.Token = request.HasToken ? request.Token : secrets.Token;
         if (FindError(source, secrets.Token) is { } error)
             throw Refusals.Invalid($"source {GitRuns.Clean(source.Name, 100)}: {error}");
@@ -134,7 +136,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
     };
 
     private static (string?, string?) ReceiversOf(GitSettings? settings) =>
-        (GitUrl.Parse(settings?.Url ?? "")?.Host, settings?.ForgeUrl);
+        (GitUrl.Parse(GitUrl.WithoutUser(settings?.Url ?? ""))?.Host, settings?.ForgeUrl);
 
     private static string? FindError(GitSource source, string token)
     {
@@ -169,8 +171,10 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
     private static string CreateWebhookSecret() =>
         "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretBytes));
 
-    private static void MakeDeployKey(GitSource source, GitSecrets secrets) =>
-        (secrets.DeployKeyPem, source.Keys.DeployKey) = SshKeys.Create($"orc-{source.Name}");
+    private static void MakeDeployKey(GitSource source, GitSecrets secrets, bool wantsRsa = false) =>
+        (secrets.DeployKeyPem, source.Keys.DeployKey) =
+            wantsRsa || SshKeys.IsRsa(source.Keys.DeployKey) || GitUrl.Parse(source.Settings.Url)!.NeedsRsa
+                ? SshKeys.CreateRsa($"orc-{source.Name}") : SshKeys.Create($"orc-{source.Name}");
 
     private static void AddAgeKey(GitSource source, GitSecrets secrets)
     {

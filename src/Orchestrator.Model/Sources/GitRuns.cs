@@ -1,4 +1,6 @@
 using System.Globalization;
+using Orchestrator.Model.Images;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Sources;
 
@@ -32,7 +34,21 @@ public static class GitRuns
         .Where(service => service.Container.ImageDigest.Length > 0)
         .ToDictionary(KeyOf, service => service.Container.ImageDigest);
 
-    /// <summary>Two services may run different digests of one tag, because an update concerns only one.</summary>
+    /// <summary>Returns the digests that run for the image names of a spec, by <see cref="KeyOf"/>. A new service gets
+    /// that of another one with the same image.</summary>
+    public static Dictionary<string, string> RunningDigests(
+        ClusterState state, string stack, IEnumerable<ServiceSpec> specs)
+    {
+        var running = state.Services.Values.Where(service => service.Stack == stack)
+            .Where(service => service is { Removing: false, Run: null, Spec.Container.ImageDigest.Length: > 0 })
+            .Select(service => service.Spec).Where(spec => !UpdateRecords.IsMade(state, spec.Container))
+            .ToLookup(spec => spec.Container.Image);
+        return specs.Where(spec => spec.Container is { } own && running.Contains(own.Image) && !own.Image.Contains('@'))
+            .DistinctBy(KeyOf).ToDictionary(KeyOf, spec => running[spec.Container.Image]
+                .OrderBy(other => other.Name != spec.Name).First().Container.ImageDigest);
+    }
+
+    /// <summary>Two services may run different digests of one tag, because each has its own policy.</summary>
     public static string KeyOf(ServiceSpec service) => $"{service.Name} {service.Container.Image}";
 
     public static GitStack? FindStack(this GitSource source, string name) =>

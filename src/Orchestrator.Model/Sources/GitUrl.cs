@@ -20,6 +20,13 @@ public sealed partial record GitUrl(string Scheme, string Host, int Port, string
     /// <summary>The last part of the path, such as "shop".</summary>
     public string Repository => Path[(Path.LastIndexOf('/') + 1)..];
 
+    /// <summary>True for Azure DevOps, which takes no other kind of key.</summary>
+    public bool NeedsRsa => Host is "ssh.dev.azure.com" or "vs-ssh.visualstudio.com";
+
+    /// <summary>Removes the name that Azure DevOps and Bitbucket put into their HTTPS addresses. Any other name may be
+    /// a token, so it stays, and the address is refused.</summary>
+    public static string WithoutUser(string text) => ShownUser().Replace(text, "");
+
     /// <summary>Returns null if the text is no such address.</summary>
     public static GitUrl? Parse(string text)
     {
@@ -39,6 +46,9 @@ public sealed partial record GitUrl(string Scheme, string Host, int Port, string
 
     [GeneratedRegex(
         $@"^(?:(?:(?<scheme>https?)://|(?<scheme>ssh)://(?:{UserForm})?){HostForm}(?::(?<port>[1-9][0-9]{{0,4}}))?/"
-        + $@"|{UserForm}{HostForm}:)(?<path>[A-Za-z0-9._~+/-]+)\z")]
+        + $@"|{UserForm}{HostForm}:)(?<path>(?:[A-Za-z0-9._~+/-]|%20)+)\z")]
     private static partial Regex Forms();
+
+    [GeneratedRegex(@"(?<=^https://)(?:([\w-]{1,50})@(?=dev\.azure\.com/\1/)|[\w.-]{1,30}@(?=bitbucket\.org/))")]
+    private static partial Regex ShownUser();
 }

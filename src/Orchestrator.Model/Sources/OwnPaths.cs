@@ -12,10 +12,22 @@ public static class OwnPaths
     /// <summary>Returns the permits that the spec of this caller gets when it is applied.</summary>
     public static IReadOnlyList<string> Find(ClusterState state, Login? caller, StackSpec spec) =>
         caller?.Run is { } run && state.Sources.GetValueOrDefault(run.Source) is { } source
-            ? Find(SourceOwner.Of(state, source, caller.CreatedMs).Rights, state.Accounts.PolicyOf(spec.Name), spec)
+            ? Find(
+                SourceOwner.Of(state, source, caller.CreatedMs).Rights, state.Accounts.PolicyOf(spec.Name), spec,
+                RootsOf(source, state.Stacks.GetValueOrDefault, spec.Name))
             : [];
 
-    internal static IReadOnlyList<string> Find(Rights owner, StackPolicy policy, StackSpec spec)
+    /// <summary>Returns the directories that count as the stack's checkout. A renamed stack keeps its data below its
+    /// former name, and an adopted one where it has been.</summary>
+    internal static List<string> RootsOf(GitSource source, Func<string, Stack?> stacks, string name) =>
+    [
+        SourceLayout.RootOf(name),
+        .. (stacks(name)?.FormerNames ?? []).Where(former => stacks(former) is null).Select(SourceLayout.RootOf),
+        .. source.Settings.Adopted.Contains(name) && source.FindStack(name)?.Deployed is null
+            ? stacks(name)?.Spec.Services.SelectMany(service => DataPaths.Written(name, service, 1)) ?? [] : [],
+    ];
+
+    internal static IReadOnlyList<string> Find(Rights owner, StackPolicy policy, StackSpec spec, List<string> roots)
     {
         if (!owner.OwnsCluster)
             return [];
@@ -25,7 +37,7 @@ public static class OwnPaths
         return
         [
             .. from need in written
-               where IsInCheckout(spec.Name, need.Value) && !Permits.Allow(policy.Permits, need)
+               where IsInCheckout(roots, need.Value) && !Permits.Allow(policy.Permits, need)
                where !writable.Concat(written.Select(other => other.Value))
                    .Any(other => other != need.Value && DataPaths.Overlap(other, need.Value))
                where !readable.Exists(other => other != need.Value && DataPaths.IsWithin(other, need.Value))
@@ -36,7 +48,8 @@ public static class OwnPaths
     private static List<string> ValuesOf(StackPolicy policy, string kind) =>
         [.. policy.Permits.Where(p => p.StartsWith(kind, StringComparison.Ordinal)).Select(p => p[kind.Length..])];
 
-    private static bool IsInCheckout(string stack, string path) => DataPaths.IsWithin(path, SourceLayout.RootOf(stack))
+    private static bool IsInCheckout(List<string> roots, string path) =>
+        roots.Exists(root => DataPaths.IsWithin(path, root))
         && path == DataPaths.Normalize(path) && !path.Split('/').Contains("..") && !path.Contains('*')
         && !TextTemplate.IsTemplate(path);
 }

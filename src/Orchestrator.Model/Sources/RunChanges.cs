@@ -3,6 +3,8 @@ namespace Orchestrator.Model.Sources;
 /// <summary>The operations on the runs of a source.</summary>
 internal sealed class RunChanges(SourceEdit edit)
 {
+    private const int AcceptedMost = 200, IdLengthMost = 32;
+
     private readonly GitSource _source = edit.Source;
 
     public Refusal? Apply(ChangeSource change) => change.KindCase switch
@@ -35,6 +37,7 @@ internal sealed class RunChanges(SourceEdit edit)
         var isHeadGood = _source.LastCommitRunOf(stack.Name)?.State == GitRunState.Succeeded;
         var run = edit.AddRun(stack.Name, asked.IsRepair && !isHeadGood ? stack.Deployed : head);
         (run.AskedBy, run.IsRepair, run.IsForced) = (asked.AskedBy, asked.IsRepair, asked.IsForced);
+        NoteAccepted(run, asked);
         if (!asked.IsRepair)
             return null;
         run.Layout = isHeadGood ? SourceLayout.Of(_source.Settings, stack) : stack.Layout;
@@ -54,13 +57,22 @@ internal sealed class RunChanges(SourceEdit edit)
             ? $"{stack.HeldBy} has rolled back stack {stack.Name}" : null;
     }
 
-    private static Refusal? NotePlan(GitRun run, GitRun plan)
+    private Refusal? NotePlan(GitRun run, GitRun plan)
     {
         if (run.State != GitRunState.Planning)
             return Refuse.Conflict($"run {run.Number} makes no plan now");
         run.Images.Clear();
         run.Images.Add(plan.Images);
+        NoteAccepted(run, plan);
         return null;
+    }
+
+    private void NoteAccepted(GitRun run, GitRun told)
+    {
+        if (edit.Draft.Level < FormatLevel.Fifth)
+            return;
+        run.Accepted.Clear();
+        run.Accepted.Add(told.Accepted.Take(AcceptedMost).Where(id => id.Length <= IdLengthMost));
     }
 
     private Refusal? Begin(GitRun run, BeginGitRun begin)

@@ -1,4 +1,5 @@
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Sources;
@@ -65,15 +66,22 @@ internal static class SourceApplies
             return Refuse.Forbidden(lack);
         if (run.ApprovedBy.Length > 0 && run.BaseRevision != (draft.Stack(run.Stack)?.Revision ?? 0))
             return Refuse.Conflict($"stack {run.Stack} has changed since the approved plan");
+        StackHistories.NoteRunning(draft, run.Stack);
         // A source whose applies have all failed has nothing good to return to.
         if (draft.Histories.GetValueOrDefault(run.Stack)?.Applies is [.., var last] && !last.Spec.Equals(spec)
             && (last.Origin is null || stack.Deployed is not null))
-            run.EarlierApply = last.Number;
+            run.EarlierApply = FindSkipped(edit, last)?.EarlierApply ?? last.Number;
         (run.AppliedRevision, stack.HeldBy) = (draft.Revision, "");
-        var paths = OwnPaths.Find(edit.Owner.Rights, draft.Accounts.PolicyOf(run.Stack), spec);
+        var roots = OwnPaths.RootsOf(edit.Source, draft.Stack, run.Stack);
+        var paths = OwnPaths.Find(edit.Owner.Rights, draft.Accounts.PolicyOf(run.Stack), spec, roots);
         return paths.Count == 0 ? null
             : PolicyChanges.Update(draft, new UpdatePolicyRequest { Stack = run.Stack, Allow = { paths } });
     }
+
+    // A run that has given way to this one was never up, so a rollback returns to what ran before both.
+    private static GitRun? FindSkipped(SourceEdit edit, StackApply last) => edit.Source.Runs.LastOrDefault(run =>
+        edit.Draft.Level >= FormatLevel.Fifth && run.Stack == last.Stack && run.AppliedRevision == last.Revision
+        && run.HasLeftFailure() && run.EarlierApply > 0);
 
     private static Refusal? NoteRollback(SourceEdit edit, GitRun run)
     {

@@ -12,6 +12,9 @@ public static class SourceChanges
     {
         if (draft.Level < FormatLevel.Fourth)
             return Refuse.Invalid(LevelErrors.TooEarly("Git sources"));
+        if ((change.Add ?? change.Edit)?.Settings is { } settings
+            && SourceRules.FindLevelError(settings, draft.Level) is { } early)
+            return Refuse.Invalid(early);
         if (change.Add is { } added)
             return Add(draft, added);
         if (!draft.Sources.TryGetValue(change.Source, out var source))

@@ -21,6 +21,10 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
     {
         var run = new GitRun { Number = ++Source.LastRun, Stack = stack, Commit = commit, CreatedMs = draft.NowMs };
         SkipWaiting(stack, $"run {run.Number} has taken its place");
+        if (draft.Level >= FormatLevel.Fifth
+            && Source.Runs.FirstOrDefault(other => other.Stack == stack && other.IsUnderWay()) is { } busy)
+            run.Message = $"run {busy.Number} is under way; its rollout gives way when the timeout is over, and "
+                + $"`orc git pause {Source.Name}` stops its build";
         Source.Runs.Add(run);
         return run;
     }

@@ -52,13 +52,17 @@ public static class SourceFindings
             : Of(source, "empty", $"there is no compose file in '{source.Settings.Directory}' of the repository",
                 $"push one, or run orc git set {source.Name} --directory PATH");
 
+    // With a pattern, another directory is another stack.
+    private static string MoveCommand(GitSource source, string stack) => SourceLayout.IsPattern(source.Settings)
+        ? $"orc stack rename {stack} NEW_NAME" : $"orc git set {source.Name} --directory PATH";
+
     private static Finding? Find(ClusterState state, GitSource source, GitStack stack, long? nowMs)
     {
         var (name, last) = (stack.Name, source.LastRunOf(stack.Name));
         if (stack.Vanished)
             return !state.Stacks.ContainsKey(name) ? null : OfStack(
                 name, "gone", $"stack {name} still runs, but the source no longer has its directory {stack.Directory}",
-                $"if it has moved, run `orc git set {source.Name} --directory PATH`; otherwise run "
+                $"if it has moved, run `{MoveCommand(source, name)}`; otherwise run "
                     + $"`orc stack rm {name}`, which keeps its volumes, or keep the stack by an `orc apply` by hand");
         if (stack.Obstacle.Length > 0)
             return Of(source, $"directory {name}", $"directory {stack.Directory} is not deployed: {stack.Obstacle}",

@@ -1,3 +1,5 @@
+using Orchestrator.Model.ProjectFiles;
+
 namespace Orchestrator.Model.Sources;
 
 /// <summary>Tells which directories of a repository are stacks, and which names and paths they get.</summary>
@@ -44,7 +46,7 @@ public static class SourceLayout
 
     /// <summary>Returns the path at which `orc apply` sees the repository. Writable project files get this path on the
     /// nodes, so it must never change.</summary>
-    public static string RootOf(string stack) => $"/srv/orc-git/{stack}";
+    public static string RootOf(string stack) => $"{Sending.GitRoot}/{stack}";
 
     private static bool MatchesName(string pattern, string name) => pattern == name
         || (pattern.Split('*') is [var start, var end] && !name.StartsWith('.') && name.Length >= pattern.Length - 1

@@ -16,6 +16,15 @@ public static class SourceRules
         FindNameError(name, settings) ?? FindAddressError(settings) ?? FindRefError(settings)
         ?? FindFileError(settings) ?? FindTimeError(settings);
 
+    /// <summary>Returns an error if servers of an earlier release would not understand the settings.</summary>
+    public static string? FindLevelError(GitSettings settings, int level) => settings switch
+    {
+        _ when level >= FormatLevel.Fifth => null,
+        { PreviewBots.Count: > 0 } => LevelErrors.TooEarly("--preview-bot"),
+        { PreviewsPostStatuses: true } => LevelErrors.TooEarly("--preview-statuses"),
+        _ => settings.Url.Contains('%') ? LevelErrors.TooEarly("an address with %20") : null,
+    };
+
     /// <summary>Returns the hosts that the cluster calls for a source with valid settings.</summary>
     public static IEnumerable<string> HostsOf(GitSettings settings) =>
         new[] { GitUrl.Parse(settings.Url)?.Host, FindPage(settings.ForgeUrl)?.Host }.OfType<string>().Distinct();
@@ -47,6 +56,8 @@ public static class SourceRules
             return "forge-url must be like https://git.example.com, without a password";
         if (settings.DashboardUrl.Length > 0 && FindPage(settings.DashboardUrl) is null)
             return "dashboard-url must be like https://orc.example.com:4603, without a password";
+        if (settings.PreviewBots.Count > ItemsMost || !settings.PreviewBots.All(IsWord))
+            return $"preview-bot takes up to {ItemsMost} names of one word each, such as 'dependabot[bot]'";
         if (!Enum.IsDefined(settings.Forge))
             return $"forge is {(int)settings.Forge}; it must be github, gitlab, gitea or none";
         return settings.User.Length == 0 || (IsWord(settings.User) && !settings.User.Contains(':')) ? null

@@ -1,5 +1,6 @@
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 
 namespace Orchestrator.Model.Sources;
 
@@ -8,6 +9,9 @@ public static class SourceSteps
 {
     public const int RunsAtOnce = 4;
     private const long RepairGapMs = 60_000;
+
+    // A rollout that fails at the end of its time is rolled back, and that verdict needs a moment to arrive.
+    private const long VerdictGraceMs = 5000;
 
     /// <summary>Returns the runs that are under way, and those that may begin. A stack has one at a time.</summary>
     public static IEnumerable<GitRun> FindDue(GitSource source)
@@ -50,6 +54,19 @@ public static class SourceSteps
             return $"the stack is stopped; `orc stack start {stack}` lets the run begin";
         return services.Find(UpdateRecords.IsUpdating) is not { Id: var id } ? null
             : $"an update of the image of {id} is under way; `orc rollout undo {id}` ends it";
+    }
+
+    /// <summary>Returns the newer run that takes the place of one whose rollout is past its time, or null. A build has
+    /// no such time, because frequent commits would otherwise never be deployed.</summary>
+    public static GitRun? FindSuccessor(ClusterState state, GitSource source, GitRun run, long nowMs)
+    {
+        if (run.AppliedRevision == 0 || source.Paused || state.Stacks.GetValueOrDefault(run.Stack) is not { } stack)
+            return null;
+        var limitMs = source.Settings.TimeoutMs > 0 ? source.Settings.TimeoutMs
+            : (long)StackJudge.UsualLimit.TotalMilliseconds;
+        return nowMs - stack.UpdatedMs >= limitMs + VerdictGraceMs
+            && source.LastRunOf(run.Stack) is { State: GitRunState.Queued } next && next.Number > run.Number
+                ? next : null;
     }
 
     /// <summary>True if a failed run may return its stack to the earlier apply. A later step of a person wins.

@@ -11,6 +11,7 @@ public sealed class RefChoiceTests
     [InlineData(">=1.2 <3", "1.1.0 2.5 3.0.0", "2.5")]
     [InlineData("~1.2", "v1.2.3 v1.3.0", "v1.2.3")]
     [InlineData(">=2.0.0-0", "v2.0.0-rc.2 v2.0.0-rc.10", "v2.0.0-rc.10")]
+    [InlineData(">=2024", "v2024.12.1 v2025.01.1", "v2025.01.1")]
     [InlineData("*", "20261230 latest", "")]
     public void The_highest_tag_in_the_range_is_followed(string range, string tags, string chosen)
     {

@@ -21,10 +21,12 @@ public sealed class SourceKeyTests : IDisposable
         Assert.Equal("KEY=marker\n", await RunAsync(CondaPrograms.Sops, identity, "decrypt", "a.env"));
     }
 
-    [Fact]
-    public async Task OpenSsh_finds_the_printed_key_in_the_private_one()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task OpenSsh_finds_the_printed_key_in_the_private_one(bool isRsa)
     {
-        var (pem, line) = SshKeys.Create("orc-shop");
+        var (pem, line) = isRsa ? SshKeys.CreateRsa("orc-shop") : SshKeys.Create("orc-shop");
         var file = Path.Combine(_directory.FullName, "key");
         File.WriteAllText(file, pem);
         File.SetUnixFileMode(file, UnixFileMode.UserRead);

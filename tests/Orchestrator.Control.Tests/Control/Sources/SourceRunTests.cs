@@ -57,6 +57,30 @@ public sealed class SourceRunTests
     }
 
     [Fact]
+    public async Task A_newer_commit_replaces_a_run_that_is_past_its_time()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        await team.AddAsync(request => request.Settings.TimeoutMs = 1000);
+        team.Node.Deploy = async (_, apply) =>
+        {
+            await apply();
+            return 4;
+        };
+        team.Node.Push("deploy: {mode: replicated-job}");
+        await team.Cluster.Owner.AskAsync("GitSources/SyncSource", SourceTeam.Name);
+        await Wait.UntilAsync(() => team.Source.Runs[^1] is { Number: 2, AppliedRevision: > 0 });
+
+        team.Node.Deploy = null;
+        team.Node.Push("user: ann");
+        await team.Cluster.Owner.AskAsync("GitSources/SyncSource", SourceTeam.Name);
+        Assert.StartsWith("run 2 is under way", team.Source.Runs[^1].Message);
+        var run = await team.AwaitRunAsync();
+
+        Assert.Equal((GitRunState.Succeeded, 1), (run.State, run.EarlierApply));
+        Assert.Equal("it was not up in time, so run 3 has taken its place", team.Source.Runs[1].Message);
+    }
+
+    [Fact]
     public async Task A_source_of_the_cluster_owner_needs_permits_and_hides_its_errors_from_viewers()
     {
         await using var team = await SourceTeam.StartAsync();
@@ -99,7 +123,7 @@ public sealed class SourceRunTests
         var refused = await team.AwaitRunAsync();
         await team.Cluster.Owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop','force':true");
 
-        Assert.Matches("will no longer see its data.*orc git deploy shop --force", refused.Message);
+        Assert.Matches("would no longer see its data.*orc git deploy shop --accept", refused.Message);
         await Wait.UntilAsync(() => team.Applies.Count == 2);
     }
 

@@ -12,6 +12,11 @@ public sealed class SourceRuleTests
     [InlineData("ssh://git@10.0.0.1:2222/acme/shop.git", "ssh 10.0.0.1 2222 acme/shop")]
     [InlineData("https://gitlab.com/acme/team/shop/", "https gitlab.com 0 acme/team/shop")]
     [InlineData("http://[fd00::1]:3000/shop", "http [fd00::1] 3000 shop")]
+    [InlineData("https://acme@dev.azure.com/acme/My%20Shop/_git/web", "https dev.azure.com 0 acme/My%20Shop/_git/web")]
+    [InlineData("git@ssh.dev.azure.com:v3/acme/My%20Shop/web", "ssh ssh.dev.azure.com 0 v3/acme/My%20Shop/web")]
+    [InlineData("https://ann@bitbucket.org/acme/shop.git", "https bitbucket.org 0 acme/shop")]
+    [InlineData("https://token@dev.azure.com/acme/shop/_git/web", null)]
+    [InlineData("https://example.com/a/%2e%2e/shop", null)]
     [InlineData("https://ann:secret@example.com/shop", null)]
     [InlineData("https://token@example.com/shop", null)]
     [InlineData("ssh://-oProxyCommand=id/shop", null)]
@@ -22,7 +27,21 @@ public sealed class SourceRuleTests
     [InlineData("https://example.com:70000/shop", null)]
     [InlineData("https://example.com/shop\n", null)]
     public void Only_addresses_of_forges_are_read(string text, string? parts) => Assert.Equal(
-        parts, GitUrl.Parse(text) is { } url ? $"{url.Scheme} {url.Host} {url.Port} {url.Path}" : null);
+        parts,
+        GitUrl.Parse(GitUrl.WithoutUser(text)) is { } url ? $"{url.Scheme} {url.Host} {url.Port} {url.Path}" : null);
+
+    [Theory]
+    [InlineData("{'url':'https://h/My%20Shop'}")]
+    [InlineData("{'previewBots':['renovate']}")]
+    [InlineData("{'previewsPostStatuses':true}")]
+    public void A_setting_that_earlier_servers_lack_waits_for_the_upgrade(string json)
+    {
+        var settings = SourceCluster.Settings(all =>
+            all.MergeFrom(GitSettings.Parser.ParseJson(json.Replace('\'', '"'))));
+
+        Assert.NotNull(new SourceCluster(FormatLevel.Fourth).Add(settings));
+        Assert.Null(new SourceCluster().Add(settings));
+    }
 
     [Fact]
     public void No_address_passes_for_an_option() =>
