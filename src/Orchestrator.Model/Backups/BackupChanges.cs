@@ -13,9 +13,10 @@ internal static class BackupChanges
             return Refuse.NotFound("cluster: there is none yet");
         var refusal = operation.KindCase switch
         {
-            Operation.KindOneofCase.SetBackupPlan => SetPlan(next.Backups ??= new(), operation.SetBackupPlan.Plan),
+            Operation.KindOneofCase.SetBackupPlan => SetPlan(next, operation.SetBackupPlan.Plan),
             Operation.KindOneofCase.ReportBackup => ReportCluster(next, operation.ReportBackup.Backup),
             Operation.KindOneofCase.PutVolumeSchedule => PutSchedule(next, operation.PutVolumeSchedule),
+            Operation.KindOneofCase.EndRestoreWait => EndWait(next, operation.EndRestoreWait),
             _ => ReportVolume(next, operation.ReportVolumeBackup),
         };
         if (refusal is null)
@@ -23,11 +24,23 @@ internal static class BackupChanges
         return refusal;
     }
 
-    private static Refusal? SetPlan(BackupRecord record, BackupPlan? plan)
+    private static Refusal? SetPlan(Cluster cluster, BackupPlan? plan)
     {
         if (plan is not null && BackupTimes.Error(plan) is { } error)
             return Refuse.Invalid(error);
-        (record.Plan, record.Failed) = (plan?.Clone(), null);
+        if (plan is { Everything: true } or { Incremental: true } && FormatLevel.Of(cluster) < FormatLevel.Fifth)
+            return Refuse.Conflict(LevelErrors.TooEarly("--all"));
+        var record = cluster.Backups ??= new();
+        (record.Plan, record.Failed, record.Checked) = (plan?.Clone(), null, null);
+        return null;
+    }
+
+    private static Refusal? EndWait(Cluster cluster, EndRestoreWait end)
+    {
+        if (FormatLevel.Of(cluster) < FormatLevel.Fifth)
+            return Refuse.Conflict(LevelErrors.TooEarly("orc cluster restore"));
+        foreach (var stack in end.Stacks)
+            cluster.WaitingStacks.Remove(stack);
         return null;
     }
 
@@ -40,17 +53,32 @@ internal static class BackupChanges
 
     private static Refusal? PutSchedule(Cluster cluster, VolumeSchedule put)
     {
+        var known = VolumeSchedules.Find(cluster, put.Volume, put.Node);
+        if (put.OfCluster && FormatLevel.Of(cluster) < FormatLevel.Fifth)
+            return Refuse.Conflict(LevelErrors.TooEarly("--all"));
+        // A user may have scheduled the volume after the leader's decision.
+        if (put.OfCluster && known is { OfCluster: false })
+            return null;
         var all = cluster.VolumeSchedules.Where(s => (s.Volume, s.Node) != (put.Volume, put.Node)).ToList();
         if (put.Record?.Plan is not null)
         {
             if (VolumeSchedules.Error(put, cluster) is { } error)
                 return Refuse.Invalid(error);
-            all.Add(put.Clone());
+            all.Add(put.OfCluster ? WithResultsOf(known, put) : put.Clone());
         }
         cluster.VolumeSchedules.Clear();
         cluster.VolumeSchedules.AddRange(
             all.OrderBy(s => s.Volume, StringComparer.Ordinal).ThenBy(s => s.Node, StringComparer.Ordinal));
         return null;
+    }
+
+    // Without results, the first backup is due at once.
+    private static VolumeSchedule WithResultsOf(VolumeSchedule? known, VolumeSchedule put)
+    {
+        var (next, plan) = (put.Clone(), put.Record.Plan);
+        if (known is not null && (known.Record.Plan.Place, known.Record.Plan.Schedule) == (plan.Place, plan.Schedule))
+            (next.Record, next.Doubtful) = (new BackupRecord(known.Record) { Plan = plan.Clone() }, known.Doubtful);
+        return next;
     }
 
     // A user may have ended the schedule while the backup ran. The report is then dropped.
@@ -69,7 +97,11 @@ internal static class BackupChanges
 
     private static void Report(BackupRecord record, ClusterBackupReport report)
     {
-        if (report.Error.Length > 0)
+        if (report.HasContent)
+            record.ContentMs = report.AtMs;
+        if (report.IsCheck)
+            record.Checked = report.Clone();
+        else if (report.Error.Length > 0)
             record.Failed = report.Clone();
         else
             (record.Done, record.Failed) = (report.Clone(), report.Name.Length > 0 ? null : record.Failed);

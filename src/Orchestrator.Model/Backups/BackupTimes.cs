@@ -1,4 +1,5 @@
 using Orchestrator.Model.Jobs;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Backups;
 
@@ -9,7 +10,8 @@ public static class BackupTimes
 
     public const string LevelError = "a server of an earlier release cannot make backups; upgrade all servers first";
 
-    private const long MinuteMs = 60_000, RetryMs = 10 * MinuteMs, LeastMs = MinuteMs;
+    private const long MinuteMs = 60_000, RetryMs = 10 * MinuteMs, LeastMs = MinuteMs, DayMs = 1440 * MinuteMs;
+    private const int CheckEvery = 7;
 
     /// <summary>Returns the error in the settings of scheduled backups, or null if they are valid.</summary>
     public static string? Error(BackupPlan plan)
@@ -19,8 +21,31 @@ public static class BackupTimes
             : schedule.EveryMs is > 0 and < LeastMs
                 ? $"schedule: {plan.Schedule} is too often; the shortest is @every 1m"
             : plan.Keep is < 1 or > KeepMost ? $"keep is {plan.Keep}; it must be 1 to {KeepMost}"
+            : plan is { Incremental: true, Everything: false } ? "--incremental is for volumes, so it needs --all"
             : plan.Place.Length == 0 ? "the place of the backups is missing" : null;
     }
+
+    /// <summary>Returns whether stored data must be read back after the backup that has just been made. That is so
+    /// after seven backups or seven days, and after each one while the last check has failed.</summary>
+    public static bool IsCheckDue(BackupRecord record, long nowMs)
+    {
+        if (record.Checked is not { Error: "" } last
+            || CronSchedule.Parse(record.Plan.Schedule).Schedule is not { } times)
+            return true;
+        var seventh = Enumerable.Range(0, CheckEvery).Aggregate(
+            (long?)last.AtMs, (atMs, _) => atMs is null ? null : times.After(atMs.Value, null));
+        return nowMs >= Math.Min(seventh ?? long.MaxValue, last.AtMs + (CheckEvery * DayMs));
+    }
+
+    /// <summary>Returns the share of a repository that a check reads, so that a month reads about all of it.</summary>
+    public static int CheckedPercent(BackupRecord record, long nowMs) =>
+        (int)Math.Clamp((nowMs - (record.Checked?.AtMs ?? 0)) * 100 / (30 * DayMs), 1, 25);
+
+    /// <summary>Returns whether the cluster must back itself up now. A restored one makes none until a stack is back,
+    /// so that its place stays as it is for another attempt.</summary>
+    public static bool IsDue(ClusterState state, long nowMs) =>
+        (NextMs(state.Cluster?.Backups) <= nowMs || LacksOwnBackup(state.Cluster))
+        && (state.Stacks.IsEmpty || !state.Stacks.Keys.All(state.Cluster!.WaitingStacks.Contains));
 
     /// <summary>
     /// Returns the time of the next backup, or null if no backups are scheduled. A failed backup is repeated after ten
@@ -37,4 +62,9 @@ public static class BackupTimes
         return retries && record.Failed is { Bytes: 0 } failed
             ? Math.Min(failed.AtMs + RetryMs, regular ?? long.MaxValue) : regular;
     }
+
+    // Without it, another restore would begin with the ancestor, and leave out the newer backups of volumes.
+    private static bool LacksOwnBackup(Cluster? cluster) =>
+        cluster is { Backups: { Plan.Everything: true } record, Ancestors: [.., var last] }
+        && Math.Max(record.Done?.AtMs ?? 0, record.Failed?.AtMs ?? 0) <= last.UntilMs;
 }

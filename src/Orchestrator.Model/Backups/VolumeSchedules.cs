@@ -17,8 +17,20 @@ public static class VolumeSchedules
         },
     };
 
+    public static Operation Report(VolumeSchedule schedule, ClusterBackupReport report) => new Operation
+    {
+        ReportVolumeBackup = new ReportVolumeBackup
+        {
+            Schedule = new VolumeScheduleName { Volume = schedule.Volume, Node = schedule.Node }, Backup = report,
+        },
+    };
+
     public static VolumeSchedule? Find(Cluster cluster, string volume, string node) =>
         cluster.VolumeSchedules.FirstOrDefault(s => s.Volume == volume && s.Node == node);
+
+    /// <summary>Returns the schedule with the volume and the node that the names of its backups contain.</summary>
+    public static VolumeSchedule AsStored(VolumeSchedule schedule) => schedule.StoredVolume.Length == 0 ? schedule
+        : new VolumeSchedule(schedule) { Volume = schedule.StoredVolume, Node = schedule.StoredNode };
 
     /// <summary>Returns a text such as "shop_data" or "shop_data@worker-2".</summary>
     public static string NameOf(VolumeSchedule schedule) =>
@@ -46,7 +58,15 @@ public static class VolumeSchedules
         : schedule.Record.Plan.CalculateSize() + schedule.Before.Concat(schedule.After).Sum(w => w.Length + 1)
             + schedule.Service.Length > CharactersMost
             ? $"the place and the commands have more than {CharactersMost} characters; put a script into the image"
+        : cluster.VolumeSchedules.FirstOrDefault(other => SharesNames(schedule, other)) is { } other
+            ? $"the backups of {NameOf(other)} have this name at that place; choose another place"
         : cluster.VolumeSchedules.Count >= Most && Find(cluster, schedule.Volume, schedule.Node) is null
             ? $"the cluster has schedules for {Most} volumes, which is the limit"
         : null);
+
+    // A user's schedule takes over the backups of the one that the cluster has made.
+    internal static bool SharesNames(VolumeSchedule schedule, VolumeSchedule other) => other.StoredVolume.Length > 0
+        && (schedule.OfCluster || !other.OfCluster || other.Volume != schedule.Volume)
+        && NameOf(other) != NameOf(schedule) && NameOf(AsStored(other)) == NameOf(AsStored(schedule))
+        && other.Record.Plan.Place == schedule.Record.Plan.Place;
 }

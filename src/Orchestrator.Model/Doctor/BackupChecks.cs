@@ -1,20 +1,24 @@
 using System.Globalization;
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Doctor;
 
 /// <summary>Warns in <c>orc doctor</c> if the cluster or a volume has no backup, or only an old one.</summary>
 public static class BackupChecks
 {
+    public const string ResticRemedy =
+        "install the package restic, version 0.14 or later; Ubuntu 22.04 needs restic.net, and Red Hat needs EPEL";
+
     // Without a schedule, the warning appears only after some days. The cluster may be new, or somebody may make
     // backups by hand.
     private const long HourMs = 3_600_000, DayMs = 24 * HourMs, ByHandMs = 7 * DayMs;
 
     private const string Remedy =
-        "orc cluster backup schedule PLACE makes backups regularly; see docs/operating/backup.md";
+        "orc cluster backup schedule PLACE --all makes backups regularly; see docs/operating/backup.md";
 
-    private const string OfVolumes = "orc volume backup schedule VOLUME PLACE; see docs/guides/volume-backups.md",
+    private const string OfVolumes = "schedule them again with --all; see docs/operating/backup.md",
         NoVolumes = "no volume has scheduled backups, and those of the cluster contain no volumes",
         Retries = "correct the problem; the cluster tries again every ten minutes",
         Correct = "correct the problem; the next backup is made at its regular time",
@@ -23,15 +27,21 @@ public static class BackupChecks
     public static IEnumerable<Finding> Of(ClusterState state, long nowMs)
     {
         // Below level 2, the state cannot record backups, so nobody knows whether there are some.
-        if (state.Cluster is not { } cluster || state.FormatLevel < FormatLevel.Second)
+        if (state.Cluster is not { IsDrill: false } cluster || state.FormatLevel < FormatLevel.Second)
             return [];
+        var saved = new Lazy<SavedData>(() => new SavedData(state));
+        IEnumerable<Finding> FindingsOf(VolumeSchedule each) =>
+            OfVolume(each, nowMs).Concat(each.OfCluster ? [] : OfUnused(state, each))
+                .Concat(OfCheck(each.Record, $"volume {VolumeSchedules.NameOf(each)}"))
+                .Where(_ => !saved.Value.Rests(each));
         return
         [
-            .. state.Stacks.IsEmpty ? [] : OfCluster(cluster, nowMs),
-            .. cluster.VolumeSchedules.SelectMany(s => OfVolume(s, nowMs), (s, found) => new Finding(found)
+            .. state.Stacks.IsEmpty ? [] : OfCluster(cluster, nowMs).Concat(OfCheck(cluster.Backups, "the cluster")),
+            .. cluster.VolumeSchedules.SelectMany(FindingsOf, (s, found) => new Finding(found)
             {
                 About = s.Volume, Stack = state.Volumes.GetValueOrDefault(s.Volume)?.Stack ?? "",
             }),
+            .. cluster.Backups?.Plan is { Everything: true } ? OfUncovered(cluster, saved.Value) : [],
             .. HasForgottenVolumes(state, cluster, nowMs)
                 ? [new(Finding(NoVolumes, OfVolumes)) { Part = "volumes" }]
                 : Array.Empty<Finding>(),
@@ -41,20 +51,65 @@ public static class BackupChecks
     /// <summary>Names the servers that could neither make nor restore the scheduled backups as the leader.</summary>
     public static IEnumerable<Finding> OfServers(Cluster cluster, IEnumerable<ExaminedServer> servers) =>
         from server in servers
-        where server.Facts is { LacksRestic: true } && cluster.VolumeSchedules.Any(s => s.Incremental)
+        where server.Facts is { LacksRestic: true } or { OutdatedRestic.Length: > 0 }
+            && cluster.VolumeSchedules.Any(s => s.Incremental)
+        let fault = server.Facts!.LacksRestic ? "is missing" : $"{server.Facts.OutdatedRestic} is too old"
         select new Finding
         {
             Machine = server.Member.Hostname, Subject = "backup", Part = "restic",
-            Problem = "restic is missing, so incremental backups and their restores fail while this server leads",
-            Remedy = "install the package restic on this server",
+            Problem = $"restic {fault}, so incremental backups and their restores fail while this server leads",
+            Remedy = ResticRemedy,
         };
 
     // People who schedule the backups of the cluster may believe that these contain the volumes. Those who have
     // scheduled some volume know better, and may have left out the others on purpose.
     private static bool HasForgottenVolumes(ClusterState state, Cluster cluster, long nowMs) =>
-        cluster is { Backups.Plan: not null, VolumeSchedules.Count: 0 }
+        cluster is { Backups.Plan.Everything: false, VolumeSchedules.Count: 0 }
         && state.Volumes.Values.Where(v => !PreviewNames.IsPreview(v.Stack))
             .Any(v => v.Copies.Any(c => c.Users.Count > 0 && nowMs - c.CreatedMs > DayMs));
+
+    // A user who has asked for backups of everything must hear of each exception that the user has not made.
+    private static IEnumerable<Finding> OfUncovered(Cluster cluster, SavedData saved) =>
+        from data in saved.Copies
+        let isFile = data.Exemption == BackupGap.SingleFile
+        where data.Schedule is null && (isFile
+            || (data.Exemption == BackupGap.None && cluster.VolumeSchedules.Count >= VolumeSchedules.Most))
+        let reason = isFile ? DataBackups.Describe(data.Exemption) : $"{VolumeSchedules.Most} schedules are the limit"
+        select new Finding
+        {
+            Subject = "backup", Part = "uncovered", About = data.Volume.Name, Stack = data.Volume.Stack,
+            Problem = $"{data.Name} gets no backups, because {reason}",
+            Remedy = $"{(isFile ? "mount its directory instead" : "end old schedules")}, or write x-orc-backup: false",
+        };
+
+    private static IEnumerable<Finding> OfCheck(BackupRecord? record, string subject)
+    {
+        if (record is { Plan: not null, Checked: { Error.Length: > 0 } check })
+            yield return new Finding
+            {
+                Subject = "backup", Part = "damage",
+                Problem = $"a stored backup of {subject} cannot be read back: {check.Error}",
+                Remedy = $"check the storage of {record.Plan.Place}, and the other backups there; the cluster reads "
+                    + "again after the next backup",
+            };
+    }
+
+    private static IEnumerable<Finding> OfUnused(ClusterState state, VolumeSchedule schedule)
+    {
+        var name = VolumeSchedules.NameOf(schedule);
+        var users = (from copy in state.Volumes.GetValueOrDefault(schedule.Volume)?.Copies ?? []
+                     from user in copy.Users
+                     let service = state.Services.GetValueOrDefault(user.ServiceId)
+                     where service is { Removing: false, Run: null }
+                     select (service.Id, Mounts: MountedData.Of(service.Stack, service.Spec, user.Slot))).ToList();
+        if (users.Count > 0 && !users.Exists(user => user.Mounts.Exists(mount => mount.Overlaps(schedule.Volume))))
+            yield return new Finding(Finding(
+                $"the backups of volume {name} save files that {users[0].Id} no longer mounts",
+                $"schedule its present data, and run orc volume backup schedule {name} --off"))
+            {
+                Part = "unused",
+            };
+    }
 
     private static IEnumerable<Finding> OfVolume(VolumeSchedule schedule, long nowMs)
     {

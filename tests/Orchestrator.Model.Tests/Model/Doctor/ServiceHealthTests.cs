@@ -107,7 +107,7 @@ public sealed class ServiceHealthTests
 
     private (ServiceCondition, int) Judge()
     {
-        var status = Orchestrator.Control.Stacks.Services.StatusOf(_cluster.State, _cluster.State.Services["shop/web"]);
+        var status = ServiceCounts.StatusOf(_cluster.State, _cluster.State.Services["shop/web"]);
         ServiceHealth.Judge(_cluster.State, status, _cluster.NowMs);
         return (status.Condition, status.Serving);
     }

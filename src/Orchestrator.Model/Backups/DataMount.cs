@@ -1,0 +1,20 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Backups;
+
+/// <summary>A mount by which a slot sees some data.</summary>
+internal sealed record DataMount(Service Service, int Slot, bool Writes, bool IsLeftOut)
+{
+    /// <summary>Returns the present mounts of a volume by the slots that have used this copy. The data of a run
+    /// belongs to its job.</summary>
+    public static IEnumerable<DataMount> Of(ClusterState state, string volume, VolumeCopy copy) =>
+        from user in copy.Users
+        let service = state.Services.GetValueOrDefault(user.ServiceId.Split('@')[0])
+        where service is { Removing: false }
+        from data in MountedData.Of(service.Stack, service.Spec, user.Slot)
+        where data.Volume == volume
+        select new DataMount(service, user.Slot, data.IsWritable, service.Spec.Container.Mounts.Any(
+            mount => mount.NoBackup && DataPaths.Normalize(mount.Target) == data.Target));
+}

@@ -1,0 +1,92 @@
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Backups;
+
+/// <summary>Connects the data of the nodes with the schedules that save it.</summary>
+public sealed class SavedData
+{
+    private readonly ClusterState _state;
+    private readonly ILookup<string, VolumeSchedule> _schedules;
+
+    /// <param name="asked">A schedule that counts in place of those that the state has for its data.</param>
+    public SavedData(ClusterState state, VolumeSchedule? asked = null)
+    {
+        var known = state.Cluster?.VolumeSchedules ?? [];
+        (_state, _schedules) = (state, (asked is null ? known : known.Prepend(asked)).ToLookup(each => each.Volume));
+        var all = state.Volumes.Values.SelectMany(CopiesOf).ToList();
+        var paths = all.Where(data => DataPaths.IsPath(data.Volume.Name)).ToLookup(data => data.Copy.NodeId);
+        Copies =
+        [
+            .. from data in all
+               let near = DataPaths.IsPath(data.Volume.Name) ? paths[data.Copy.NodeId] : []
+               where !near.Any(outer => Contains(outer, data))
+               let inner = near.Where(each => Contains(data, each)).SelectMany(each => each.Mounts)
+               select data with { Mounts = [.. data.Mounts, .. inner] },
+        ];
+    }
+
+    public IReadOnlyList<DataCopy> Copies { get; }
+
+    public DataCopy? Find(VolumeSchedule schedule) => Copies.FirstOrDefault(data =>
+        data.Schedule is { } own && (own.Volume, own.Node) == (schedule.Volume, schedule.Node));
+
+    /// <summary>Returns the other data that belongs to the same moment, because a chain of writers connects it.
+    /// </summary>
+    public List<DataCopy> CompanionsOf(DataCopy data)
+    {
+        var (group, outside) = (new List<DataCopy> { data }, Copies.Where(other => other != data).ToList());
+        while (outside.FindIndex(other => group.Exists(other.HasWriterOf)) is >= 0 and var index)
+        {
+            group.Add(outside[index]);
+            outside.RemoveAt(index);
+        }
+        return group[1..];
+    }
+
+    /// <summary>Returns the schedule, followed by those whose backups are made with it. Only schedules with the same
+    /// times are joined, because additional backups would shorten the history of the rarer one.</summary>
+    public List<VolumeSchedule> GroupOf(VolumeSchedule schedule) =>
+        _state.FormatLevel < FormatLevel.Fifth || Find(schedule) is not { } data ? [schedule]
+        : [schedule, .. CompanionsOf(data).Where(other => HasTimesOf(other, data)).Select(other => other.Schedule!)];
+
+    /// <summary>Returns the data of the same writers that a backup of this schedule does not include.</summary>
+    public List<DataCopy> ApartFrom(VolumeSchedule schedule) => Find(schedule) is not { } data ? []
+        : CompanionsOf(data).FindAll(other => !HasTimesOf(other, data)
+            && other is not ({ Schedule.OfCluster: true } or { Schedule: null, Exemption: not BackupGap.None }));
+
+    /// <summary>Returns whether a schedule makes no backups for now. It stays, so that they can be restored.</summary>
+    public bool Rests(VolumeSchedule schedule)
+    {
+        var (cluster, stack) = (_state.Cluster!, _state.Volumes.GetValueOrDefault(schedule.Volume)?.Stack ?? "");
+        if (cluster.IsDrill || cluster.WaitingStacks.Contains(stack))
+            return true;
+        return schedule.OfCluster && (cluster.Backups?.Plan is not { Everything: true }
+            || Find(schedule) is not { Exemption: BackupGap.None, Copy.RemovedNode: "" });
+    }
+
+    private bool HasTimesOf(DataCopy other, DataCopy data) =>
+        other.Schedule is { } its && its.Record.Plan.Schedule == data.Schedule!.Record.Plan.Schedule && !Rests(its);
+
+    // An inner path stands alone only if the outer one would not save it.
+    private static bool Contains(DataCopy outer, DataCopy inner) =>
+        outer.Volume != inner.Volume && DataPaths.IsWithin(inner.Volume.Name, outer.Volume.Name)
+        && (outer.Schedule is not null
+            || (outer.Exemption == BackupGap.None && inner.Schedule is not { OfCluster: false }));
+
+    private IEnumerable<DataCopy> CopiesOf(Volume volume)
+    {
+        var used = volume.Copies.Where(copy => !copy.LeftBehind).ToList();
+        foreach (var copy in used.Where(copy => copy.Kind is PathKind.PathLocal or PathKind.PathChangedFile))
+        {
+            var hostname = _state.Nodes.GetValueOrDefault(copy.NodeId)?.Hostname ?? copy.RemovedNode;
+            var schedule = _schedules[volume.Name].OrderBy(each => each.OfCluster)
+                .FirstOrDefault(each => each.Node == hostname || (each.Node.Length == 0 && used.Count == 1));
+            if (copy.CopiedTo.Length == 0 && (copy.Filled || copy.Doubtful || schedule is not null))
+                yield return new DataCopy(volume, copy, hostname)
+                {
+                    Schedule = schedule, Mounts = [.. DataMount.Of(_state, volume.Name, copy)],
+                };
+        }
+    }
+}
