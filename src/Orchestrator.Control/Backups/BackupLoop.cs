@@ -8,20 +8,21 @@ namespace Orchestrator.Control.Backups;
 
 /// <summary>Makes the scheduled backups of the cluster.</summary>
 internal sealed class BackupLoop(
-    ReplicatedStore store, LeaderProposals proposals, Func<DataKey?> key, TimeProvider time, ILogger logger)
+    ReplicatedStore store, LeaderProposals proposals, NodeBlobs blobs, Func<DataKey?> key, TimeProvider time,
+    ILogger logger)
 {
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(10);
 
-    private readonly ScheduledBackup _backup = new(store, time);
+    private readonly ScheduledBackup _backup = new(blobs, time);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (true)
         {
-            var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-            if (BackupTimes.NextMs(store.State.Cluster?.Backups) is { } dueMs && dueMs <= nowMs)
-                await MakeAsync(cancellation);
+            // The loop waits first, because the agents with the images need a moment to connect to a new leader.
             await Task.Delay(s_look, time, cancellation);
+            if (BackupTimes.IsDue(store.State, time.GetUtcNow().ToUnixTimeMilliseconds()))
+                await MakeAsync(cancellation);
         }
     }
 
@@ -29,13 +30,23 @@ internal sealed class BackupLoop(
     {
         var (state, own) = (store.State, key());
         var reports = await _backup.MakeAsync(
-            state.Cluster!.Backups, own, () => BackupSecrets.Of(state, own), cancellation);
+            state, state.Cluster!.Backups, own, () => BackupSecrets.Of(state, own), cancellation);
         if (reports[0].Error.Length > 0)
             logger.LogError(
                 "the scheduled backup of the cluster failed: {Reason}; trying again in ten minutes", reports[0].Error);
         else
             logger.LogInformation("the cluster is backed up: {Name}", reports[0].Name);
-        await proposals.ProposeAsync(
-            [.. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } })], cancellation);
+        await ReportAsync(reports, cancellation);
+        var (record, now) = (state.Cluster.Backups, time.GetUtcNow());
+        if (reports[0].Error.Length > 0 || state.FormatLevel < FormatLevel.Fifth
+            || !BackupTimes.IsCheckDue(record, now.ToUnixTimeMilliseconds()))
+            return;
+        var check = new StoredCheck(record, now);
+        var report = await check.OfClusterAsync(state, BackupSecrets.Of(state, own), reports[0].Name, cancellation);
+        await ReportAsync([report], cancellation);
     }
+
+    private Task<ChangeResult> ReportAsync(IEnumerable<ClusterBackupReport> reports, CancellationToken cancellation) =>
+        proposals.ProposeAsync(
+            [.. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } })], cancellation);
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 
@@ -12,19 +13,20 @@ internal static class BackupMethods
     {
         var transfers = new VolumeTransfers(parts.Store, parts.Proposals, parts.Leader);
         BindSchedules(api, parts);
-        BindStored(api, new StoredVolumeBackups(parts.Store, parts.Proposals, transfers, parts.Key, parts.Time));
+        var stored = new StoredVolumeBackups(parts.Store, parts.Proposals, transfers, parts.Key, parts.Time);
+        BindStored(api, stored);
+        api.Stream<RestoreClusterRequest, RestoreStep>(
+            "Api/RestoreCluster", new ClusterRestore(parts, stored).RunAsync);
     }
 
-    public static void Lead(LeaderWork work)
+    public static void Lead(LeaderWork work, Leader leader)
     {
         var logger = work.Settings.Loggers.CreateLogger("backups");
-        var changes = new VolumeProposals(work.Settings.Proposals, work, Actors.Leader);
-        var snapshots = new VolumeSnapshots(work.Store, changes, work.Streams);
-        var ofVolumes = new VolumeBackupLoop(
-            work.Store, work.Proposals, work.Streams, snapshots, work.Sessions.Sleep, work.Key, work.Clock, logger,
-            work.Lost);
-        work.AddLoop(new BackupLoop(work.Store, work.Proposals, work.Key, work.Clock, logger).RunAsync);
-        work.AddLoop(work.Keep(ofVolumes).RunAsync);
+        var ofVolumes = new VolumeBackupLoop(work, work.Keep(new VolumeBackupRuns(work)), logger);
+        var blobs = new NodeBlobs(new NodeRelay(work.Store, leader));
+        var ofCluster = new BackupLoop(work.Store, work.Proposals, blobs, work.Key, work.Clock, logger);
+        work.AddLoopUnlessDrill("cluster backups", ofCluster.RunAsync);
+        work.AddLoopUnlessDrill("volume backups", work.Keep(ofVolumes).RunAsync);
     }
 
     private static void BindSchedules(MethodBinder api, ServerParts parts)

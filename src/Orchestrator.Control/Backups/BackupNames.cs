@@ -32,6 +32,7 @@ internal sealed record BackupNames(string Start)
     /// </summary>
     public static BackupNames OfVolume(VolumeSchedule schedule, Cluster cluster)
     {
+        schedule = VolumeSchedules.AsStored(schedule);
         var name = VolumeSchedules.NameOf(schedule)
             .Select(c => char.IsAsciiLetterOrDigit(c) || "_.-@".Contains(c, StringComparison.Ordinal) ? c : '_');
         return new BackupNames($"volume-{Distinct(string.Concat(name), schedule)}-{Short(cluster.Id)}-")
@@ -58,6 +59,16 @@ internal sealed record BackupNames(string Start)
     /// original cluster may still run, and its backups must not be deleted.
     /// </summary>
     public static string IdOf(Cluster cluster) => cluster.RestoreId.Length > 0 ? cluster.RestoreId : cluster.Id;
+
+    /// <summary>Returns whether a backup comes from this cluster, or from one before its restore. Others come from a
+    /// cluster that has run beside it.</summary>
+    public bool IsOfLine(string name, Cluster cluster)
+    {
+        var madeMs = TimeOf(name).ToUnixTimeMilliseconds();
+        return IsOf(name, IdOf(cluster)) || cluster.Ancestors.Any(old => IsOf(name, old.Id) && madeMs <= old.UntilMs);
+    }
+
+    public bool IsOf(string name, string id) => name.StartsWith(PrefixOf(id), StringComparison.Ordinal);
 
     public string Of(string id, DateTimeOffset at) =>
         $"{PrefixOf(id)}{at.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}"
@@ -103,13 +114,13 @@ internal sealed record BackupNames(string Start)
 
     private string PrefixOf(string id) => $"{Start}{Short(id)}-";
 
-    private static string Short(string id) => id[..Math.Min(IdCharacters, id.Length)];
+    public static string Short(string id) => id[..Math.Min(IdCharacters, id.Length)];
 
     private static string TimeIn(string name) => name[^(TimeCharacters + End.Length)..^End.Length];
 
     // Returns whether a file is a scheduled backup. Other files must never be deleted, such as copies with similar
     // names that people made.
-    private bool IsBackup(string name) =>
+    public bool IsBackup(string name) =>
         name.Length == Start.Length + IdCharacters + 1 + TimeCharacters + End.Length
         && name.StartsWith(Start, StringComparison.Ordinal)
         && (name.EndsWith(End, StringComparison.Ordinal) || IsIncremental(name))

@@ -1,8 +1,11 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
+using Orchestrator.Control.Relaying;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Changes;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 
@@ -14,34 +17,52 @@ internal sealed class BackupSchedule(
     public async Task<BackupRecord> HandleAsync(
         ScheduleBackupsRequest request, Caller caller, CancellationToken cancellation)
     {
-        await leader.CurrentAsync(cancellation);
+        var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
         if (request.Plan is not null)
             await ProposeAsync(await BeginAsync(request, cancellation), caller, cancellation);
         else if (request.Off)
             await ProposeAsync([new Operation { SetBackupPlan = new() }], caller, cancellation);
+        if (request.Plan is { Everything: true })
+            await work.Get<VolumeBackupLoop>().SaveCoveredAsync(cancellation);
         return store.State.Cluster?.Backups ?? new();
     }
 
     private async Task<IReadOnlyList<Operation>> BeginAsync(
         ScheduleBackupsRequest request, CancellationToken cancellation)
     {
+        Drills.Refuse(store.State, "makes no scheduled backups");
         if (BackupTimes.Error(request.Plan) is { } error)
             throw Refusals.Invalid(error);
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
             .With(request.SessionToken, store.State).Or(BackupSecrets.Of(store.State, key()));
         if (secrets.Error is { } wrong)
             throw Refusals.Invalid(wrong);
-        var reports = await new ScheduledBackup(store, time).MakeAsync(
-            new() { Plan = request.Plan }, key(), () => secrets, cancellation);
+        Operation[] schedule =
+            [.. secrets.Operations(key()), new Operation { SetBackupPlan = new() { Plan = request.Plan } }];
+        var state = request.Plan.Everything ? StateAfter(schedule, secrets) : store.State;
+        var reports = await new ScheduledBackup(new NodeBlobs(new NodeRelay(store, leader)), time).MakeAsync(
+            state, new() { Plan = request.Plan }, key(), () => secrets, cancellation);
         if (reports[0].Error.Length > 0)
             throw Refusals.Precondition(
                 $"the backups were not scheduled, because the first one failed: {reports[0].Error}");
-        return
-        [
-            .. secrets.Operations(key()), new Operation { SetBackupPlan = new() { Plan = request.Plan } },
-            .. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } }),
-        ];
+        return [.. schedule, .. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } })];
+    }
+
+    // A restore finds the volumes by their schedules, so even the first backup must have them.
+    private ClusterState StateAfter(IEnumerable<Operation> schedule, BackupSecrets secrets)
+    {
+        // The last backup may be in another place, where a restored cluster would miss it.
+        var first = new ReportBackup { Backup = new ClusterBackupReport { AtMs = proposals.NowMs } };
+        var planned = Try(store.State, schedule.Append(new Operation { ReportBackup = first }));
+        return Try(planned, CoveringSchedules.Changes(planned, secrets.SealForAll(key()), proposals.NowMs));
+    }
+
+    private ClusterState Try(ClusterState state, IEnumerable<Operation> operations)
+    {
+        var change = new Change { NowMs = proposals.NowMs, Operations = { operations } };
+        var (next, result) = state.Apply(change, state.Revision + 1, state.Term);
+        return result.Refusal is null ? next : throw Refusals.Of(result.Refusal);
     }
 
     private async Task ProposeAsync(IReadOnlyList<Operation> operations, Caller caller, CancellationToken cancellation)

@@ -48,6 +48,9 @@ internal sealed record BackupSecrets(string Password, string AccessKey, string S
         SecretKind.Secret, "", $"backup-of-{volume}", Encoding.UTF8.GetBytes($"{AccessKey}\0{StoredKey}\0{Password}"),
         template: false);
 
+    /// <summary>Encrypts the secrets for the schedules that the plan of the cluster gives to volumes.</summary>
+    public Secret SealForAll(DataKey key) => Seal(key, "volumes");
+
     /// <summary>Returns the reason why backups cannot be made with these secrets, or null if they can.</summary>
     public string? Error =>
         Password.Length < ClusterBackup.PasswordMin

@@ -1,13 +1,16 @@
 using System.Text;
 using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
 
 namespace Orchestrator.Control.Backups;
 
-/// <summary>A backup whose tar is in a repository of restic. The file with the name of the backup has only the id of
-/// the snapshot. It is written last, so an incomplete snapshot is never listed or restored.</summary>
+/// <summary>A backup whose tar is in a repository of restic. The file with the name of the backup has the id of the
+/// snapshot, and the names of the backups of that moment. It is written last, so an incomplete snapshot is never
+/// listed or restored.</summary>
 internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, BackupSecrets secrets, string name)
 {
     private const string TarName = "volume.tar";
+    private const int FileByteLimit = 256 << 10;
 
     // Both together are shorter than the limit of a restore, so no restic opens a tar that nobody reads.
     private static readonly TimeSpan s_lockPatience = TimeSpan.FromSeconds(30), s_patience = TimeSpan.FromSeconds(80);
@@ -16,6 +19,12 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
 
     /// <summary>True if the cluster knows of a failed read that has left no mark in the place.</summary>
     public bool IsDoubtful { private get; init; }
+
+    /// <summary>True if the cluster has no other server, which could have made a lock.</summary>
+    public bool IsOnlyServer { private get; init; }
+
+    /// <summary>True if a read must leave neither a lock nor a mark in the place.</summary>
+    public bool IsReadOnly { private get; init; }
 
     /// <summary>Records a failed read in the cluster. A failing disk is often read-only, and takes no mark.</summary>
     public Func<Task> RecordDoubt { private get; init; } = () => Task.CompletedTask;
@@ -38,6 +47,8 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
     /// <param name="cancellation">Ends the work.</param>
     public async Task PrepareAsync(IEnumerable<string> stored, CancellationToken cancellation)
     {
+        await RefuseOutdatedAsync(cancellation);
+        await TryWritingAsync(cancellation);
         if (await MissingAsync(cancellation) is { } missing)
         {
             if (stored.Any(IsInRepository))
@@ -56,39 +67,59 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
     }
 
     /// <returns>The size of the new data.</returns>
-    public async Task<long> PutAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> tar, CancellationToken cancellation)
+    public async Task<long> PutAsync(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> tar, CancellationToken cancellation, params IEnumerable<string> together)
     {
         string[] backup = ["backup", "--json", "--stdin", "--stdin-filename", TarName, "--tag", name];
         using var restic = new ResticProcess(_settings, backup, cancellation);
         var (start, bytes) = ResticAnswers.OfBackup(await restic.FinishAsync(tar));
         if (await ListAsync($"snapshots/{start}", cancellation) is not [var id])
             throw new IOException($"the new snapshot {start} is not in {_settings.Repository}");
-        ReadOnlyMemory<byte>[] content = [Encoding.ASCII.GetBytes($"{id}\n")];
+        ReadOnlyMemory<byte>[] content = [Encoding.ASCII.GetBytes($"{string.Join('\n', together.Prepend(id))}\n")];
         return bytes + await place.PutAsync(name, content.ToAsyncEnumerable(), () => 0, cancellation);
     }
+
+    /// <inheritdoc cref="OpenedBackup.Together"/>
+    public async Task<IReadOnlyList<string>> ReadTogetherAsync(CancellationToken cancellation) =>
+        (await ReadLinesAsync(cancellation))[1..];
 
     /// <summary>Opens the tar.</summary>
     public async Task<Stream> ReadAsync(CancellationToken cancellation)
     {
-        string[] dump = ["dump", await ReadIdAsync(cancellation), $"/{TarName}"];
+        await RefuseOutdatedAsync(cancellation);
+        string[] dump = ["dump", (await ReadLinesAsync(cancellation))[0], $"/{TarName}"];
         Task Doubt() => MarkDoubtAsync(cancellation);
         try
         {
-            return await ResticDump.OpenAsync(_settings, dump, s_lockPatience, Doubt, cancellation);
+            if (!IsReadOnly)
+                return await ResticDump.OpenAsync(_settings, dump, s_lockPatience, Doubt, cancellation);
         }
         catch (Exception e) when (e is IOException or TimeoutException)
         {
             // A full place or the lock of a dead server must not prevent a restore. Without a lock, a deletion at the
             // same time can make the restore fail, but cannot change its data.
-            dump = [.. dump, "--no-lock"];
         }
         try
         {
-            return await ResticDump.OpenAsync(_settings, dump, s_patience, Doubt, cancellation);
+            return await ResticDump.OpenAsync(_settings, [.. dump, "--no-lock"], s_patience, Doubt, cancellation);
         }
         catch (IOException)
         {
             await Doubt();
+            throw;
+        }
+    }
+
+    /// <summary>Reads a random part of the stored data. After a failure, the next backup reads all of it.</summary>
+    public async Task CheckPartAsync(int percent, CancellationToken cancellation)
+    {
+        try
+        {
+            await RunAsync(["check", "--no-lock", $"--read-data-subset={percent}%"], cancellation);
+        }
+        catch (IOException)
+        {
+            await MarkDoubtAsync(cancellation);
             throw;
         }
     }
@@ -143,6 +174,8 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
 
     private async Task MarkDoubtAsync(CancellationToken cancellation)
     {
+        if (IsReadOnly)
+            return;
         // A full place may still take an empty file. The failed read is more important than a failure here.
         Task marking = place.PutAsync(DoubtMark, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), () => 0, cancellation);
         await marking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -150,19 +183,50 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
             await RecordDoubt().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    private async Task RefuseOutdatedAsync(CancellationToken cancellation)
+    {
+        if (await ResticVersion.FindOutdatedAsync(_settings.Program, cancellation) is { } version)
+            throw new IOException(
+                $"restic {version} on server {Environment.MachineName} is too old; {BackupChecks.ResticRemedy}");
+    }
+
+    // restic would repeat its first write for minutes before it names a place that is full or read-only.
+    private async Task TryWritingAsync(CancellationToken cancellation)
+    {
+        var probe = $"{Path.GetFileName(_settings.Repository)}.probe";
+        ReadOnlyMemory<byte>[] content = [new byte[1]];
+        await place.PutAsync(probe, content.ToAsyncEnumerable(), () => 0, cancellation);
+        await place.DeleteAsync(probe, cancellation);
+    }
+
     // Locks that may have a living owner stay, because a backup beside a deletion could lose data.
     private async Task RemoveStaleLocksAsync(CancellationToken cancellation)
     {
-        if ((await ListAsync("locks/", cancellation)).Count > 0)
-            await RunAsync(["unlock"], cancellation);
+        foreach (var id in (await ListAsync("locks/", cancellation)).Where(ResticAnswers.IsId))
+            if ((await TryReadLockAsync(id, cancellation))?.IsStale(_settings.Time.GetUtcNow(), IsOnlyServer) == true)
+                await place.DeleteAsync($"{_settings.Repository}/locks/{id}", cancellation);
     }
 
-    private async Task<string> ReadIdAsync(CancellationToken cancellation)
+    private async Task<ResticLock?> TryReadLockAsync(string id, CancellationToken cancellation)
+    {
+        try
+        {
+            return ResticAnswers.OfLock(await RunAsync(["cat", "lock", id, "--no-lock"], cancellation));
+        }
+        catch (IOException)
+        {
+            // The owner has just renewed the lock under another name, or the next restic names the damage.
+            return null;
+        }
+    }
+
+    private async Task<string[]> ReadLinesAsync(CancellationToken cancellation)
     {
         await using var file = await place.ReadAsync(name, cancellation);
-        var bytes = new byte[ResticAnswers.IdLength];
-        await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation);
-        return Encoding.ASCII.GetString(bytes) is var id && ResticAnswers.IsId(id) ? id
+        var bytes = new byte[FileByteLimit];
+        var length = await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation);
+        var lines = Encoding.ASCII.GetString(bytes, 0, length).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return lines is [{ Length: ResticAnswers.IdLength } id, ..] && ResticAnswers.IsId(id) ? lines
             : throw new InvalidDataException("the backup is damaged: its file has no id of a snapshot");
     }
 

@@ -1,4 +1,4 @@
-using Orchestrator.Control.Store;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -7,37 +7,38 @@ namespace Orchestrator.Control.Backups;
 /// <summary>
 /// Makes one backup in the directory or bucket of the schedule, and deletes the oldest backups there.
 /// </summary>
-internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
+internal sealed class ScheduledBackup(NodeBlobs blobs, TimeProvider time)
 {
-    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(30), WithContent = TimeSpan.FromHours(6);
 
     private Task _storing = Task.CompletedTask;
 
+    public Func<BackupPlan, BackupSecrets, IBackupPlace> OpenPlace { private get; init; } = BackupPlaces.Open;
+
     /// <returns>The reports, as <see cref="BackupReports.Of"/> describes them.</returns>
     public async Task<IReadOnlyList<ClusterBackupReport>> MakeAsync(
-        BackupRecord record, DataKey? key, Func<BackupSecrets> secrets, CancellationToken cancellation)
+        ClusterState state, BackupRecord record, DataKey? key, Func<BackupSecrets> secrets,
+        CancellationToken cancellation)
     {
         var (plan, now) = (record.Plan, time.GetUtcNow());
         var report = new ClusterBackupReport { AtMs = now.ToUnixTimeMilliseconds(), Server = Environment.MachineName };
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_longest);
+        using var limit = new TimeLimit(PlaceCalls.FirstAnswer, time, cancellation);
         try
         {
             if (!_storing.IsCompleted)
                 throw new IOException("it has not answered since an earlier backup");
-            var (state, stop) = (store.State, limit.Token);
             report.AuthorityStep = state.Cluster!.AuthorityStep;
             report.Name = BackupNames.OfCluster.Of(BackupNames.IdOf(state.Cluster!), now);
             // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled.
             // So the backup runs on another thread, and the leader stops waiting for it after the time limit.
-            var storing = Task.Run(() => StoreAsync(record, state, key, secrets, now, stop), stop);
+            var storing = Task.Run(() => StoreAsync(record, state, key, secrets(), now, limit), limit.Token);
             _storing = storing;
-            (report.Bytes, var problem) = await storing.WaitAsync(stop);
+            (report.Bytes, report.HasContent, var problem) = await storing.WaitAsync(limit.Token);
             return BackupReports.Of(report, problem);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            report.Error = $"{plan.Place} did not accept the backup within {s_longest.TotalMinutes:0} minutes";
+            report.Error = $"{plan.Place} did not accept the backup within {limit}";
         }
         catch (Exception e) when (BackupPlaces.IsFailure(e))
         {
@@ -46,24 +47,30 @@ internal sealed class ScheduledBackup(ReplicatedStore store, TimeProvider time)
         return [report];
     }
 
-    private static async Task<(long Bytes, string? Problem)> StoreAsync(
-        BackupRecord record, ClusterState state, DataKey? key, Func<BackupSecrets> secrets, DateTimeOffset now,
-        CancellationToken cancellation)
+    private async Task<(long Bytes, bool HasContent, string? Problem)> StoreAsync(
+        BackupRecord record, ClusterState state, DataKey? key, BackupSecrets secrets, DateTimeOffset now,
+        TimeLimit limit)
     {
-        var (id, known) = (BackupNames.IdOf(state.Cluster!), secrets());
-        using var place = BackupPlaces.Open(record.Plan, known);
-        var missing = PlaceCheck.BeforeBackup(record, await place.ListAsync(BackupNames.OfCluster.Start, cancellation));
-        ReadOnlyMemory<byte>[] content = [Write(state, key, known.Password, now)];
-        var bytes = await place.PutAsync(
-            BackupNames.OfCluster.Of(id, now), content.ToAsyncEnumerable(), () => content[0].Length, cancellation);
+        var (id, plan, stop) = (BackupNames.IdOf(state.Cluster!), record.Plan, limit.Token);
+        using var place = OpenPlace(plan, secrets);
+        var missing = PlaceCheck.BeforeBackup(record, await place.ListAsync(BackupNames.OfCluster.Start, stop));
+        stop.ThrowIfCancellationRequested();
+        limit.Restart(plan.Everything ? WithContent : s_longest);
+        ReadOnlyMemory<byte>[] file = [Write(state, key, secrets.Password, now)];
+        // The images come first, so that the newest backup never waits for them.
+        var content = new ContentBackup(state, place, secrets.Password, blobs.ReadAsync);
+        var lack = plan.Everything ? await content.StoreAsync(stop) : null;
+        var (name, hasContent) = (BackupNames.OfCluster.Of(id, now), plan.Everything && lack is null);
+        var bytes = await place.PutAsync(name, file.ToAsyncEnumerable(), () => file[0].Length, stop);
         try
         {
-            await place.PruneAsync(BackupNames.OfCluster, id, record.Plan.Keep, now, cancellation);
-            return (bytes, missing);
+            await place.PruneAsync(BackupNames.OfCluster, id, plan.Keep, now, stop);
+            await content.PruneAsync(plan.Everything, now, stop);
+            return (bytes, hasContent, lack ?? missing);
         }
         catch (Exception e) when (BackupPlaces.IsFailure(e))
         {
-            return (bytes, $"old backups cannot be deleted: {e.Message}");
+            return (bytes, hasContent, lack ?? $"old backups cannot be deleted: {e.Message}");
         }
     }
 

@@ -1,111 +1,116 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using Grpc.Core;
 using Orchestrator.Control.Calls;
-using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;
 
-/// <summary>Makes one backup of a volume, with its commands, and then deletes the oldest backups.</summary>
-internal sealed class VolumeBackup(
-    Cluster cluster, VolumeSchedule schedule, BackupSecrets secrets, VolumeSnapshots snapshots,
-    BackupCommands? commands, DateTimeOffset now)
+/// <summary>The steps of one backup of one volume. <see cref="GroupBackup"/> calls them in their order.</summary>
+internal sealed class VolumeBackup(Cluster cluster, VolumeSchedule schedule, BackupSecrets secrets, DateTimeOffset now)
+    : IDisposable
 {
-    private static readonly TimeSpan s_afterPatience = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan s_cleanPatience = TimeSpan.FromMinutes(2);
-
     private readonly BackupNames _names = BackupNames.OfVolume(schedule, cluster);
     private readonly BackupPlan _plan = schedule.Record.Plan;
-    private readonly TaskCompletionSource _copied = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private IBackupPlace? _place;
     private volatile bool _hasBegun;
-    private volatile string? _missing;
     private long _volumeBytes;
 
-    private string Name => _names.Of(BackupNames.IdOf(cluster), now);
+    public VolumeSchedule Schedule => schedule;
 
-    /// <summary>Makes the backup. If its command of --after fails, it replaces the last such backup and deletes no
-    /// other one. So failed attempts neither displace the history nor fill the place.</summary>
-    /// <param name="report">Gets the name and the size when the backup is stored.</param>
-    /// <param name="isFirst">True if a failure refuses the schedule, so that no file must remain.</param>
-    /// <param name="cancellation">Ends the backup, but not the command after it.</param>
-    /// <param name="lost">Ends everything, because this server no longer leads.</param>
-    /// <returns>A problem that leaves the backup good, or null.</returns>
-    /// <exception cref="RpcException">The backup has failed.</exception>
-    public async Task<string?> MakeAsync(
-        ClusterBackupReport report, bool isFirst, CancellationToken cancellation, CancellationToken lost)
+    public string Name => _names.Of(BackupNames.IdOf(cluster), now);
+
+    /// <summary>True if a failure refuses the schedule, so that no file must remain.</summary>
+    public bool IsFirst { get; init; }
+
+    /// <summary>Runs a command in a replica, given its flag and its words.</summary>
+    public Func<string, IReadOnlyList<string>, CancellationToken, Task>? RunCommand { private get; init; }
+
+    public Func<BackupPlan, BackupSecrets, IBackupPlace> OpenPlace { private get; init; } = BackupPlaces.Open;
+
+    /// <summary>The size of the stored data, or 0 until it is complete.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>A problem that leaves the backup good.</summary>
+    public string? Problem { get; set; }
+
+    private IBackupPlace Place => _place ??= OpenPlace(_plan, secrets);
+
+    private IncrementalBackup Incremental => new IncrementalBackup(Place, _plan, secrets, Name)
     {
-        var patience = TimeSpan.FromMilliseconds(schedule.TimeoutMs);
-        var storing = WithinAsync(patience, "the backup", StoreAsync, cancellation);
-        await Task.WhenAny(storing, _copied.Task);
-        // The second command also runs after a failure, because it may have to release a lock of the first one.
-        var after = WithinAsync(s_afterPatience, "the command of --after", AfterAsync, lost);
-        await ((Task)after).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        IsDoubtful = schedule.Doubtful, IsOnlyServer = cluster.Servers.Count == 1,
+    };
+
+    /// <summary>Tries the place first, so that a failed one does not cause a dump or a stop at each new attempt.
+    /// </summary>
+    public async Task PrepareAsync(CancellationToken cancellation)
+    {
+        var stored = await PlaceCalls.RunAsync(_plan.Place, LookAsync, cancellation, PlaceCalls.FirstAnswer);
         if (schedule.Incremental)
-            await CleanAfterFailureAsync(storing, cancellation);
-        report.Bytes = await WithBothFailuresAsync(storing, after);
-        report.Name = Name;
-        var attempt = isFirst && !after.IsCompletedSuccessfully ? Name : schedule.Record.Failed?.Name ?? "";
-        var problem = await TryPruneAsync(attempt, after.IsCompletedSuccessfully, cancellation);
-        await after;
-        return problem ?? _missing;
+            await AtPlaceAsync(() => Incremental.PrepareAsync(stored, cancellation));
     }
 
-    private static async Task<long> WithBothFailuresAsync(Task<long> storing, Task after)
+    public Task BeforeAsync(CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        _hasBegun = true;
+        return RunCommand?.Invoke("--before", schedule.Before, cancellation) ?? Task.CompletedTask;
+    }
+
+    /// <param name="together">The names of the other backups of this moment.</param>
+    public Task StoreAsync(
+        IAsyncEnumerable<VolumeData> data, IEnumerable<string> together, CancellationToken cancellation)
+    {
+        var tar = ReadTarAsync(data, cancellation);
+        var head = new BackupHead
+        {
+            ClusterId = cluster.Id, CreatedMs = now.ToUnixTimeMilliseconds(), Volume = schedule.Volume,
+            Together = { together },
+        };
+        return AtPlaceAsync(async () => Bytes = await (schedule.Incremental
+            ? Incremental.PutAsync(tar, cancellation, head.Together)
+            : Place.PutAsync(
+                Name, VolumeBackupFile.WriteAsync(head, secrets.Password, tar, cancellation), () => _volumeBytes,
+                cancellation)));
+    }
+
+    /// <summary>Also runs after a failure, because it may have to release a lock of the first command.</summary>
+    public Task AfterAsync(CancellationToken cancellation) =>
+        _hasBegun && RunCommand is { } run ? run("--after", schedule.After, cancellation) : Task.CompletedTask;
+
+    /// <summary>Deletes the data of a failed attempt, which would fill the place. If it stays now, it goes with the
+    /// next old backup.</summary>
+    public Task UndoAsync(CancellationToken cancellation) => AtPlaceAsync(async () =>
+    {
+        // Two backups within a second have the same name.
+        if (Bytes > 0 && Name != schedule.Record.Done?.Name)
+            await Place.DeleteAsync(Name, cancellation);
+        if (schedule.Incremental && _hasBegun)
+            await Incremental.DeleteUnusedAsync(cancellation);
+    });
+
+    /// <summary>Deletes the oldest backups. One whose command of --after has failed replaces the last such backup, and
+    /// deletes no other one. So failed attempts neither displace the history nor fill the place.</summary>
+    public Task PruneAsync(bool isGood, CancellationToken cancellation)
+    {
+        var attempt = IsFirst && !isGood ? Name : schedule.Record.Failed?.Name ?? "";
+        var retention = new VolumeRetention(cluster, schedule, secrets, now);
+        return AtPlaceAsync(() => retention.PruneAsync(Place, attempt, isGood, cancellation));
+    }
+
+    public void Dispose() => _place?.Dispose();
+
+    private async Task<IReadOnlyList<string>> LookAsync(CancellationToken cancellation)
+    {
+        var stored = await Place.ListAsync(_names.Start, cancellation);
+        Problem = PlaceCheck.BeforeBackup(schedule.Record, stored);
+        return stored;
+    }
+
+    private async Task AtPlaceAsync(Func<Task> work)
     {
         try
         {
-            return await storing;
-        }
-        catch (RpcException first) when (after.Exception?.InnerException is RpcException second)
-        {
-            throw new RpcException(new Status(first.StatusCode, $"{first.Status.Detail}; {second.Status.Detail}"));
-        }
-    }
-
-    // The data of failed attempts would fill the place. If it stays now, it goes with the next old backup.
-    private async Task CleanAfterFailureAsync(Task storing, CancellationToken cancellation)
-    {
-        await storing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (storing.IsCompletedSuccessfully || !_hasBegun)
-            return;
-        Task cleaning = WithinAsync(s_cleanPatience, "the deletion", async stop =>
-        {
-            using var place = BackupPlaces.Open(_plan, secrets);
-            await new IncrementalBackup(place, _plan, secrets, Name).DeleteUnusedAsync(stop);
-            return 0;
-        }, cancellation);
-        await cleaning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private async Task<string?> TryPruneAsync(string attempt, bool isGood, CancellationToken cancellation)
-    {
-        try
-        {
-            await WithinAsync(s_afterPatience, "the deletion", stop => PruneAsync(attempt, isGood, stop), cancellation);
-            return null;
-        }
-        catch (RpcException e)
-        {
-            return $"old backups cannot be deleted: {e.Status.Detail}";
-        }
-    }
-
-    // A network file system that does not answer blocks the thread that uses it, and this cannot be cancelled. So the
-    // work runs on another thread, and the leader stops waiting for it after the time limit.
-    private async Task<long> WithinAsync(
-        TimeSpan patience, string what, Func<CancellationToken, Task<long>> work, CancellationToken cancellation)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
-        var stop = limit.Token;
-        try
-        {
-            return await Task.Run(() => work(stop), stop).WaitAsync(stop);
-        }
-        catch (Exception) when (stop.IsCancellationRequested && !cancellation.IsCancellationRequested)
-        {
-            throw Refusals.Precondition($"{what} did not end within {patience.TotalSeconds:0} s");
+            await work();
         }
         catch (Exception e) when (BackupPlaces.IsFailure(e))
         {
@@ -113,38 +118,12 @@ internal sealed class VolumeBackup(
         }
     }
 
-    private async Task<long> StoreAsync(CancellationToken cancellation)
-    {
-        using var place = BackupPlaces.Open(_plan, secrets);
-        // The place is tried first, so that a failed one does not cause a dump or a stop at each new attempt.
-        var stored = await place.ListAsync(_names.Start, cancellation);
-        _missing = PlaceCheck.BeforeBackup(schedule.Record, stored);
-        var incremental = !schedule.Incremental ? null
-            : new IncrementalBackup(place, _plan, secrets, Name) { IsDoubtful = schedule.Doubtful };
-        if (incremental is not null)
-            await incremental.PrepareAsync(stored, cancellation);
-        cancellation.ThrowIfCancellationRequested();
-        _hasBegun = true;
-        if (commands is not null)
-            await commands.RunAsync("--before", schedule.Before, cancellation);
-        if (incremental is not null)
-            return await incremental.PutAsync(TarAsync(cancellation), cancellation);
-        var head = new BackupHead
-        {
-            ClusterId = cluster.Id, CreatedMs = now.ToUnixTimeMilliseconds(), Volume = schedule.Volume,
-        };
-        var content = VolumeBackupFile.WriteAsync(head, secrets.Password, TarAsync(cancellation), cancellation);
-        return await place.PutAsync(Name, content, () => _volumeBytes, cancellation);
-    }
-
-    private async IAsyncEnumerable<ReadOnlyMemory<byte>> TarAsync(
-        [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadTarAsync(
+        IAsyncEnumerable<VolumeData> source, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var request = new SnapshotVolumeRequest { Name = schedule.Volume, Node = schedule.Node, Stop = schedule.Stop };
         VolumeSum? sum = null;
-        Action? copied = schedule.After.Count > 0 ? () => _copied.TrySetResult() : null;
-        await foreach (var data in snapshots.ReadAsync(request, copied, cancellation))
+        await foreach (var data in source.WithCancellation(cancellation))
         {
             hash.AppendData(data.Tar.Span);
             sum = data.Sum ?? sum;
@@ -153,18 +132,5 @@ internal sealed class VolumeBackup(
         }
         if (sum?.Sha256 != Convert.ToHexStringLower(hash.GetHashAndReset()))
             throw Refusals.Precondition("the node of the volume did not send all of its files");
-    }
-
-    private async Task<long> AfterAsync(CancellationToken cancellation)
-    {
-        if (commands is not null && _hasBegun)
-            await commands.RunAsync("--after", schedule.After, cancellation);
-        return 0;
-    }
-
-    private async Task<long> PruneAsync(string attempt, bool isGood, CancellationToken cancellation)
-    {
-        await new VolumeRetention(cluster, schedule, secrets, now).PruneAsync(attempt, isGood, cancellation);
-        return 0;
     }
 }

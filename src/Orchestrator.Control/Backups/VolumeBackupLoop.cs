@@ -1,26 +1,20 @@
-using System.Collections.Concurrent;
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Control.Calls;
-using Orchestrator.Control.Dispatching;
-using Orchestrator.Control.Store;
-using Orchestrator.Control.Volumes;
+using Orchestrator.Control.Leading;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Control.Backups;
 
-/// <summary>Makes the scheduled backups of volumes, and those for which users ask.</summary>
-internal sealed class VolumeBackupLoop(
-    ReplicatedStore store, LeaderProposals proposals, AgentStreams streams, VolumeSnapshots snapshots,
-    SleepSignals sleep, Func<DataKey?> key, TimeProvider time, ILogger logger, CancellationToken lost)
+/// <summary>Makes the scheduled backups of volumes.</summary>
+internal sealed class VolumeBackupLoop(LeaderWork work, VolumeBackupRuns runs, ILogger logger)
 {
     // The data of all backups passes through the leader. Two at a time keep one slow volume from delaying all others.
     private const int ParallelMost = 2;
 
-    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(10), BusyPause = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, bool> _running = new(StringComparer.Ordinal);
+    private long NowMs => work.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -28,78 +22,91 @@ internal sealed class VolumeBackupLoop(
         while (true)
         {
             // The loop waits first, because agents need a moment to connect to a new leader.
-            await await Task.WhenAny([Task.Delay(s_look, time, cancellation), .. started]);
+            await await Task.WhenAny([Task.Delay(s_look, work.Clock, cancellation), .. started]);
             started.RemoveAll(task => task.IsCompletedSuccessfully);
-            var due = VolumeSchedules.Due(store.State.Cluster, time.GetUtcNow().ToUnixTimeMilliseconds());
-            foreach (var schedule in due.Where(_ => started.Count < ParallelMost))
-                if (TryReserve(schedule) is { } reservation)
-                    started.Add(MakeDueAsync(schedule, reservation, cancellation));
+            await CoverAsync(cancellation);
+            foreach (var group in ListDue().TakeWhile(_ => started.Count < ParallelMost))
+                if (runs.TryReserve(group) is { } reservation)
+                    started.Add(MakeDueAsync(group, reservation, cancellation));
         }
     }
 
-    /// <summary>Keeps other backups of the volume from starting until the result is disposed.</summary>
-    /// <exception cref="RpcException">A backup of the volume is running.</exception>
-    public IDisposable Reserve(VolumeSchedule schedule) => TryReserve(schedule) ?? throw Refusals.Precondition(
-        $"a backup of volume {VolumeSchedules.NameOf(schedule)} is running; try again when it has ended");
-
-    /// <summary>Makes a backup, and records its result in the state.</summary>
-    public async Task<ClusterBackupReport> MakeAndRecordAsync(VolumeSchedule schedule, CancellationToken cancellation)
+    /// <summary>Saves all data that the plan of the cluster covers, and returns when that has ended. The state has the
+    /// results.</summary>
+    public async Task SaveCoveredAsync(CancellationToken cancellation)
     {
-        var reports = await MakeAsync(schedule, isFirst: false, cancellation);
-        var name = new VolumeScheduleName { Volume = schedule.Volume, Node = schedule.Node };
-        await proposals.ProposeAsync(
-            [.. reports.Select(r => new Operation { ReportVolumeBackup = new() { Schedule = name, Backup = r } })],
-                lost);
-        if (schedule is { Doubtful: true, Incremental: true } && reports[0].Error.Length == 0)
-            await proposals.ProposeAsync([VolumeSchedules.SetDoubt(schedule, isDoubtful: false)], lost);
-        return reports[^1];
+        var sinceMs = NowMs;
+        await CoverAsync(cancellation);
+        foreach (var schedule in work.Store.State.Cluster!.VolumeSchedules.Where(each => each.OfCluster))
+            while (FindUnsaved(schedule, sinceMs) is { } group && !await TrySaveAsync(group, cancellation))
+                await Task.Delay(BusyPause, work.Clock, cancellation);
     }
 
-    /// <returns>The reports, as <see cref="BackupReports.Of"/> describes them.</returns>
-    public async Task<IReadOnlyList<ClusterBackupReport>> MakeAsync(
-        VolumeSchedule schedule, bool isFirst, CancellationToken cancellation)
+    private async Task<bool> TrySaveAsync(List<VolumeSchedule> group, CancellationToken cancellation)
     {
-        var (state, now) = (store.State, time.GetUtcNow());
-        var report = new ClusterBackupReport { AtMs = now.ToUnixTimeMilliseconds(), Server = Environment.MachineName };
-        // The report of a failure names the last attempt that was stored, so that the next backup deletes it.
-        report.Name = schedule.Record.Failed?.Name ?? "";
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lost);
-        try
-        {
-            using var awake = BackupCommands.FindSleeper(state, schedule) is { } sleeper
-                ? await sleep.KeepAwakeAsync(sleeper, stop.Token) : null;
-            var backup = new VolumeBackup(
-                state.Cluster!, schedule, BackupSecrets.Of(schedule, key()), snapshots,
-                BackupCommands.For(store.State, schedule, streams), now);
-            return BackupReports.Of(report, await backup.MakeAsync(report, isFirst, stop.Token, lost));
-        }
-        catch (Exception e) when (!stop.IsCancellationRequested && e is not NotLeaderException)
-        {
-            // Every failure becomes a report, because an exception would restart all tasks of the leader.
-            report.Error = e is RpcException refusal ? refusal.Status.Detail : e.Message;
-            // The pause before the next attempt begins now, even if this one has taken hours.
-            report.AtMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-            return [report];
-        }
+        using var reservation = runs.TryReserve(group);
+        if (reservation is not null)
+            await runs.MakeAndRecordAsync(group, cancellation);
+        return reservation is not null;
     }
 
-    private async Task MakeDueAsync(VolumeSchedule schedule, IDisposable reservation, CancellationToken cancellation)
+    /// <summary>Returns the group of a schedule, unless the loop or another member has just saved it.</summary>
+    private List<VolumeSchedule>? FindUnsaved(VolumeSchedule earlier, long sinceMs)
+    {
+        var state = work.Store.State;
+        if (VolumeSchedules.Find(state.Cluster!, earlier.Volume, earlier.Node) is not { } schedule
+            || Math.Max(schedule.Record.Done?.AtMs ?? 0, schedule.Record.Failed?.AtMs ?? 0) >= sinceMs)
+            return null;
+        var saved = new SavedData(state);
+        return saved.Rests(schedule) ? null : saved.GroupOf(schedule);
+    }
+
+    private async Task CoverAsync(CancellationToken cancellation)
+    {
+        var state = work.Store.State;
+        if (state.Cluster?.Backups?.Plan is not { Everything: true } || work.Key() is not { } key)
+            return;
+        if (CoveringSchedules.Changes(state, BackupSecrets.Of(state, key).SealForAll(key), NowMs) is [_, ..] changes)
+            await work.Proposals.ProposeAsync(changes, cancellation);
+    }
+
+    private IEnumerable<List<VolumeSchedule>> ListDue()
+    {
+        var state = work.Store.State;
+        if (VolumeSchedules.Due(state.Cluster, NowMs).ToList() is not [_, ..] due)
+            return [];
+        var saved = new SavedData(state);
+        // Each attempt with --stop is an outage, so the failure of such a group waits for its next regular time.
+        return due.Where(schedule => !saved.Rests(schedule)).Select(saved.GroupOf).Where(group => group.TrueForAll(
+            each => !each.Stop || each.Record.Failed is null || VolumeSchedules.NextMs(each) <= NowMs));
+    }
+
+    private async Task MakeDueAsync(List<VolumeSchedule> group, IDisposable reservation, CancellationToken cancellation)
     {
         using (reservation)
         {
-            var (report, name) = (await MakeAndRecordAsync(schedule, cancellation), VolumeSchedules.NameOf(schedule));
+            var report = await runs.MakeAndRecordAsync(group, cancellation);
+            var names = string.Join(", ", group.Select(VolumeSchedules.NameOf));
             if (report.Error.Length > 0)
-                logger.LogError("the scheduled backup of volume {Volume} failed: {Reason}", name, report.Error);
+                logger.LogError("the scheduled backup of volume {Volume} failed: {Reason}", names, report.Error);
             else
-                logger.LogInformation("volume {Volume} is backed up: {Name}", name, report.Name);
+                logger.LogInformation("volume {Volume} is backed up: {Name}", names, report.Name);
+            // The reservation keeps a deletion away from the files that are read.
+            foreach (var schedule in group.Where(_ => report.Bytes > 0))
+                await CheckAsync(schedule, cancellation);
         }
     }
 
-    private Reservation? TryReserve(VolumeSchedule schedule) =>
-        VolumeSchedules.NameOf(schedule) is var name && _running.TryAdd(name, true) ? new(_running, name) : null;
-
-    private sealed class Reservation(ConcurrentDictionary<string, bool> running, string name) : IDisposable
+    private async Task CheckAsync(VolumeSchedule before, CancellationToken cancellation)
     {
-        public void Dispose() => running.TryRemove(name, out _);
+        var cluster = work.Store.State.Cluster!;
+        if (FormatLevel.Of(cluster) < FormatLevel.Fifth || !BackupTimes.IsCheckDue(before.Record, NowMs)
+            || VolumeSchedules.Find(cluster, before.Volume, before.Node)?.Record.Done is not { } made)
+            return;
+        using var files = new ScheduleFiles(cluster, before, work.Key());
+        using var limit = new TimeLimit(TimeSpan.FromMilliseconds(before.TimeoutMs), work.Clock, cancellation);
+        var check = new StoredCheck(before.Record, work.Clock.GetUtcNow());
+        var report = await check.OfVolumeAsync(files, made.Name, limit);
+        await work.Proposals.ProposeAsync([VolumeSchedules.Report(before, report)], cancellation);
     }
 }

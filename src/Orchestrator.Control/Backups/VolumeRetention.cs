@@ -13,9 +13,8 @@ internal sealed class VolumeRetention(
     /// <param name="attempt">The name of a stored backup that has failed, or empty.</param>
     /// <param name="isGood">False if the new backup must not displace an old one.</param>
     /// <param name="cancellation">Ends the work.</param>
-    public async Task PruneAsync(string attempt, bool isGood, CancellationToken cancellation)
+    public async Task PruneAsync(IBackupPlace place, string attempt, bool isGood, CancellationToken cancellation)
     {
-        using var place = BackupPlaces.Open(_plan, secrets);
         var before = await place.ListAsync(_names.Start, cancellation);
         // Two backups within a second have the same name.
         if (attempt.Length > 0 && attempt != schedule.Record.Done?.Name
@@ -31,7 +30,8 @@ internal sealed class VolumeRetention(
         // A snapshot without a file stays as long as a backup would, because its file may have been lost by mistake.
         IEnumerable<string> Outdated(IEnumerable<string> snapshots) =>
             isGood ? _names.Outdated(kept.Union(snapshots), _id, _plan.Keep, madeAt) : [];
-        await new IncrementalBackup(place, _plan, secrets, (_names with { Incremental = true }).Of(_id, madeAt))
+        var made = (_names with { Incremental = true }).Of(_id, madeAt);
+        await new IncrementalBackup(place, _plan, secrets, made) { IsOnlyServer = cluster.Servers.Count == 1 }
             .ForgetAsync(snapshots => Outdated(snapshots).Append(attempt).Except(kept), cancellation);
     }
 }

@@ -16,7 +16,11 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
     /// <exception cref="Grpc.Core.RpcException">There is none, or there are several.</exception>
     public static VolumeSchedule Find(ClusterState state, string volume, string node)
     {
-        var all = state.Cluster!.VolumeSchedules.Where(s => s.Volume == VolumeLookup.NameOf(volume)).ToList();
+        var all = state.Cluster!.VolumeSchedules.Where(s => s.Volume == VolumeLookup.NameOf(state, volume)).ToList();
+        // The cluster keeps its schedules for data that is gone, and these must not get in the way.
+        if (node.Length == 0 && all.Count > 1 && new SavedData(state) is var saved
+            && all.FindAll(each => !each.OfCluster || saved.Find(each) is not null) is [_, ..] present)
+            all = present;
         return all.Find(s => s.Node == node) ?? all switch
         {
             [] => throw Refusals.NotFound(
@@ -39,25 +43,37 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         if (asked.Record?.Plan is null)
         {
             var ended = Find(store.State, asked.Volume, asked.Node);
+            if (ended.OfCluster && !new SavedData(store.State).Rests(ended))
+                throw Refusals.Precondition(
+                    $"the schedule of the cluster saves volume {ended.Volume}; x-orc-backup: false leaves it out");
             return await PutAsync(new() { Volume = ended.Volume, Node = ended.Node }, caller, cancellation);
         }
+        Drills.Refuse(store.State, "makes no scheduled backups");
         var schedule = Complete(store.State, request);
-        using var reservation = work.Get<VolumeBackupLoop>().Reserve(schedule);
-        var reports = await work.Get<VolumeBackupLoop>().MakeAsync(schedule, isFirst: true, cancellation);
-        (schedule.Record.Done, schedule.Record.Failed) = (reports[0], reports.ElementAtOrDefault(1));
+        var (saved, runs) = (new SavedData(store.State, schedule), work.Get<VolumeBackupRuns>());
+        var group = saved.GroupOf(schedule);
+        using var reservation = runs.Reserve(group);
+        var reports = await runs.MakeAsync(group, isFirst: true, cancellation);
+        if (reports[0][0].Error is { Length: > 0 } error)
+            throw Refusals.Precondition($"the backups were not scheduled, because the first one failed: {error}");
+        (schedule.Record.Done, schedule.Record.Failed) = (reports[0][0], reports[0].ElementAtOrDefault(1));
         schedule.Doubtful &= !schedule.Incremental;
-        return schedule.Record.Done.Error is { Length: > 0 } error
-            ? throw Refusals.Precondition($"the backups were not scheduled, because the first one failed: {error}")
-            : await PutAsync(schedule, caller, cancellation);
+        var answer = await PutAsync(schedule, caller, cancellation);
+        await runs.RecordAsync(group.Zip(reports).Skip(1));
+        if (saved.ApartFrom(schedule) is [_, ..] apart)
+            answer.Warnings.Add(DescribeApart(schedule, apart));
+        return answer;
     }
 
     public async Task<VolumeSchedule> BackupNowAsync(VolumeScheduleName name, CancellationToken cancellation)
     {
         var work = await leader.CurrentAsync(cancellation);
         await store.ReadBarrierAsync(cancellation);
+        Drills.Refuse(store.State, "makes no scheduled backups");
         var schedule = Find(store.State, name.Volume, name.Node);
-        using var reservation = work.Get<VolumeBackupLoop>().Reserve(schedule);
-        var report = await work.Get<VolumeBackupLoop>().MakeAndRecordAsync(schedule, cancellation);
+        var (group, runs) = (new SavedData(store.State).GroupOf(schedule), work.Get<VolumeBackupRuns>());
+        using var reservation = runs.Reserve(group);
+        var report = await runs.MakeAndRecordAsync(group, cancellation);
         return report.Error.Length > 0
             ? throw Refusals.Precondition(
                 $"the backup of volume {schedule.Volume} {(report.Bytes > 0 ? "was stored, but" : "failed:")} "
@@ -65,14 +81,24 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
             : WithoutSecrets(Find(store.State, schedule.Volume, schedule.Node));
     }
 
+    private static string DescribeApart(VolumeSchedule schedule, List<DataCopy> apart) =>
+        $"the services of volume {VolumeSchedules.NameOf(schedule)} also write to "
+        + $"{string.Join(", ", apart.Select(data => data.Name))}, and a database cannot start from files of different "
+        + "moments; schedule all of them with the same --at, so that they are saved together";
+
     private VolumeSchedule Complete(ClusterState state, ScheduleVolumeRequest request)
     {
         if (state.FormatLevel < FormatLevel.Second)
             throw Refusals.Precondition(BackupTimes.LevelError);
         var schedule = new VolumeSchedule(request.Schedule) { Record = new() { Plan = request.Schedule.Record.Plan } };
+        (schedule.OfCluster, schedule.Record.Plan.Everything, schedule.Record.Plan.Incremental) = (false, false, false);
+        schedule.Warnings.Clear();
         (schedule.Volume, schedule.Node) = NamesOf(state, schedule);
-        var old = VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node);
+        var covering = FindCovering(state, schedule);
+        var old = VolumeSchedules.Find(state.Cluster!, schedule.Volume, schedule.Node) ?? covering;
         schedule.Doubtful = old?.Doubtful ?? false;
+        (schedule.StoredVolume, schedule.StoredNode) = old is { OfCluster: true, StoredVolume: "" }
+            ? (old.Volume, old.Node) : (old?.StoredVolume ?? "", old?.StoredNode ?? "");
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
             .With(request.SessionToken, state)
             .Or(BackupSecrets.Of(old, key()));
@@ -81,6 +107,12 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         schedule.Secrets = secrets.Seal(key(), schedule.Volume);
         return schedule;
     }
+
+    // The new schedule continues the backups of that one.
+    private static VolumeSchedule? FindCovering(ClusterState state, VolumeSchedule schedule) =>
+        new SavedData(state, schedule).Find(schedule) is { } data
+        && VolumeSchedules.Find(state.Cluster!, data.Volume.Name, data.Hostname) is { OfCluster: true } covering
+            ? covering : null;
 
     private static (string Volume, string Node) NamesOf(ClusterState state, VolumeSchedule asked)
     {
