@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Control.Backups;
@@ -22,27 +23,12 @@ internal sealed class DirectoryPlace : IBackupPlace
         string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<long> expectedBytes,
         CancellationToken cancellation)
     {
-        var (path, unfinished) = (Path.Combine(_path, name), Path.Combine(_path, name + ".part"));
-        try
-        {
-            await using (var file = new FileStream(unfinished, new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            }))
-            {
-                await foreach (var piece in content.WithCancellation(cancellation))
-                    await file.WriteAsync(piece, cancellation);
-                file.Flush(flushToDisk: true);
-            }
-            cancellation.ThrowIfCancellationRequested();
-            DurableFile.Rename(unfinished, path);
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
+        var path = Path.Combine(_path, name);
+        using var file = new AtomicFile(path, draft: path + ".part");
+        await foreach (var piece in content.WithCancellation(cancellation))
+            await file.Content.WriteAsync(piece, cancellation);
+        cancellation.ThrowIfCancellationRequested();
+        file.Commit();
         DeleteUnfinished(name[..name.LastIndexOf('-')]);
         return new FileInfo(path).Length;
     }

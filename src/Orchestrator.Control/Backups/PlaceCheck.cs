@@ -1,3 +1,4 @@
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -27,7 +28,7 @@ internal static class PlaceCheck
                 $"the directory no longer has the last backup, {record.Done.Name}; mount its file system, or schedule "
                 + "the backups again to begin anew");
         if (!File.Exists(mark))
-            DurableFile.Write(mark, "The cluster stores backups in this directory.\n"u8);
+            AtomicFile.Write(mark, "The cluster stores backups in this directory.\n"u8);
         return missing;
     }
 

@@ -21,6 +21,10 @@ internal static class ResticAnswers
         .Where(snapshot => snapshot.TryGetProperty("tags", out var tags) && tags.GetArrayLength() == 1)
         .ToLookup(s => s.GetProperty("tags")[0].ToString(), s => IdOf(s.GetProperty("id")), StringComparer.Ordinal));
 
+    public static ResticLock OfLock(string output) => Parse(output.ReplaceLineEndings(" "), found => new ResticLock(
+        found.GetProperty("time").GetDateTimeOffset(), found.GetProperty("hostname").ToString(),
+        found.GetProperty("pid").GetInt32()));
+
     public static bool IsId(string text) => text.Length is >= 8 and <= IdLength && text.All(char.IsAsciiHexDigitLower);
 
     private static string IdOf(JsonElement value) =>

@@ -46,6 +46,7 @@ internal sealed class ResticDump : ReadOnlyStream
         var read = restic.Output.Read(buffer);
         if (read == 0)
             AwaitSuccessAsync(restic).GetAwaiter().GetResult();
+        restic.NoteProgress();
         return read;
     }
 

@@ -1,6 +1,7 @@
-using System.ComponentModel;
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;
@@ -11,7 +12,9 @@ internal sealed class ResticProcess : IDisposable
     private const int OutputMost = 16 << 20, ErrorsMost = 64 << 10, ShownMost = 500, PieceLength = 4096;
 
     private static readonly TimeSpan s_killPatience = TimeSpan.FromSeconds(5);
+    private static readonly ConcurrentDictionary<int, DateTimeOffset> Ended = [];
 
+    private readonly ResticRetries _retries;
     private readonly Process _process;
     private readonly ResticSettings _settings;
     private readonly string _command;
@@ -27,12 +30,19 @@ internal sealed class ResticProcess : IDisposable
         (_settings, _command, _cancellation) = (settings, arguments[0], cancellation);
         _process = Start(settings.StartOf(arguments));
         (_input, Output) = (_process.StandardInput.BaseStream, _process.StandardOutput.BaseStream);
+        _retries = new ResticRetries(settings.Time, _process.Kill);
         _errors = ReadErrorsAsync(_process.StandardError);
         _killing = cancellation.Register(_process.Kill);
         OfferToOutOfMemoryKiller();
     }
 
     public Stream Output { get; }
+
+    /// <summary>Returns whether this server has run a restic with that number, whose lock may be left.</summary>
+    public static bool HasEndedLately(int processId) => Ended.ContainsKey(processId);
+
+    /// <summary>Notes that restic has taken or given data, so that its place works.</summary>
+    public void NoteProgress() => _retries.NoteProgress();
 
     /// <summary>Gives restic its input, and returns its output.</summary>
     /// <exception cref="IOException">restic has failed.</exception>
@@ -60,24 +70,33 @@ internal sealed class ResticProcess : IDisposable
     public void Dispose()
     {
         _killing.Dispose();
+        _retries.Dispose();
         _process.Kill();
-        _process.WaitForExit(s_killPatience);
+        if (!_process.WaitForExit(s_killPatience) || _process.ExitCode != 0)
+            NoteEnd(_process.Id, _settings.Time.GetUtcNow());
         _input.Dispose();
         Output.Dispose();
         _process.Dispose();
     }
 
-    private static Process Start(ProcessStartInfo start)
+    private static void NoteEnd(int processId, DateTimeOffset now)
+    {
+        foreach (var old in Ended.Where(each => now - each.Value > ResticLock.Life))
+            Ended.TryRemove(old);
+        Ended[processId] = now;
+    }
+
+    private static Process Start(OutsideProgram restic)
     {
         try
         {
-            return Process.Start(start)!;
+            return restic.Start();
         }
-        catch (Win32Exception e)
+        catch (ProgramException e)
         {
             throw new IOException(
-                $"restic does not start on server {Environment.MachineName} "
-                + $"({new Win32Exception(e.NativeErrorCode).Message}); install the package restic on each server", e);
+                $"restic does not start on server {Environment.MachineName} ({e.InnerException!.Message}); install "
+                + "the package restic on each server", e);
         }
     }
 
@@ -99,6 +118,7 @@ internal sealed class ResticProcess : IDisposable
         try
         {
             await _input.WriteAsync(piece, _cancellation);
+            NoteProgress();
         }
         catch (IOException)
         {
@@ -120,13 +140,15 @@ internal sealed class ResticProcess : IDisposable
         return text.ToString();
     }
 
-    private static async Task<string> ReadErrorsAsync(StreamReader errors)
+    private async Task<string> ReadErrorsAsync(StreamReader errors)
     {
         using var reader = errors;
         var (text, piece) = ("", new char[PieceLength]);
         while (await reader.ReadAsync(piece) is var read and > 0)
         {
+            var lineStart = text.LastIndexOf('\n') + 1;
             text += new string(piece, 0, read);
+            _retries.Read(text[lineStart..]);
             // Whole lines are dropped, because a part of a secret would not be recognized.
             if (text.Length > ErrorsMost)
                 text = text[(text.IndexOf('\n', ErrorsMost / 2) is var end and >= 0 ? end : text.Length)..];
@@ -145,6 +167,8 @@ internal sealed class ResticProcess : IDisposable
         // The lines of a stack trace have no space.
         var lines = _settings.Hide(errors).Split('\n').Where(line => line.Contains(' ', StringComparison.Ordinal));
         var reason = ShortText.Line(string.Join(' ', lines), ShownMost);
+        if (_retries.HasExpired)
+            return $"restic {_command} has failed at the place for {ResticRetries.Limit.TotalSeconds:0} s: {reason}";
         if (errors.Contains("already locked", StringComparison.Ordinal))
             reason += "; the lock of a restic that has ended goes by itself after 30 minutes";
         return $"restic {_command} failed with exit code {_process.ExitCode}: {reason}".TrimEnd(':', ' ');

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Backups;
@@ -18,29 +18,27 @@ internal sealed record ResticSettings(BackupPlan Plan, BackupSecrets Secrets, st
 
     public string Program { get; init; } = "restic";
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     private bool IsS3 => Plan.Place.StartsWith(S3Place.Scheme, StringComparison.Ordinal);
 
     private string[] BucketAndPrefix => Plan.Place[S3Place.Scheme.Length..].TrimEnd('/').Split('/');
 
     /// <exception cref="InvalidDataException">restic would read a setting in another way than the cluster.</exception>
-    public ProcessStartInfo StartOf(IEnumerable<string> arguments)
+    public OutsideProgram StartOf(IEnumerable<string> arguments)
     {
         // restic trims a password that comes from a file, so the user's file would not open the repository.
         if (Secrets.Password != Secrets.Password.Trim() || Secrets.Password.Any(char.IsControl))
             throw new InvalidDataException("a password for restic must be one line without spaces at its ends");
-        var start = new ProcessStartInfo(Program, ["--no-cache", "--quiet", .. arguments])
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
-        var variables = start.Environment;
-        foreach (var name in variables.Keys.Where(n => !s_inherited.Contains(n.ToUpperInvariant())).ToList())
-            variables.Remove(name);
+        var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>()
+            .Where(name => !s_inherited.Contains(name.ToUpperInvariant()))
+            .ToDictionary(name => name, string? (_) => null, StringComparer.Ordinal);
         variables["RESTIC_PASSWORD"] = Secrets.Password;
         if (IsS3)
             AddBucket(variables, Secrets.ServerOf(Plan));
         else
             variables["RESTIC_REPOSITORY"] = $"local:{Path.Combine(Plan.Place, Repository)}";
-        return start;
+        return new OutsideProgram(Program, ["--no-cache", "--quiet", .. arguments]) { Variables = variables };
     }
 
     /// <summary>Removes the secrets from a message, in which restic may quote the answer of an S3 server.</summary>
@@ -49,7 +47,7 @@ internal sealed record ResticSettings(BackupPlan Plan, BackupSecrets Secrets, st
             .Where(secret => secret.Length > 0).OrderByDescending(secret => secret.Length)
             .Aggregate(text, (rest, secret) => rest.Replace(secret, "***", StringComparison.Ordinal));
 
-    private void AddBucket(IDictionary<string, string?> variables, S3Server server)
+    private void AddBucket(Dictionary<string, string?> variables, S3Server server)
     {
         // Without a key, restic would look for one at the addresses of cloud providers.
         if (server.AccessKey.Length == 0 || server.SecretKey.Length == 0)

@@ -1,4 +1,6 @@
 using System.Xml.Linq;
+using Polly;
+using Polly.Retry;
 
 namespace Orchestrator.Control.Backups;
 
@@ -35,20 +37,16 @@ internal sealed class S3Bucket(string bucket, S3Server server, S3Timing timing) 
     /// </summary>
     public async Task<T> RepeatAsync<T>(Func<Task<T>> attempt, bool isUpload, CancellationToken cancellation)
     {
-        for (var number = 1; ; number++)
+        var retries = new ResiliencePipelineBuilder().AddRetry(new RetryStrategyOptions
         {
-            try
-            {
-                var result = await attempt();
-                _hasSucceeded = true;
-                return result;
-            }
-            catch (S3TransientException e)
-                when (number < (_hasSucceeded || (isUpload && e.HasAnswered) ? AttemptsMost : FirstAttemptsMost))
-            {
-                await Task.Delay(timing.PauseAfter(number), cancellation);
-            }
-        }
+            MaxRetryAttempts = AttemptsMost - 1,
+            ShouldHandle = tried => ValueTask.FromResult(tried.Outcome.Exception is S3TransientException failure
+                && (tried.AttemptNumber + 1 < FirstAttemptsMost || _hasSucceeded || (isUpload && failure.HasAnswered))),
+            DelayGenerator = tried => ValueTask.FromResult<TimeSpan?>(timing.PauseAfter(tried.AttemptNumber + 1)),
+        }).Build();
+        var result = await retries.ExecuteAsync(async _ => await attempt(), cancellation);
+        _hasSucceeded = true;
+        return result;
     }
 
     public void Dispose() => Connection.Dispose();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Xml;
 using System.Xml.Linq;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Outside;
 
@@ -30,7 +31,7 @@ internal sealed class S3Connection(S3Server server, TimeSpan silence) : IDisposa
     {
         var answer = await GuardAsync(limit =>
         {
-            request.Content = content.IsEmpty ? null : new S3Content(content, () => limit.CancelAfter(silence));
+            request.Content = content.IsEmpty ? null : new S3Content(content, limit.Restart);
             S3Signature.Sign(request, S3Signature.Hex(SHA256.HashData(content.Span)), server, DateTimeOffset.UtcNow);
             return _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
         }, cancellation);
@@ -55,17 +56,17 @@ internal sealed class S3Connection(S3Server server, TimeSpan silence) : IDisposa
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<T> GuardAsync<T>(Func<CancellationTokenSource, Task<T>> work, CancellationToken cancellation)
+    private async Task<T> GuardAsync<T>(Func<TimeLimit, Task<T>> work, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(silence);
+        using var limit = new TimeLimit(silence, cancellation);
         try
         {
             return await work(limit);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new S3TransientException($"the S3 server {server} does not answer", hasAnswered: false);
+            throw new S3TransientException(
+                $"the S3 server {server} does not answer within {limit}", hasAnswered: false);
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {

@@ -1,3 +1,5 @@
+using Orchestrator.Units;
+
 namespace Orchestrator.Control.Backups;
 
 /// <summary>The times after which a request to an S3 server is repeated.</summary>
@@ -9,5 +11,5 @@ internal sealed record S3Timing(TimeSpan FirstPause, TimeSpan Silence)
 
     public static S3Timing Usual { get; } = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
-    public TimeSpan PauseAfter(int attempt) => FirstPause * Math.Min(1 << (attempt - 1), GrowthMost);
+    public TimeSpan PauseAfter(int attempt) => new Backoff(FirstPause, FirstPause * GrowthMost).After(attempt);
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Xml.Linq;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Control.Backups;
 
@@ -100,7 +101,7 @@ internal sealed class S3Upload(S3Bucket bucket, string url, Func<long> expectedB
     // The parts of an unfinished upload are invisible, but they use space in the bucket.
     private async Task TryAbortAsync()
     {
-        using var limit = new CancellationTokenSource(s_abortPatience);
+        using var limit = new TimeLimit(s_abortPatience);
         try
         {
             using var answer = await bucket.SendAsync(HttpMethod.Delete, $"{url}?{_upload}", default, limit.Token);

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
@@ -14,10 +12,6 @@ namespace Orchestrator.Control.Backups;
 internal sealed class StoredVolumeBackups(
     ReplicatedStore store, Proposals proposals, VolumeTransfers transfers, Func<DataKey> key, TimeProvider time)
 {
-    private const int PieceBytes = 256 << 10;
-
-    private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(2);
-
     public async Task<ListVolumeBackupsResponse> ListAsync(
         VolumeScheduleName name, Caller caller, CancellationToken cancellation)
     {
@@ -25,75 +19,73 @@ internal sealed class StoredVolumeBackups(
         if (name.Volume.Length == 0)
             return Overview(state);
         var schedule = VolumeScheduling.Find(state, name.Volume, name.Node);
-        using var place = await OpenAsync(schedule, cancellation);
-        var names = await NamesAsync(schedule, place, cancellation);
-        return new()
+        using var search = Search(cancellation);
+        var (files, names) = await search.ListAsync(schedule, cancellation);
+        var backups = names.Select(each => new StoredBackup
         {
-            Schedules = { VolumeScheduling.WithoutSecrets(schedule) },
-            Backups =
-            {
-                names.Select(n => new StoredBackup { Name = n, AtMs = BackupNames.TimeOf(n).ToUnixTimeMilliseconds() }),
-            },
-        };
+            Name = each, AtMs = BackupNames.TimeOf(each).ToUnixTimeMilliseconds(),
+            IsForeign = each != schedule.Record.Done?.Name && !files.Names.IsOfLine(each, state.Cluster!),
+        });
+        return new() { Schedules = { VolumeScheduling.WithoutSecrets(schedule) }, Backups = { backups } };
     }
 
-    // The file is opened before replicas are stopped, so that a wrong password stops nothing.
-    public Task RestoreAsync(
+    public async Task RestoreAsync(
         RestoreVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses, Caller caller,
-        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (schedule, name, tar) =>
+        CancellationToken cancellation)
     {
-        await responses.WriteAsync(new() { Step = $"gets the files of {name}" }, cancellation);
-        var target = new SnapshotVolumeRequest
-        {
-            Name = request.To.Length > 0 ? request.To : schedule.Volume,
-            Node = request.Node.Length > 0 || request.To.Length > 0 ? request.Node : schedule.Node,
-            Stop = request.Stop,
-        };
-        await transfers.RestoreAsync(target, ReadAsync(name, tar, cancellation), responses, caller, cancellation);
-    }, cancellation);
+        var schedule = await FindAsync(request.Schedule, cancellation);
+        using var search = Search(cancellation);
+        var parts = request.Alone || request.To.Length > 0
+            ? [await search.FindAloneAsync(schedule, request.Backup, cancellation)]
+            : await search.FindTogetherAsync(schedule, request.Backup, cancellation);
+        // An external volume can connect a service with the volumes of another stack.
+        foreach (var other in parts.Skip(1))
+            caller.Need(Right.Own, store.State.Volumes.GetValueOrDefault(other.Schedule.Volume)?.Stack ?? "");
+        // The first file is opened before replicas are stopped, so that a wrong password stops nothing.
+        using var first = await parts[0].OpenAsync(cancellation);
+        var progress = new TransferProgress(responses);
+        await progress.BeginAsync($"gets the files of {parts[0].Name}", cancellation);
+        List<RestoredTar> tars =
+        [
+            new RestoredTar(PlaceOf(schedule, request), first.ReadAsync(cancellation)),
+            .. from part in parts.Skip(1)
+               select new RestoredTar(PlaceOf(part.Schedule, request), part.ReadAsync(cancellation)),
+        ];
+        var sum = await transfers.RestoreAsync(tars, request.Stop, progress, caller, cancellation);
+        await progress.EndAsync(RestoredTar.Describe(tars), sum, string.Join("; ", search.Warnings), cancellation);
+    }
 
     /// <summary>Reads a backup to its end, so that damage and a wrong password show before a restore needs
     /// it.</summary>
-    public Task VerifyAsync(
+    public async Task VerifyAsync(
         VerifyVolumeBackupRequest request, IServerStreamWriter<VolumeProgress> responses,
-        CancellationToken cancellation) => UseAsync(request.Schedule, request.Backup, async (_, name, tar) =>
-    {
-        var check = new TarCheck(tar);
-        while (await WithinAsync(name, _ => Task.FromResult(check.ReadOn()), cancellation))
-            await responses.WriteAsync(new() { Step = $"reads {name}", Bytes = check.Sum.Bytes }, cancellation);
-        await responses.WriteAsync(new() { Step = $"can be restored from {name}", Sum = check.Sum }, cancellation);
-    }, cancellation);
-
-    /// <summary>Opens the wanted or the newest backup of a volume while <paramref name="use"/> runs.</summary>
-    private async Task UseAsync(
-        VolumeScheduleName? volume, string wanted, Func<VolumeSchedule, string, Stream, Task> use,
         CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
-        var schedule = VolumeScheduling.Find(store.State, volume?.Volume ?? "", volume?.Node ?? "");
-        using var place = await OpenAsync(schedule, cancellation);
-        var name = Choose(await NamesAsync(schedule, place, cancellation), wanted, schedule);
-        if (BackupNames.IsIncremental(name))
-        {
-            await using var tar = await DumpAsync(schedule, place, name, cancellation);
-            await use(schedule, name, tar);
-            return;
-        }
-        await using var input = await WithinAsync(name, stop => place.ReadAsync(name, stop), cancellation);
-        using var file = await DecryptAsync(schedule, name, input, cancellation);
-        await use(schedule, name, file.Tar);
+        var schedule = await FindAsync(request.Schedule, cancellation);
+        using var search = Search(cancellation);
+        var part = await search.FindAloneAsync(schedule, request.Backup, cancellation);
+        using var backup = await part.OpenAsync(cancellation);
+        var sum = await backup.VerifyAsync(
+            bytes => responses.WriteAsync(new() { Step = $"reads {part.Name}", Bytes = bytes }, cancellation),
+            cancellation);
+        await responses.WriteAsync(new() { Step = $"can be restored from {part.Name}", Sum = sum }, cancellation);
     }
 
-    private Task<Stream> DumpAsync(
-        VolumeSchedule schedule, IBackupPlace place, string name, CancellationToken cancellation) =>
-        WithinAsync(name, stop =>
+    public BackupSearch Search(CancellationToken cancellation) =>
+        new BackupSearch(store.State.Cluster!, key(), time.GetUtcNow())
         {
-            var secrets = BackupSecrets.Of(schedule, key());
-            return new IncrementalBackup(place, schedule.Record.Plan, secrets, name)
-            {
-                RecordDoubt = () => RecordDoubtAsync(schedule, stop),
-            }.ReadAsync(stop);
-        }, cancellation);
+            RecordDoubt = schedule => RecordDoubtAsync(schedule, cancellation),
+        };
+
+    private async Task<VolumeSchedule> FindAsync(VolumeScheduleName? name, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        return VolumeScheduling.Find(store.State, name?.Volume ?? "", name?.Node ?? "");
+    }
+
+    private RestorePlace PlaceOf(VolumeSchedule schedule, RestoreVolumeBackupRequest request) => request.To.Length > 0
+        ? RestorePlace.Of(store.State, request.To, "", request.Node)
+        : RestorePlace.Of(store.State, schedule.Volume, schedule.Node, request.Node);
 
     private async Task RecordDoubtAsync(VolumeSchedule schedule, CancellationToken cancellation)
     {
@@ -103,65 +95,14 @@ internal sealed class StoredVolumeBackups(
                 Actors.Leader, cancellation, VolumeSchedules.SetDoubt(schedule, isDoubtful: true));
     }
 
-    private Task<VolumeBackupFile> DecryptAsync(
-        VolumeSchedule schedule, string name, Stream input, CancellationToken cancellation) => WithinAsync(
-        name, _ => Task.FromResult(VolumeBackupFile.Open(input, BackupSecrets.Of(schedule, key()).Password)),
-        cancellation);
-
     private static ListVolumeBackupsResponse Overview(ClusterState state) => new()
     {
         Schedules = { state.Cluster!.VolumeSchedules.Select(VolumeScheduling.WithoutSecrets) },
+        Data = { DataBackups.Of(state) },
         Unscheduled =
         {
             state.Volumes.Keys.Except(state.Cluster.VolumeSchedules.Select(s => s.Volume))
                 .Order(StringComparer.Ordinal),
         },
     };
-
-    private static string Choose(List<string> names, string wanted, VolumeSchedule schedule) =>
-        names.Find(name => wanted.Length == 0 || name == wanted) ?? throw Refusals.NotFound(
-            $"{schedule.Record.Plan.Place} has no backup {wanted}".TrimEnd()
-            + $" of volume {schedule.Volume}; `orc volume backup ls {schedule.Volume}` lists the backups");
-
-    private Task<IBackupPlace> OpenAsync(VolumeSchedule schedule, CancellationToken cancellation) => WithinAsync(
-        schedule.Record.Plan.Place,
-        _ => Task.FromResult(BackupPlaces.Open(schedule.Record.Plan, BackupSecrets.Of(schedule, key()))), cancellation);
-
-    private async Task<List<string>> NamesAsync(
-        VolumeSchedule schedule, IBackupPlace place, CancellationToken cancellation)
-    {
-        var names = BackupNames.OfVolume(schedule, store.State.Cluster!);
-        var files = await WithinAsync(
-            schedule.Record.Plan.Place, stop => place.ListAsync(names.Start, stop), cancellation);
-        return [.. names.All(files, time.GetUtcNow())];
-    }
-
-    private static async IAsyncEnumerable<VolumeData> ReadAsync(
-        string name, Stream tar, [EnumeratorCancellation] CancellationToken cancellation)
-    {
-        var buffer = new byte[PieceBytes];
-        Task<int> Read(CancellationToken _) =>
-            Task.FromResult(tar.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
-        while (await WithinAsync(name, Read, cancellation) is var read and > 0)
-            yield return new() { Tar = ByteString.CopyFrom(buffer, 0, read) };
-        yield return new() { End = true };
-    }
-
-    // The work runs on another thread, because a network file system may block it for ever.
-    private static async Task<T> WithinAsync<T>(
-        string subject, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
-    {
-        try
-        {
-            return await Task.Run(() => work(cancellation), cancellation).WaitAsync(s_silence, cancellation);
-        }
-        catch (TimeoutException)
-        {
-            throw Refusals.Precondition($"{subject}: no answer within {s_silence.TotalMinutes:0} minutes");
-        }
-        catch (Exception e) when (BackupPlaces.IsFailure(e))
-        {
-            throw Refusals.Precondition($"{subject}: {e.Message}");
-        }
-    }
 }

@@ -20,11 +20,12 @@ internal sealed class TarCheck(Stream tar)
     {
         for (var end = _reader.Position + StepBytes; _reader.Position < end;)
             if (_reader.DataLeft > 0)
-                Sum.Bytes += _reader.ReadData().Length;
+                _reader.ReadData();
             else if (_reader.Next() is { } entry)
             {
                 TreeUnpacker.PartsOf(entry.Name);
                 Sum.Files++;
+                Sum.Bytes += entry.Size;
             }
             else
             {
