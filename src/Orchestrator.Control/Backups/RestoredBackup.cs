@@ -1,19 +1,26 @@
 namespace Orchestrator.Control.Backups;
 
-/// <summary>
-/// Reads the backup that <c>orcd server --restore</c> names, from which the server creates its cluster again.
+/// <summary>The backup that <c>orcd server --restore</c> names, from which the server creates its cluster again.
 /// </summary>
-internal static class RestoredBackup
+/// <param name="Place">Its directory or bucket, if that also has backups of other data. Otherwise it is null.</param>
+internal sealed record RestoredBackup(Backup Backup, string? Place)
 {
     private const string Ending = ".backup";
 
     /// <exception cref="ServerStartException">The backup cannot be used.</exception>
-    public static async Task<Backup> ReadAsync(RestoreOptions restore, CancellationToken cancellation)
+    public static async Task<RestoredBackup> ReadAsync(RestoreOptions restore, CancellationToken cancellation)
     {
         try
         {
-            await using var content = await OpenAsync(restore, cancellation);
-            return BackupFile.Read(content, restore.Password);
+            var (path, name) = Split(restore.File);
+            if (restore.Kind == RestoreKind.Servers && File.Exists(restore.File))
+                return new RestoredBackup(Read(File.OpenRead(restore.File), restore.Password), null);
+            using IBackupPlace place = IsS3(path) ? new S3Place(path, restore.Server) : new DirectoryPlace(path);
+            var names = BackupNames.OfCluster;
+            name ??= names.Newest(await place.ListAsync(names.Start, cancellation), path, DateTimeOffset.UtcNow);
+            var backup = Read(await DownloadAsync(place, name, cancellation), restore.Password);
+            var hasData = restore.Kind != RestoreKind.Servers && await HasDataAsync(place, cancellation);
+            return new RestoredBackup(backup, hasData ? path : null);
         }
         catch (Exception e) when (e is NotSupportedException || BackupPlaces.IsFailure(e))
         {
@@ -21,24 +28,36 @@ internal static class RestoredBackup
         }
     }
 
-    // If the user names a directory or a prefix in a bucket, opens the newest backup in it.
-    private static async Task<Stream> OpenAsync(RestoreOptions restore, CancellationToken cancellation)
+    private static bool IsS3(string path) => path.StartsWith(S3Place.Scheme, StringComparison.Ordinal);
+
+    /// <returns>The place, and the name of the file unless the user means the newest one there.</returns>
+    private static (string Place, string? Name) Split(string path)
     {
-        if (File.Exists(restore.File))
-            return File.OpenRead(restore.File);
-        var isS3 = restore.File.StartsWith(S3Place.Scheme, StringComparison.Ordinal);
-        if (!isS3 && !Directory.Exists(restore.File))
-            throw new FileNotFoundException("there is no such file or directory");
-        var (path, name) = isS3 && restore.File.EndsWith(Ending, StringComparison.Ordinal)
-            ? (restore.File[..restore.File.LastIndexOf('/')], restore.File[(restore.File.LastIndexOf('/') + 1)..])
-            : (restore.File, null);
-        using IBackupPlace place = isS3 ? new S3Place(path, restore.Server) : new DirectoryPlace(path);
-        var names = BackupNames.OfCluster;
-        name ??= names.Newest(await place.ListAsync(names.Start, cancellation), path, DateTimeOffset.UtcNow);
+        if (IsS3(path))
+            return path.EndsWith(Ending, StringComparison.Ordinal)
+                ? (path[..path.LastIndexOf('/')], path[(path.LastIndexOf('/') + 1)..]) : (path, null);
+        if (Directory.Exists(path))
+            return (Path.GetFullPath(path), null);
+        return File.Exists(path) ? (Path.GetDirectoryName(Path.GetFullPath(path))!, Path.GetFileName(path))
+            : throw new FileNotFoundException($"there is no such file or directory on {Environment.MachineName}");
+    }
+
+    private static Backup Read(Stream content, string password)
+    {
+        using (content)
+            return BackupFile.Read(content, password);
+    }
+
+    private static async Task<Stream> DownloadAsync(IBackupPlace place, string name, CancellationToken cancellation)
+    {
         await using var content = await place.ReadAsync(name, cancellation);
         var whole = new MemoryStream();
         await content.CopyToAsync(whole, cancellation);
         whole.Position = 0;
         return whole;
     }
+
+    private static async Task<bool> HasDataAsync(IBackupPlace place, CancellationToken cancellation) =>
+        (await place.ListAsync(ContentNames.Start, cancellation)).Count > 0
+        || (await place.ListAsync("volume-", cancellation)).Count > 0;
 }

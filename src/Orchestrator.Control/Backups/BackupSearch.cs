@@ -1,0 +1,107 @@
+using Orchestrator.Control.Calls;
+using Orchestrator.Model;
+using Orchestrator.Model.Backups;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>Finds the backups for a restore. They can be read until this object is disposed.</summary>
+internal sealed class BackupSearch(Cluster cluster, DataKey? key, DateTimeOffset now) : IDisposable
+{
+    private readonly Dictionary<VolumeSchedule, (ScheduleFiles Files, List<string> Names)> _listed = [];
+    private readonly List<ScheduleFiles> _opened = [];
+
+    /// <inheritdoc cref="IncrementalBackup.RecordDoubt"/>
+    public Func<VolumeSchedule, Task> RecordDoubt { private get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Tells users about newer backups and other volumes that the search has left out.</summary>
+    public List<string> Warnings { get; } = [];
+
+    public async Task<(ScheduleFiles Files, List<string> Names)> ListAsync(
+        VolumeSchedule schedule, CancellationToken cancellation)
+    {
+        if (_listed.TryGetValue(schedule, out var known))
+            return known;
+        var files = new ScheduleFiles(cluster, schedule, key) { RecordDoubt = RecordDoubt };
+        _opened.Add(files);
+        return _listed[schedule] = (files, await files.ListAsync(now, cancellation));
+    }
+
+    /// <summary>Finds the backup with the wanted name. Without a name, it is the newest one of this cluster.</summary>
+    /// <exception cref="Grpc.Core.RpcException">There is none, or the place has failed.</exception>
+    public async Task<StoredPart> FindAloneAsync(
+        VolumeSchedule schedule, string wanted, CancellationToken cancellation) =>
+        (await ListCandidatesAsync(schedule, wanted, cancellation))[0];
+
+    /// <summary>Finds a backup like <see cref="FindAloneAsync"/>, followed by those that were made with it.</summary>
+    public async Task<List<StoredPart>> FindTogetherAsync(
+        VolumeSchedule schedule, string wanted, CancellationToken cancellation)
+    {
+        foreach (var first in await ListCandidatesAsync(schedule, wanted, cancellation))
+        {
+            var (parts, missing) = await CollectAsync(first, cancellation);
+            if (missing is null)
+                return parts;
+            // A server that is lost during a backup leaves a part of it, and has never reported that as good.
+            if (wanted.Length > 0 || TimeMsOf(first.Name) <= schedule.Record.Done?.AtMs)
+                throw Refusals.NotFound(
+                    $"{first.Name} was made together with {missing}, which is missing; {AdviseAnother(schedule)}");
+            Warnings.Add($"the newer backup {first.Name} is left out, because it lacks {missing}");
+        }
+        throw Refusals.NotFound($"{schedule.Record.Plan.Place} has no complete backup of volume {schedule.Volume}");
+    }
+
+    public void Dispose() => _opened.ForEach(files => files.Dispose());
+
+    private async Task<List<StoredPart>> ListCandidatesAsync(
+        VolumeSchedule schedule, string wanted, CancellationToken cancellation)
+    {
+        var (files, names) = await ListAsync(schedule, cancellation);
+        var found = wanted.Length > 0 ? names.FindAll(name => name == wanted) : KeepOwn(files, names);
+        return found.Count > 0 ? found.ConvertAll(name => new StoredPart(files, name)) : throw Refusals.NotFound(
+            $"{schedule.Record.Plan.Place} has no backup {wanted}".TrimEnd()
+            + $" of volume {schedule.Volume}; `orc volume backup ls {schedule.Volume}` lists the backups");
+    }
+
+    private List<string> KeepOwn(ScheduleFiles files, List<string> names)
+    {
+        var (schedule, last) = (files.Schedule, files.Schedule.Record.Done?.Name ?? "");
+        // A cluster that an earlier release has restored knows of its ancestor only by the last backup.
+        var own = names.FindAll(name => name == last || files.Names.IsOfLine(name, cluster));
+        if (own.Count == 0 && names.Count > 0)
+            throw Refusals.Precondition(
+                $"only another cluster has made backups of volume {schedule.Volume}, such as {names[0]}; "
+                + AdviseAnother(schedule));
+        if (own.Count > 0 && files.Names.IsBackup(last) && !own.Contains(last) && TimeMsOf(own[0]) < TimeMsOf(last))
+            throw Refusals.NotFound(
+                $"the last backup of volume {schedule.Volume}, {last}, is missing; {AdviseAnother(schedule)}");
+        if (own.Count > 0 && own[0] != names[0])
+            Warnings.Add($"the newer backup {names[0]} is left out, because another cluster has made it");
+        return own;
+    }
+
+    private async Task<(List<StoredPart> Parts, string? Missing)> CollectAsync(
+        StoredPart first, CancellationToken cancellation)
+    {
+        List<StoredPart> parts = [first];
+        foreach (var name in await first.Files.ReadTogetherAsync(first.Name, cancellation))
+        {
+            if (cluster.VolumeSchedules.FirstOrDefault(each => BackupNames.OfVolume(each, cluster).IsBackup(name))
+                is not { } schedule)
+            {
+                Warnings.Add($"{name} was made at the same moment, but is left out, because its schedule has ended");
+                continue;
+            }
+            var (files, names) = await ListAsync(schedule, cancellation);
+            if (!names.Contains(name))
+                return (parts, name);
+            parts.Add(new StoredPart(files, name));
+        }
+        return (parts, null);
+    }
+
+    private static long TimeMsOf(string name) => BackupNames.TimeOf(name).ToUnixTimeMilliseconds();
+
+    private static string AdviseAnother(VolumeSchedule schedule) =>
+        $"choose one from `orc volume backup ls {VolumeSchedules.NameOf(schedule)}`, and give its name to `orc volume "
+        + "backup restore`";
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using Grpc.Core;
+using Orchestrator.Control.Calls;
+using Orchestrator.Control.Leading;
+using Orchestrator.Control.Volumes;
+using Orchestrator.Model;
+using Orchestrator.Model.Backups;
+using Orchestrator.Model.Restoring;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Control.Backups;
+
+/// <summary>This class restores lost data for <c>orc cluster restore</c>. It asks the state what is missing, so a
+/// second call continues an interrupted one. It reports each volume that fails, and restores the others.</summary>
+internal sealed class RestoreRun(
+    LeaderWork work, VolumeProposals changes, RestoreClusterRequest request, IServerStreamWriter<RestoreStep> responses)
+{
+    private readonly HashSet<(string Volume, string NodeId)> _handled = [], _failed = [];
+
+    public RestoreResult Result { get; } = new RestoreResult();
+
+    private ClusterState State => work.Store.State;
+
+    private LostData Data => new LostData(State, request.Stack);
+
+    public async Task RestoreContentAsync(ContentRestore content, CancellationToken cancellation)
+    {
+        var needed = request.Stack.Length > 0 ? RegistryData.NeededBy(State, request.Stack) : RegistryData.All(State);
+        foreach (var manifest in needed.Where(each => !RegistryData.HoldersOf(State, each).Any()).ToList())
+        {
+            var subject = RegistryData.Describe(State, manifest);
+            var progress = RestoreSteps.Of(responses, subject);
+            // An image that no service runs must not make each later restore fail.
+            var reports = RegistryData.IsInUse(State, manifest) ? Result.Problems : Result.Warnings;
+            await TryAsync(why => reports.Add($"{subject}: {why}; an apply or a push brings it again"), async () =>
+            {
+                await changes.ProposeAsync(await content.RunAsync(State, manifest, progress, cancellation));
+                await progress.EndAsync("is back", new VolumeSum(), "", cancellation);
+            });
+        }
+    }
+
+    public async Task RestoreVolumesAsync(BackupSearch search, CancellationToken cancellation)
+    {
+        var chosen = (request.Replaces ? Data.Wanted.Union(Data.All.Where(each => each.Schedule is not null))
+            : Data.Wanted).DistinctBy(KeyOf).ToList();
+        foreach (var data in chosen.Where(each => _handled.Add(KeyOf(each))))
+        {
+            var reports = data.Exemption is BackupGap.Preview or BackupGap.Unused ? Result.Warnings : Result.Problems;
+            var earlier = _handled.Where(key => key != KeyOf(data)).ToHashSet();
+            await TryAsync(
+                reason => reports.Add(Fail(chosen.Where(each => !earlier.Contains(KeyOf(each))), reason)),
+                () => RestoreAsync(data, chosen, search, cancellation));
+        }
+        Result.Warnings.Add(search.Warnings.Distinct());
+    }
+
+    public async Task StartStacksAsync()
+    {
+        var complete = Data.Complete;
+        if (complete.Intersect(State.Cluster!.WaitingStacks).ToList() is [_, ..] waiting)
+            await changes.ProposeAsync(new Operation { EndRestoreWait = new EndRestoreWait { Stacks = { waiting } } });
+        Result.Stacks.Add(complete.Where(State.Stacks.ContainsKey));
+        Result.Revision = State.Revision;
+    }
+
+    /// <param name="open">The data that no earlier attempt has handled.</param>
+    /// <returns>The problem, which names all data of the attempt.</returns>
+    private string Fail(IEnumerable<DataCopy> open, string reason)
+    {
+        var tried = open.Where(each => _handled.Contains(KeyOf(each))).ToList();
+        _failed.UnionWith(tried.Select(KeyOf));
+        return $"volume {string.Join(" with ", tried.Select(each => each.Name))}: {reason}";
+    }
+
+    private async Task RestoreAsync(
+        DataCopy data, List<DataCopy> chosen, BackupSearch search, CancellationToken cancellation)
+    {
+        if (Data.Lost.Any(lost => KeyOf(lost) == KeyOf(data)) && Data.FindObstacle(data) is { } obstacle)
+            throw Refusals.Precondition(obstacle);
+        var (node, reason) = new RestoreTargets(State).Choose(data);
+        if (node is null)
+            throw Refusals.Precondition(reason);
+        var parts = await search.FindTogetherAsync(data.Schedule!, "", cancellation);
+        var tars = parts.Select(part => TarOf(part, chosen, data, node, cancellation)).OfType<RestoredTar>().ToList();
+        var progress = RestoreSteps.Of(responses, $"volume {data.Name}");
+        var sum = await new VolumeRestore(work, changes, progress).RunAsync(tars, request.Replaces, cancellation);
+        var time = BackupNames.TimeOf(parts[0].Name).ToString("u", CultureInfo.InvariantCulture);
+        await progress.EndAsync($"{RestoredTar.Describe(tars)}, with the files of {time}", sum, "", cancellation);
+    }
+
+    /// <returns>Null if the data of this backup must stay as it is.</returns>
+    private RestoredTar? TarOf(
+        StoredPart part, List<DataCopy> chosen, DataCopy first, Node node, CancellationToken cancellation)
+    {
+        var data = chosen.Find(each => each.Copy.NodeId == first.Copy.NodeId && each.Schedule is { } own
+            && VolumeSchedules.NameOf(own) == VolumeSchedules.NameOf(part.Schedule));
+        if (data is not null && _failed.Contains(KeyOf(data)))
+            throw Refusals.Precondition($"it waits for {data.Name}, because both must show the same moment");
+        if (data is null || (data != first && !_handled.Add(KeyOf(data))))
+        {
+            Result.Warnings.Add($"volume {part.Schedule.Volume} is not restored together with {first.Name}");
+            return null;
+        }
+        var place = new RestorePlace(data.Volume.Name, node, VolumeLookup.NodeOf(State, data.Copy));
+        PathTransfers.Check(State, place.Volume, place.Replaces, node);
+        return new RestoredTar(place, part.ReadAsync(cancellation));
+    }
+
+    private static (string, string) KeyOf(DataCopy data) => (data.Volume.Name, data.Copy.NodeId);
+
+    private static async Task TryAsync(Action<string> report, Func<Task> restore)
+    {
+        try
+        {
+            await restore();
+        }
+        catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
+        {
+            report(e.Status.Detail);
+        }
+    }
+}
