@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Orchestrator.Engine;
+using Orchestrator.Execution;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Daemon;
@@ -17,6 +18,8 @@ internal static class DaemonProcess
     public static async Task<int> RunAsync(LogLevel level, Func<ILoggerFactory, CancellationToken, Task> run, Func<Exception, bool> isRefusal)
     {
         using var loggers = Loggers(level);
+        BackgroundWork.Report = error =>
+            loggers.CreateLogger("orcd").LogWarning(error, "work in the background has failed");
         using var memory = IdleMemory.Watch();
         using var stop = new CancellationTokenSource();
         void Stop(PosixSignalContext context)

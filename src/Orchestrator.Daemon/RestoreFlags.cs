@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Control;
 using Orchestrator.Control.Backups;
+using Orchestrator.Model;
 
 namespace Orchestrator.Daemon;
 
@@ -33,24 +34,39 @@ internal sealed class RestoreFlags
         Description = "file with the password of the backup", HelpName = "FILE",
     };
 
+    private readonly Option<bool> _drill = new Option<bool>("--drill")
+    {
+        Description = "with --restore: the real cluster still runs, so this one makes no backups, sends no alerts and "
+            + "runs no schedules",
+    };
+
+    // `orc cluster init` gives the password and the key in a file, which it deletes after the start.
+    private readonly Option<string?> _source = new Option<string?>("--restore-source") { Hidden = true };
+
     public void AddTo(Command command)
     {
         command.Add(_file);
         command.Add(_password);
         command.Add(_endpoint);
         command.Add(_region);
+        command.Add(_drill);
+        command.Add(_source);
         command.Validators.Add(result =>
         {
             if (result.GetValue(_file) is null != (result.GetValue(_password) is null))
                 result.AddError("--restore and --restore-password-file can be used only together; add the missing one");
+            if (result.GetValue(_drill) && result.GetValue(_file) is null)
+                result.AddError("--drill needs --restore");
         });
     }
 
     /// <exception cref="ServerStartException">The password cannot be read.</exception>
     public RestoreOptions? Read(ParseResult parsed) =>
-        parsed.GetValue(_file) is not { } file ? null
+        parsed.GetValue(_source) is { } source ? ReadSource(source)
+            : parsed.GetValue(_file) is not { } file ? null
             : new RestoreOptions(file, ReadPassword(parsed.GetRequiredValue(_password)!))
             {
+                Kind = parsed.GetValue(_drill) ? RestoreKind.Drill : RestoreKind.Servers,
                 Server = new(
                     parsed.GetValue(_endpoint) ?? "", parsed.GetValue(_region) ?? "", Variable("AWS_ACCESS_KEY_ID"),
                     Variable("AWS_SECRET_ACCESS_KEY"))
@@ -58,6 +74,10 @@ internal sealed class RestoreFlags
                     SessionToken = Variable("AWS_SESSION_TOKEN"),
                 },
             };
+
+    // A killed setup leaves the flag without its file. A server with data then starts, and one without data fails.
+    private static RestoreOptions ReadSource(string path) => File.Exists(path)
+        ? RestoreOptions.Of(RestoreSource.Parser.ParseFrom(File.ReadAllBytes(path))) : new RestoreOptions(path, "");
 
     private static string Variable(string name) => Environment.GetEnvironmentVariable(name) ?? "";
 

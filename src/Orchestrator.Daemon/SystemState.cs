@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Orchestrator.Execution;
 
 namespace Orchestrator.Daemon;
 
@@ -7,15 +7,22 @@ internal static class SystemState
 {
     private const string Mark = "/run/systemd/system";
 
-    /// <summary>True if the machine shuts down or restarts. False without systemd.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>True if the machine shuts down or restarts. False if no systemd answers.</summary>
     public static async Task<bool> IsStoppingAsync()
     {
         if (!Directory.Exists(Mark))
             return false;
-        var start = new ProcessStartInfo("systemctl", ["is-system-running"]) { RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        var state = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return state.Trim() == "stopping";
+        try
+        {
+            // The exit code is 0 only for the state "running".
+            var state = await new OutsideProgram("systemctl", "is-system-running").TryRunAsync(AnswerTimeout);
+            return state.Text.Trim() == "stopping";
+        }
+        catch (ProgramException)
+        {
+            return false;
+        }
     }
 }

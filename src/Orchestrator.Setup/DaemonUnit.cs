@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Orchestrator.Linux;
+using Orchestrator.Execution;
 using Orchestrator.Transport;
 using Orchestrator.Upgrading;
 
@@ -98,7 +98,7 @@ internal sealed class DaemonUnit(string kind)
     private void Save(UnitFlags flags)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(FlagsPath)!);
-        DurableFile.Write(FlagsPath, Encoding.UTF8.GetBytes(flags.ToString()));
+        AtomicFile.Write(FlagsPath, Encoding.UTF8.GetBytes(flags.ToString()));
     }
 
     private UnitFlags ReadFlags() => new(File.Exists(FlagsPath) ? File.ReadAllText(FlagsPath) : "");

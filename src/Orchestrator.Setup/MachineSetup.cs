@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
-using Orchestrator.Linux;
+using Google.Protobuf;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -12,7 +13,7 @@ namespace Orchestrator.Setup;
 /// <param name="say">Receives the progress for the user.</param>
 public sealed class MachineSetup(SetupRequest request, Action<string> say)
 {
-    private const string TokenPath = "/run/orchestrator-join-token";
+    private const string TokenPath = "/run/orchestrator-join-token", SourcePath = "/run/orchestrator-restore-source";
     private const long ServerBytesMost = 1L << 30;
     private static readonly TimeSpan s_ownToken = TimeSpan.FromMinutes(5);
 
@@ -62,6 +63,8 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
             };
         await StartServerAsync(token, cancellation);
         using var cluster = Connect();
+        if (request.Restore is { } source)
+            await CheckRestoredAsync(new Api.ApiClient(cluster), source, cancellation);
         var result = new SetupResult { Hostname = _server.Hostname };
         if (!request.NoWorker)
             result.NodeId = await StartOwnWorkerAsync(new(cluster), cancellation);
@@ -133,8 +136,11 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
             if (_server.Flag("--token-file") == TokenPath)
                 _server.SetFlag("--token-file", null);
             File.Delete(TokenPath);
+            _server.SetFlag("--restore-source", null);
+            File.Delete(SourcePath);
         }
         say(!isNew ? "this machine is a server already"
+            : request.Restore is not null ? "the server runs, and has begun with the backup"
             : token is null ? "the server runs, and has begun a cluster" : "the server has joined the cluster");
     }
 
@@ -144,10 +150,24 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
         if (request.Advertise.Length > 0)
             _server.SetFlag("--advertise", request.Advertise);
         _server.SetFlag("--join", token is null ? null : string.Join(',', request.Servers));
+        _server.SetFlag("--restore-source", request.Restore is null ? null : SourcePath);
+        if (request.Restore is { } source)
+            AtomicFile.Write(SourcePath, source.ToByteArray());
         if (token is null)
             return;
-        DurableFile.Write(TokenPath, Encoding.UTF8.GetBytes(token.ToString()));
+        AtomicFile.Write(TokenPath, Encoding.UTF8.GetBytes(token.ToString()));
         _server.SetFlag("--token-file", TokenPath);
+    }
+
+    // A server with data ignores a backup, and the user must not take its cluster for the restored one.
+    private async Task CheckRestoredAsync(Api.ApiClient api, RestoreSource source, CancellationToken cancellation)
+    {
+        var info = await api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
+        if (!info.IsRestored || info.IsDrill != source.IsDrill)
+            throw new SetupException(
+                $"the backup was not restored, because this machine has a {(info.IsDrill ? "drill" : "cluster")} "
+                + "already. Choose an empty machine, or run `systemctl disable --now orcd-server orcd-agent` and "
+                + $"`orcd leave --force` on it, and move {_server.IdentityDirectory} away");
     }
 
     // A server that has just joined writes the file a moment later, and an earlier cluster may have left one.

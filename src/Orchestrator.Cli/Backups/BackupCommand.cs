@@ -3,8 +3,8 @@ using System.Text;
 using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Terminal;
+using Orchestrator.Execution;
 using Orchestrator.Model;
-using Orchestrator.Transport;
 
 namespace Orchestrator.Cli.Backups;
 
@@ -52,24 +52,12 @@ internal static class BackupCommand
     private static async Task<long> SaveAsync(
         IAsyncStreamReader<BackupData> data, string target, CancellationToken cancellation)
     {
-        var unfinished = target + ".part";
-        try
-        {
-            long size;
-            await using (var file = UserFile.CreatePrivate(unfinished))
-            {
-                await foreach (var piece in data.ReadAllAsync(cancellation))
-                    await file.WriteAsync(piece.Data.Memory, cancellation);
-                file.Flush(flushToDisk: true);
-                size = file.Length;
-            }
-            UserFile.Rename(unfinished, target);
-            return size;
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
+        using var file = new AtomicFile(target, draft: target + ".part");
+        await foreach (var piece in data.ReadAllAsync(cancellation))
+            await file.Content.WriteAsync(piece.Data.Memory, cancellation);
+        var size = file.Content.Length;
+        file.Commit();
+        return size;
     }
 
     public static async Task<string> ReadFileAsync(string path, CancellationToken cancellation)

@@ -4,10 +4,7 @@ using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Backups;
 
-/// <summary>
-/// The options of scheduled backups. Secrets are read from files, because other users of the machine can see the
-/// arguments of programs.
-/// </summary>
+/// <summary>The options of scheduled backups.</summary>
 internal sealed class BackupPlanOptions
 {
     private const int KeepUsually = 14;
@@ -26,46 +23,17 @@ internal sealed class BackupPlanOptions
 
     private readonly Option<bool> _off = new("--off") { Description = "make no more backups; those that exist stay" };
 
-    private readonly Option<string?> _password = BackupCommand.PasswordFile();
-
-    private readonly Option<string> _endpoint = new("--endpoint")
-    {
-        Description = "URL of the S3 server (default: Amazon)", HelpName = "URL", DefaultValueFactory = _ => "",
-    };
-
-    private readonly Option<string> _region = new("--region")
-    {
-        Description = "region of the bucket (default: us-east-1)", HelpName = "NAME", DefaultValueFactory = _ => "",
-    };
-
-    private readonly Option<string> _accessKey = new("--access-key")
-    {
-        Description = "id of the access key", HelpName = "ID", DefaultValueFactory = _ => "",
-    };
-
-    private readonly Option<string?> _secretKey = new("--secret-key-file")
-    {
-        Description = "file with the secret part of the access key", HelpName = "FILE",
-    };
-
-    private readonly Option<string?> _sessionToken = new Option<string?>("--session-token-file")
-    {
-        Description = "file with the session token of a temporary access key", HelpName = "FILE",
-    };
+    private readonly PlaceOptions _reach = new PlaceOptions();
 
     /// <summary>Adds the options and the argument for the place to a command.</summary>
     public void AddTo(Command command, Argument<string?> place)
     {
         command.Add(place);
-        Option[] all = [_when, _keep, _off, _password, _endpoint, _region, _accessKey, _secretKey, _sessionToken];
-        foreach (var option in all)
+        foreach (var option in new Option[] { _when, _keep, _off })
             command.Add(option);
+        _reach.AddTo(command);
         command.Validators.Add(result =>
         {
-            if ((result.GetValue(_accessKey) ?? "").Length > 0 != (result.GetValue(_secretKey) is not null))
-                result.AddError("--access-key and --secret-key-file can be used only together; add the missing one");
-            if (result.GetValue(_sessionToken) is not null && result.GetValue(_secretKey) is null)
-                result.AddError("--session-token-file needs the key that it belongs to; add --secret-key-file");
             if (result.GetValue(_off) && result.GetValue(place) is not null)
                 result.AddError("--off ends the scheduled backups, so it takes no PLACE");
         });
@@ -73,21 +41,22 @@ internal sealed class BackupPlanOptions
 
     /// <summary>Reads the plan and its secrets. Without a place, the request has neither.</summary>
     public async Task<ScheduleBackupsRequest> ReadAsync(
-        Session session, ParseResult parse, string? place, CancellationToken cancellation) =>
-        place is null ? new() { Off = parse.GetValue(_off) } : new()
+        Session session, ParseResult parse, string? place, CancellationToken cancellation)
+    {
+        if (place is null)
+            return new ScheduleBackupsRequest { Off = parse.GetValue(_off) };
+        var reach = await _reach.ReadAsync(session, parse, place, cancellation);
+        return new ScheduleBackupsRequest
         {
-            Plan = new()
+            Plan = new BackupPlan
             {
                 Place = place, Schedule = ScheduleOf(parse.GetRequiredValue(_when)), Keep = parse.GetValue(_keep),
-                Endpoint = parse.GetValue(_endpoint), Region = parse.GetValue(_region),
+                Endpoint = reach.Endpoint, Region = reach.Region,
             },
-            AccessKey = parse.GetValue(_accessKey),
-            SecretKey = parse.GetValue(_secretKey) is { } file
-                ? (await BackupCommand.ReadFileAsync(file, cancellation)).Trim() : "",
-            SessionToken = parse.GetValue(_sessionToken) is { } token
-                ? (await BackupCommand.ReadFileAsync(token, cancellation)).Trim() : "",
-            Password = await BackupCommand.ReadPasswordAsync(session, parse.GetValue(_password), cancellation),
+            AccessKey = reach.AccessKey, SecretKey = reach.SecretKey, SessionToken = reach.SessionToken,
+            Password = reach.Password,
         };
+    }
 
     // Adds the @ to words such as "daily", because the cluster expects "@daily", as for jobs. Users cannot write the @
     // themselves, because an argument that begins with it names a response file.

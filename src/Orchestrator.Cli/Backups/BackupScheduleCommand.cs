@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
@@ -19,14 +20,47 @@ internal static class BackupScheduleCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var options = new BackupPlanOptions();
-        var command = new Command("schedule", "Let the cluster back itself up regularly, or show when it does");
+        var all = Flag.Switch("--all", "also save all volumes, built images and project files, even later ones");
+        var incremental = Flag.Switch("--incremental", "with --all: store only the changes of volumes, with restic");
+        var command = new Command("schedule", "Let the cluster back itself up regularly, or show when it does")
+        {
+            all, incremental,
+        };
         options.AddTo(command, place);
         return shell.On(command, async (session, parse, cancellation) =>
         {
             var request = await options.ReadAsync(session, parse, parse.GetValue(place), cancellation);
-            var record = await session.Api.ScheduleBackupsAsync(request, cancellationToken: cancellation);
-            return session.Show(() => JsonOutput.Of(record), () => Describe(record));
+            if (request.Plan is { } plan)
+                (plan.Everything, plan.Incremental) = (parse.GetValue(all), parse.GetValue(incremental));
+            else if (parse.GetValue(all) || parse.GetValue(incremental))
+                throw new RefusedException("--all and --incremental need a PLACE for the backups", ExitCode.Usage);
+            return await RunAsync(session, request, cancellation);
         });
+    }
+
+    private static async Task<int> RunAsync(
+        Session session, ScheduleBackupsRequest request, CancellationToken cancellation)
+    {
+        var record = await session.Api.ScheduleBackupsAsync(request, cancellationToken: cancellation);
+        if (request.Plan is { Everything: true } && record.Plan is not { Everything: true })
+            throw new RefusedException(
+                "the cluster runs an earlier release, so it saves no volumes or images; upgrade it, and try again");
+        session.Show(() => JsonOutput.Of(record), () => WithScope(Describe(record), record.Plan));
+        if (record.Plan is not { Everything: true })
+            return ExitCode.Done;
+        var data = (await session.Api.ListVolumeBackupsAsync(new(), cancellationToken: cancellation)).Data;
+        if (!session.Json)
+            session.Out.Write($"\n{DataBackupTable.Of(data, session.Time).Render(0)}");
+        var failed = data.Where(each => each.Error.Length > 0).Select(DataBackups.NameOf).ToList();
+        return request.Plan is null || failed.Count == 0 ? ExitCode.Done : throw new RefusedException(
+            $"the backups are scheduled, but that of {string.Join(", ", failed)} has failed; the cluster tries again");
+    }
+
+    private static Table WithScope(Table table, BackupPlan? plan)
+    {
+        if (plan is not null)
+            table.Add("saves", plan.Everything ? "everything" : "only the cluster; --all adds volumes and images");
+        return table;
     }
 
     public static Table Describe(BackupRecord record)
@@ -45,6 +79,8 @@ internal static class BackupScheduleCommand
                 "last",
                 $"{(done.Name.Length > 0 ? done.Name : "by orc cluster backup")}, {Amount.Bytes(done.Bytes)}, "
                 + $"{Text.Age(done.AtMs)} ago, on {done.Server}");
+        if (record.Checked is { } check)
+            table.Add("checked", $"{Text.Age(check.AtMs)} ago: {(check.Error.Length > 0 ? check.Error : "good")}");
         if (record.Failed is { } failed)
             table.Add("failed", $"{Text.Age(failed.AtMs)} ago: {failed.Error}");
         return table;

@@ -5,6 +5,7 @@ using Orchestrator.Backups;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 
 namespace Orchestrator.Cli.Backups;
 
@@ -32,9 +33,15 @@ internal static class VerifyCommand
                 throw new RefusedException($"{path} cannot be restored: {obstacle}");
             if (BackupCheck.Damages(backup) is { Count: > 0 } damages)
                 throw new RefusedException($"{path} can be restored, but it is damaged: {string.Join("; ", damages)}");
+            session.Warn(ListUnsaved(backup).Select(name => $"a restore needs another source for {name}"));
             return session.Show(() => Json(backup), () => Describe(backup));
         });
     }
+
+    private static IEnumerable<string> ListUnsaved(Backup backup) =>
+        from data in DataBackups.Of(backup.State)
+        where data.Kind != SavedKind.Cluster && data.Gap is BackupGap.Unscheduled or BackupGap.SingleFile
+        select DataBackups.NameOf(data);
 
     private static Backup Read(string path, string password)
     {

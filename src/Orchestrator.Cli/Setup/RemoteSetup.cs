@@ -36,7 +36,8 @@ internal sealed class RemoteSetup(Session session, string destination)
     public Task<string?> FindHostAsync(CancellationToken cancellation) => _machine.FindHostAsync(cancellation);
 
     /// <summary>Checks the machine, and installs the release unless the machine has one.</summary>
-    public async Task InstallAsync(ReleasePackages packages, CancellationToken cancellation)
+    /// <returns>The version that the machine has now.</returns>
+    public async Task<string> InstallAsync(ReleasePackages packages, CancellationToken cancellation)
     {
         var facts = ReadFacts(await _machine.RunScriptAsync(Probe, [], cancellation));
         if (FindObstacle(facts) is { } obstacle)
@@ -52,6 +53,7 @@ internal sealed class RemoteSetup(Session session, string destination)
         if (version != packages.Version)
             session.Warn([$"{destination} has release {version}, and not {packages.Version}; `orc upgrade` gives all "
                 + "machines the same release"]);
+        return version;
     }
 
     public async Task<SetupResult> RunAsync(SetupRequest request, CancellationToken cancellation)

@@ -35,12 +35,15 @@ internal sealed class SetupCommands
     private readonly Option<bool> _ssh =
         Flag.Switch("--ssh", "reach the cluster through ssh from now on [only if its port is closed]");
 
+    private readonly RestoreSourceOptions _restore = new RestoreSourceOptions();
+
     public static Command Init(Shell shell)
     {
         var setup = new SetupCommands();
         var name = Flag.Text("--name", "NAME", "your name for the cluster in `orc context ls` [the host]");
         var command = setup.Create("init", "Make a cluster of one machine through ssh, and use it from now on", name);
         command.Add(setup._ssh);
+        setup._restore.AddTo(command);
         return shell.On(
             command,
             (session, parse, cancellation) => setup.InitAsync(session, parse, parse.GetValue(name), cancellation));
@@ -71,9 +74,14 @@ internal sealed class SetupCommands
     private async Task<int> InitAsync(Session session, ParseResult parse, string? name, CancellationToken cancellation)
     {
         var wanted = name is null ? null : SavedContexts.CheckName(name);
-        var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
-        await remote.InstallAsync(PackagesOf(session, parse, Release.Version), cancellation);
         var (request, pending) = (Request(parse), new PendingCredentials());
+        request.Restore = await _restore.ReadAsync(session, parse, cancellation);
+        wanted ??= request.Restore is { IsDrill: true } ? SavedContexts.Drill : null;
+        var remote = new RemoteSetup(session, parse.GetRequiredValue(_machine));
+        var version = await remote.InstallAsync(PackagesOf(session, parse, Release.Version), cancellation);
+        // An earlier release would ignore the backup, and begin an empty cluster.
+        if (request.Restore is not null && version.Split('.') is ["0", "1" or "2" or "3" or "4", ..])
+            throw new RefusedException($"release {version} cannot begin with a backup; upgrade its packages first");
         request.Context = new()
         {
             Name = Holder(), LivesMs = ContextCommands.DefaultMs,
@@ -91,6 +99,8 @@ internal sealed class SetupCommands
         session.Contexts.Save(saved, direct
             ?? await ThroughSshAsync(session, context, parse.GetRequiredValue(_machine), result.NodeId, cancellation));
         session.Out.WriteLine($"the cluster is ready, and orc uses it as the context {saved}");
+        if (request.Restore is not null)
+            session.Out.WriteLine("add its other machines with `orc node add`, and then run `orc cluster restore`");
         SavedContextCommands.WarnOfVariable(session);
         return ExitCode.Done;
     }

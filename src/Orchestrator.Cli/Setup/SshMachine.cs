@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Contexts;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Setup;
@@ -46,8 +47,7 @@ internal sealed class SshMachine(string destination, Action<string> progress)
     private async Task<string> RunAsync(string[] arguments, IReadOnlyList<Stream> input, CancellationToken cancellation)
     {
         using var ssh = SshProgram.Start(arguments);
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        late.CancelAfter(s_limit);
+        using var late = new TimeLimit(s_limit, cancellation);
         try
         {
             var (output, error) = (ReadOutputAsync(ssh.StandardOutput), ReadErrorsAsync(ssh.StandardError));

@@ -1,0 +1,19 @@
+using Orchestrator.Cli.Output;
+using Orchestrator.Model;
+using Orchestrator.Model.Backups;
+
+namespace Orchestrator.Cli.Backups;
+
+/// <summary>Shows the age of the newest backup of all data.</summary>
+internal static class DataBackupTable
+{
+    public static Table Of(IEnumerable<DataBackup> all, TimeProvider time)
+    {
+        var table = new Table("DATA", "NEWEST BACKUP", "NOTE");
+        foreach (var data in all)
+            table.Add(
+                DataBackups.NameOf(data), data.NewestMs > 0 ? $"{Text.Age(data.NewestMs, time)} ago" : "none",
+                data.Error.Length > 0 ? data.Error : DataBackups.Describe(data.Gap));
+        return table;
+    }
+}

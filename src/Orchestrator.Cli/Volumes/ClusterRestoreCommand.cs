@@ -1,0 +1,98 @@
+using System.CommandLine;
+using Grpc.Core;
+using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Options;
+using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Waiting;
+using Orchestrator.Model;
+using Orchestrator.Model.Status;
+
+namespace Orchestrator.Cli.Volumes;
+
+/// <summary>Implements <c>orc cluster restore</c>, which brings lost data back and waits for its stacks.</summary>
+internal sealed class ClusterRestoreCommand
+{
+    private readonly Argument<string?> _stack = new Argument<string?>("STACK")
+    {
+        Description = "restore only this stack", Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private readonly Option<bool> _yes = Flag.Switch("--yes", "remove the lost machines without a question");
+
+    private readonly Option<bool> _replace =
+        Flag.Switch("--replace", "also replace the volumes that the stack still has, and stop its replicas meanwhile");
+
+    private readonly WaitOptions _waiting = new WaitOptions(waitsByDefault: true);
+
+    public Command Create(Shell shell)
+    {
+        var command = new Command("restore", "Bring lost volumes, images and project files back from their backups")
+        {
+            _stack, _replace, _yes,
+        };
+        _waiting.AddTo(command);
+        return shell.On(command, RunAsync);
+    }
+
+    private async Task<int> RunAsync(Session session, ParseResult parse, CancellationToken stop)
+    {
+        var request = new RestoreClusterRequest
+        {
+            Stack = parse.GetValue(_stack) ?? "", Replaces = parse.GetValue(_replace),
+        };
+        var last = await CallAsync(session, request, stop);
+        if (last.Result is null)
+        {
+            await ConfirmAsync(session, last.Consequences, parse.GetValue(_yes), stop);
+            last = await CallAsync(session, new RestoreClusterRequest(request) { Confirmed = true }, stop);
+        }
+        session.Warn(last.Result.Warnings);
+        if (session.Json)
+            session.Out.Write(JsonOutput.Text(JsonOutput.Of(last.Result)));
+        if (last.Result.Problems.Count > 0)
+            throw new RefusedException(string.Join('\n', last.Result.Problems.Select(Text.OneLine).Append(
+                "a stack waits while one of its volumes is missing; remove the causes, and run the command again")));
+        return await AwaitStacksAsync(session, parse, last.Result, stop);
+    }
+
+    private static async Task ConfirmAsync(
+        Session session, IEnumerable<string> consequences, bool isConfirmed, CancellationToken stop)
+    {
+        foreach (var line in consequences)
+            session.Error.WriteLine(Text.OneLine(line));
+        if (!isConfirmed)
+            await StandbyCommands.AskAsync(session, stop);
+    }
+
+    private async Task<int> AwaitStacksAsync(
+        Session session, ParseResult parse, RestoreResult result, CancellationToken stop)
+    {
+        var exitCode = ExitCode.Done;
+        foreach (var stack in result.Stacks.Where(_ => _waiting.Waits(parse) && exitCode != ExitCode.Interrupted))
+        {
+            // A rollback from before the restore is no verdict on it.
+            var verdict = await _waiting.WaitAsync(session, parse, stack, new AppliedChange(0), stop);
+            if (verdict == ExitCode.Done && !session.Json)
+                session.Out.WriteLine($"stack {stack} is up");
+            exitCode = verdict == ExitCode.Done || exitCode == ExitCode.Failed ? exitCode : verdict;
+        }
+        return exitCode;
+    }
+
+    /// <returns>The last message, which has the result or a question.</returns>
+    private static async Task<RestoreStep> CallAsync(
+        Session session, RestoreClusterRequest request, CancellationToken stop)
+    {
+        using var call = session.Api.RestoreCluster(request, cancellationToken: stop);
+        var (subject, view) = ("", new TransferView(session, ""));
+        await foreach (var step in call.ResponseStream.ReadAllAsync(stop))
+        {
+            if (step.Subject != subject)
+                (subject, view) = (step.Subject, view.Next(Text.OneLine(step.Subject)));
+            if (step.Progress is not { } progress)
+                return step;
+            view.ShowOne(progress);
+        }
+        throw new RefusedException("the connection ended before the result; run the command again to continue");
+    }
+}
