@@ -136,7 +136,8 @@ public sealed class VolumeBackupTests : IAsyncLifetime
             (await _lab.OrcAsync("volume", "backup", "now", Volume)).Error.Contains("no such directory"));
         Assert.Contains($"the last backup of volume {Volume} failed", (await _lab.OrcAsync("doctor")).Output);
         (await _lab.OrcAsync("volume", "backup", "schedule", Volume, "--off")).Succeeded();
-        Assert.DoesNotContain(Volume, (await _lab.OrcAsync("doctor")).Output);
+        var lines = (await _lab.OrcAsync("doctor")).Output.Split('\n');
+        Assert.EndsWith("it has no schedule", Assert.Single(lines, line => line.Contains(Volume)));
     }
 
     private string[] Backups() => Directory.GetFiles(Place, "*.backup");

@@ -158,8 +158,12 @@ public sealed class IncrementalBackupTests : IDisposable
     private FileInfo[] Files(string folder) =>
         new DirectoryInfo(Path.Combine(Repository, folder)).GetFiles("*", SearchOption.AllDirectories);
 
-    private Task PruneAsync(int day) =>
-        new VolumeRetention(_cluster, _schedule, _secrets, TimeOf(day)).PruneAsync("", isGood: true, Deadline);
+    private async Task PruneAsync(int day)
+    {
+        using var place = BackupPlaces.Open(Plan, _secrets);
+        await new VolumeRetention(_cluster, _schedule, _secrets, TimeOf(day))
+            .PruneAsync(place, "", isGood: true, Deadline);
+    }
 
     private Task<long> StoreAsync(int day, ReadOnlyMemory<byte> tar) =>
         StoreAsync(day, new[] { tar }.ToAsyncEnumerable());

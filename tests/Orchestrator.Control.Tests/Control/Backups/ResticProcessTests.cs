@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Control.Backups;
 using Orchestrator.Model;
 using Xunit;
@@ -60,6 +61,59 @@ public sealed class ResticProcessTests : IDisposable
         var plan = new BackupPlan { Place = place, Endpoint = endpoint };
         var settings = Settings with { Plan = plan, Secrets = Settings.Secrets with { Password = password } };
         Assert.Throws<InvalidDataException>(() => settings.StartOf(["init"]));
+    }
+
+    [Theory]
+    [InlineData("0.12.1", "0.12.1")]
+    [InlineData("0.14.0", null)]
+    [InlineData("0.19.1-dev", null)]
+    public async Task A_restic_without_repositories_of_version_2_is_too_old(string version, string? outdated)
+    {
+        await InstallAsync($"echo restic {version} compiled with go1.19");
+        Assert.Equal(outdated, await ResticVersion.FindOutdatedAsync(Settings.Program, ServerGroup.Deadline));
+    }
+
+    [Fact]
+    public async Task A_restic_that_only_repeats_a_request_is_ended_with_the_cause()
+    {
+        await InstallAsync("echo 'Save(<lock/1>) returned error, retrying after 1s: read-only' >&2; exec sleep 999");
+        var time = new ManualTime();
+        using var restic = new ResticProcess(Settings with { Time = time }, ["backup"], ServerGroup.Deadline);
+        var ending = restic.AwaitSuccessAsync();
+
+        await Wait.UntilAsync(() =>
+        {
+            time.Advance(ResticRetries.Limit);
+            return ending.IsCompleted;
+        });
+
+        Assert.Matches("for 45 s: .*read-only", (await Assert.ThrowsAsync<IOException>(() => ending)).Message);
+    }
+
+    [Fact]
+    public void A_request_that_succeeds_after_all_ends_nothing()
+    {
+        var time = new ManualTime();
+        using var retries = new ResticRetries(time, () => Assert.Fail("restic was ended"));
+        retries.Read("Load(<data/1>) returned error, retrying after 1s: 503\n");
+        time.Advance(ResticRetries.Limit / 2);
+
+        retries.Read("Load(<data/1>) operation successful after 1 retries\n");
+        time.Advance(ResticRetries.Limit);
+
+        Assert.False(retries.HasExpired);
+    }
+
+    [Theory]
+    [InlineData(5, true, false, false)]
+    [InlineData(5, false, true, false)]
+    [InlineData(5, true, true, true)]
+    [InlineData(31, false, false, true)]
+    public void The_lock_of_another_server_with_the_same_host_name_stays(
+        int minutes, bool hasOwnName, bool isOnlyServer, bool isStale)
+    {
+        var found = new ResticLock(DateTimeOffset.UnixEpoch, hasOwnName ? Dns.GetHostName() : "other", int.MaxValue);
+        Assert.Equal(isStale, found.IsStale(found.Time.AddMinutes(minutes), isOnlyServer));
     }
 
     // Another program writes the script, because a child of this process could inherit it while it is open.

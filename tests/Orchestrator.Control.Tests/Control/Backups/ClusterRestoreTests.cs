@@ -1,0 +1,137 @@
+using Grpc.Core;
+using Orchestrator.Control.Backups;
+using Orchestrator.Model;
+using Orchestrator.Model.Backups;
+using Orchestrator.Model.State;
+using Orchestrator.Tests.Control.Volumes;
+using Orchestrator.Tests.Model;
+using Xunit;
+using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
+
+namespace Orchestrator.Tests.Control.Backups;
+
+public sealed class ClusterRestoreTests : IDisposable
+{
+    private const string Password = "correct horse";
+
+    private readonly SavedPair _pair = new SavedPair();
+
+    private FailingPlace Place => _pair.Place;
+
+    public void Dispose() => _pair.Dispose();
+
+    [Fact]
+    public async Task A_restore_can_be_repeated_after_each_failure_and_no_service_starts_before_its_data_is_back()
+    {
+        await using var cluster = await RestoreServerAsync(RestoreKind.Everything);
+        Assert.Contains("no node is ready", await RefusalAsync(() => RestoreAsync(cluster)));
+        await cluster.JoinAsync("x");
+        using var question = cluster.Api.RestoreCluster(new RestoreClusterRequest(), cancellationToken: Stop);
+        var asked = await question.ResponseStream.ReadAllAsync(Stop).SingleAsync(Stop);
+        Assert.Contains("the former machine a is removed", Assert.Single(asked.Consequences));
+        foreach (var volume in new[] { Data, Log })
+            await FailInEachWayAsync(cluster, volume);
+        cluster["x"].Calls.Clear();
+
+        var result = await RestoreAsync(cluster);
+
+        Assert.Equal(["shop"], result.Stacks);
+        Assert.Equal([Data, Log], cluster["x"].Got(VolumeVerb.VolumeWrite).Select(call => call.Name).Order());
+        await Wait.UntilAsync(() => cluster.State.ReplicasOn("x").All.Count == 2);
+        Assert.Empty((await RestoreAsync(cluster)).Problems);
+        Assert.Equal(2, cluster["x"].Got(VolumeVerb.VolumeWrite).Length);
+        await Wait.UntilAsync(() => cluster.State.Cluster!.Backups.Done.Name.Length > 0);
+        Assert.Null(cluster.State.Cluster!.Backups.Failed);
+    }
+
+    [Fact]
+    public async Task A_drill_gets_its_data_and_refuses_to_write_to_the_place()
+    {
+        await using var drill = await RestoreServerAsync(RestoreKind.Drill);
+        var files = Place.Files;
+        await drill.JoinAsync("x");
+
+        Assert.Equal(["shop"], (await RestoreAsync(drill)).Stacks);
+
+        Assert.Equal(["x"], drill.State.Nodes.Keys);
+        Assert.Contains("is a drill", await RefusalAsync(() => SaveAsync(drill)));
+        Assert.Contains("is a drill", await RefusalAsync(
+            () => drill.Api.BackupVolumeAsync(new() { Volume = Data }, cancellationToken: Stop).ResponseAsync));
+        Assert.All(drill.State.Cluster!.VolumeSchedules, each => Assert.True(new SavedData(drill.State).Rests(each)));
+        Assert.Equal(files, Place.Files);
+    }
+
+    [Fact]
+    public async Task The_loop_saves_a_later_stack_and_reports_a_node_that_fails()
+    {
+        await using var cluster = await StartShopAsync();
+        await SaveAsync(cluster);
+        cluster["a"].Refuses = call => (call.Verb, call.Name) == (VolumeVerb.VolumeRead, "wiki_data");
+        foreach (var stack in new[] { "blog", "wiki" })
+            await cluster.DoAsync(Specs.Put(Specs.Stack(stack, Specs.Service("db").Mount("data")).WithItsVolumes()));
+        BackupRecord? RecordOf(string volume) => VolumeSchedules.Find(cluster.State.Cluster!, volume, "a")?.Record;
+
+        await Wait.UntilAsync(() => RecordOf("blog_data")?.Checked is not null);
+        await Wait.UntilAsync(() => RecordOf("wiki_data")?.Failed is not null);
+
+        Assert.Equal("", RecordOf("blog_data")!.Checked.Error);
+        Assert.Contains(RecordOf("blog_data")!.Done.Name, Place.Files);
+        Assert.Contains("the disk fails", DataBackups.Of(cluster.State).Single(d => d.Name == "wiki_data").Error);
+    }
+
+    private static async Task<StandbyCluster> StartShopAsync()
+    {
+        var cluster = await StartAloneAsync();
+        await cluster.JoinAsync("a");
+        var shop = Specs.Stack("shop", Specs.Service("db").Mount("data").Mount("log"), Specs.Service("web"));
+        await cluster.DoAsync(Specs.Put(shop.WithItsVolumes()));
+        await Wait.UntilAsync(() => new SavedData(cluster.State).Copies.Count == 2);
+        return cluster;
+    }
+
+    private static async Task<RestoreResult> RestoreAsync(StandbyCluster cluster)
+    {
+        using var call = cluster.Api.RestoreCluster(new() { Confirmed = true }, cancellationToken: Stop);
+        return (await call.ResponseStream.ReadAllAsync(Stop).LastAsync(Stop)).Result;
+    }
+
+    private static async Task FailAsync(StandbyCluster cluster)
+    {
+        var result = await RestoreAsync(cluster);
+        Assert.Contains(Data, string.Concat(result.Problems));
+        Assert.Contains(Log, string.Concat(result.Problems));
+        Assert.Empty(result.Stacks);
+        Assert.Equal(["a", "a"], cluster.Holders(Data).Concat(cluster.Holders(Log)));
+        Assert.Empty(cluster.State.ReplicasOn("x").All);
+    }
+
+    private async Task FailInEachWayAsync(StandbyCluster cluster, string volume)
+    {
+        cluster["x"].Refuses = call => (call.Verb, call.Name) == (VolumeVerb.VolumeWrite, volume);
+        await FailAsync(cluster);
+        cluster["x"].Refuses = _ => false;
+        var name = Place.Files.Single(file => file.Contains(volume));
+        var content = await File.ReadAllBytesAsync(Place.PathOf(name), Stop);
+        Place.Damage(name);
+        await FailAsync(cluster);
+        File.Delete(Place.PathOf(name));
+        await FailAsync(cluster);
+        await File.WriteAllBytesAsync(Place.PathOf(name), content, Stop);
+    }
+
+    private async Task SaveAsync(StandbyCluster cluster)
+    {
+        var plan = new BackupPlan { Place = Place.Path, Schedule = "@daily", Keep = 2, Everything = true };
+        await cluster.Api.ScheduleBackupsAsync(new() { Plan = plan, Password = Password }, cancellationToken: Stop);
+    }
+
+    private async Task<StandbyCluster> RestoreServerAsync(RestoreKind kind)
+    {
+        await using (var lost = await StartShopAsync())
+        {
+            await SaveAsync(lost);
+            Assert.Equal(2, Assert.Single(lost["a"].Got(VolumeVerb.VolumeCopy)).Copied.Count);
+        }
+        return await StartAloneAsync(new RestoreOptions(Place.Path, Password) { Kind = kind });
+    }
+}
