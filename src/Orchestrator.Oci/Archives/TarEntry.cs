@@ -43,9 +43,12 @@ public sealed record TarEntry
 
     public IReadOnlyList<(string Name, byte[] Value)> ExtendedAttributes { get; init; } = [];
 
-    /// <summary>Extended attributes in the format of libarchive. Copies of volumes use it, because agents of earlier
-    /// releases read no other one without loss.</summary>
+    /// <summary>Extended attributes in the format of libarchive. Agents before release 0.3 read no other one
+    /// without loss.</summary>
     public IReadOnlyList<(string Name, byte[] Value)> EncodedAttributes { get; init; } = [];
+
+    /// <summary>Records that a writer adds to the PAX header. A reader does not return them.</summary>
+    internal IReadOnlyList<(string Key, byte[] Value)> FurtherRecords { get; init; } = [];
 
     /// <summary>The positions of a sparse file's data in the file, in ascending order; null: the file is not
     /// sparse.</summary>

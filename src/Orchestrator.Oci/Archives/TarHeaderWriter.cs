@@ -60,6 +60,8 @@ internal static class TarHeaderWriter
             pax.Add(
                 PaxRecords.EncodedPrefix + attribute.Replace("=", "%3D"),
                 Encoding.ASCII.GetBytes(Convert.ToBase64String(value)));
+        foreach (var (key, value) in entry.FurtherRecords)
+            pax.Add(key, value);
         return pax.ToArray();
     }
 

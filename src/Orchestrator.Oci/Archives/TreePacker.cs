@@ -14,13 +14,17 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
     // The kernel opens no longer path, so an archive with one could not be unpacked.
     private const int PathBytesMost = 4095;
 
+    // Readers keep the ranges of a sparse file in memory.
+    private const int RangeLimit = 200_000;
+
     private readonly Dictionary<(ulong Device, ulong Inode), string> _linked = [];
     private readonly byte[] _buffer = new byte[1 << 17];
 
-    /// <summary>If true, extended attributes and hard links are written, too.</summary>
+    /// <summary>If true, extended attributes and hard links are written, too, and holes are left out.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>If true, a name that is not UTF-8 is an error, because the receiver would change it.</summary>
+    /// <summary>True for a receiver from before release 0.3. It knows no holes, and needs attributes in the format of
+    /// libarchive. A name that is not UTF-8 is an error, because it would change that.</summary>
     public bool NeedsText { get; init; }
 
     public long Entries { get; private set; }
@@ -81,32 +85,45 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
         else if (IsWhole && status.Links > 1 && !_linked.TryAdd((status.Device, status.Inode), path))
             Write(TarEntryKind.HardLink, path, status, ByteName.ToBytes(_linked[(status.Device, status.Inode)]));
         else
-        {
-            Write(TarEntryKind.Regular, path, status, attributes: attributes);
-            WriteContent(opened, (long)status.Size);
-        }
+            WriteFile(opened, EntryOf(TarEntryKind.Regular, path, status, attributes: attributes), status);
         return true;
+    }
+
+    private void WriteFile(SafeFileHandle file, TarEntry entry, FileStatus status)
+    {
+        var mayHaveHoles = IsWhole && !NeedsText && status.AllocatedBytes < status.Size;
+        var ranges = mayHaveHoles ? SparseFile.FindData(file, entry.Size, RangeLimit) : [(0, entry.Size)];
+        var (stored, map) = ranges.Sum(range => range.Length) < entry.Size
+            ? SparseEntry.Of(entry, ranges) : (entry, []);
+        tar.Add(stored);
+        tar.WriteData(map);
+        foreach (var (offset, length) in ranges)
+            WriteContent(file, offset, offset + length);
+        Bytes += entry.Size;
     }
 
     // A tar names the length before the content, and a program may change the file meanwhile. So additional bytes are
     // cut off, and missing ones become zeros.
-    private void WriteContent(SafeFileHandle file, long length)
+    private void WriteContent(SafeFileHandle file, long offset, long end)
     {
-        for (long done = 0; done < length;)
+        while (offset < end)
         {
             cancellation.ThrowIfCancellationRequested();
-            var wanted = _buffer.AsSpan(0, (int)Math.Min(_buffer.Length, length - done));
-            var count = RandomAccess.Read(file, wanted, done);
+            var wanted = _buffer.AsSpan(0, (int)Math.Min(_buffer.Length, end - offset));
+            var count = RandomAccess.Read(file, wanted, offset);
             if (count == 0)
                 wanted.Clear();
             count = count == 0 ? wanted.Length : count;
             tar.WriteData(wanted[..count]);
-            done += count;
+            offset += count;
         }
-        Bytes += length;
     }
 
     private void Write(
+        TarEntryKind kind, string path, FileStatus status, byte[]? link = null,
+        List<(string, byte[])>? attributes = null) => tar.Add(EntryOf(kind, path, status, link, attributes));
+
+    private TarEntry EntryOf(
         TarEntryKind kind, string path, FileStatus status, byte[]? link = null,
         List<(string, byte[])>? attributes = null)
     {
@@ -117,15 +134,25 @@ public sealed class TreePacker(TarWriter tar, CancellationToken cancellation)
             throw new IOException(
                 $"{ByteName.ToText(path)} has a name that is not UTF-8; upgrade the other node first");
         Entries++;
-        tar.Add(new TarEntry
+        return WithAttributes(attributes ?? [], new TarEntry
         {
             Kind = kind, Name = name, LinkName = link ?? [], Mode = status.Permissions & 0xfff,
             Uid = status.Uid, Gid = status.Gid, Size = (long)status.Size,
             ModifiedSeconds = status.ModifiedSeconds, ModifiedNanoseconds = status.ModifiedNanoseconds,
             DeviceMajor = FileSystem.MajorOf(status.DeviceOfNode),
             DeviceMinor = FileSystem.MinorOf(status.DeviceOfNode),
-            EncodedAttributes = attributes ?? [],
         });
+    }
+
+    private TarEntry WithAttributes(List<(string Name, byte[] Value)> attributes, TarEntry entry)
+    {
+        if (NeedsText || attributes.Count == 0)
+            return entry with { EncodedAttributes = attributes };
+        return entry with
+        {
+            ExtendedAttributes = attributes.ConvertAll(each => (AttributeRecords.EncodeName(each.Name), each.Value)),
+            FurtherRecords = [.. AttributeRecords.OfAccessLists(attributes)],
+        };
     }
 
     private List<(string, byte[])> Attributes(ByteDirectory parent, ReadOnlySpan<byte> name)

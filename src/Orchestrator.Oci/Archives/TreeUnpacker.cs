@@ -170,7 +170,8 @@ public sealed class TreeUnpacker(ByteDirectory root, UnpackOptions options, Canc
             FileSystem.ChangeOwner(made, UidOf(entry), GidOf(entry));
         parent.SetModifiedTime(name, options.ModifiedSeconds ?? entry.ModifiedSeconds, entry.ModifiedNanoseconds);
         File.SetUnixFileMode(made, (UnixFileMode)(entry.Mode & options.ModeMask));
-        var attributes = options.IsWhole ? entry.ExtendedAttributes.Concat(entry.EncodedAttributes) : [];
+        var decoded = entry.ExtendedAttributes.Select(each => (AttributeRecords.DecodeName(each.Name), each.Value));
+        var attributes = options.IsWhole ? decoded.Concat(entry.EncodedAttributes) : [];
         foreach (var (attribute, value) in attributes)
             if (ExtendedAttributes.IsContent(attribute) && !parent.SetAttribute(name, attribute, value))
                 throw new IOException($"the file system cannot store the attribute {attribute} of {entry.DisplayName}");
