@@ -175,7 +175,7 @@ authority_is_replaced() {
 
 cluster_is_upgraded_by_hand() {
   local number
-  PROGRAMS=$ORC_BIN QUICK=1 VERSION=99 PACKAGES=$dir/laptop/next "$root/scripts/package.sh" >/dev/null
+  PROGRAMS=$ORC_BIN QUICK=1 VERSION=99 PACKAGES=$dir/laptop/next "$root/scripts/releasing/package.sh" >/dev/null
   for number in 1 2 3 5; do laptop sh -c "scp next/*.deb root@10.99.0.$number:"; done
   for number in 1 2 3; do follow $number upgrade 4 >/dev/null; await "upgraded server" servers_are 3; done
   follow 5 by-hand 2 >/dev/null

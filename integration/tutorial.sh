@@ -121,7 +121,7 @@ type_command() { # COMMAND
 }
 
 # A file's name is the last code in the text before it. A block of text is a mail.
-follow_page() {
+follow_page() { # [LINES, as an address of sed]
   local line block= file= command= output=
   while IFS= read -r -u 3 line; do
     case $block:$line in
@@ -139,17 +139,23 @@ follow_page() {
       text:*) compare "$(mails)" "$line" ;;
       *) printf '%s\n' "$line" >>"$file" ;;
     esac
-  done 3<"$root/$page"
+  done 3< <(sed -n "${1:-1,\$}p" "$root/$page")
 }
 
-lab net 3 0
-make_laptop
-install_orc
-start_names
-start_authority
-start_mail
-offer_images
-for number in 1 2 3; do prepare_machine $number; done
+prepare_lab() { # HOSTS
+  lab net "$1" 0
+  make_laptop
+  install_orc
+  start_names
+  start_authority
+  start_mail
+  offer_images
+  for number in 1 2 3; do prepare_machine $number; done
+}
+
+# total-loss.sh goes on from the tutorial's cluster.
+[ "${BASH_SOURCE[0]}" = "$0" ] || return 0
+prepare_lab 3
 follow_page
 mails
 [ $differences -eq 0 ] || fail "$differences lines differ"
