@@ -1,23 +1,28 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Orchestrator.Control.Trust;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Forges;
 using Orchestrator.Outside;
 
 namespace Orchestrator.Control.Forges;
 
-/// <summary>Calls the forge of one source. It follows no redirect, so the token stays with one server.</summary>
+/// <summary>Calls the forge of one source. It follows no redirect to another server, so the token stays there.
+/// </summary>
 internal sealed class ForgeClient(GitSettings settings) : IDisposable
 {
-    private const int AnswerBytesMost = 16 << 20;
+    private const int AnswerBytesMost = 16 << 20, KeptAnswerLimit = 100;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
     private static readonly (Forge Kind, string Path)[] s_probes =
         [(Forge.Gitea, "version"), (Forge.Gitlab, "version"), (Forge.Github, "meta")];
 
     private readonly HttpClient _http = OutsideClient.Create(
-        new OutsideOptions { Redirects = Redirects.Refuse, Trust = PrivateRoots.PolicyOf(settings.RootPem) });
+        new OutsideOptions { Redirects = Redirects.WithinServer, Trust = PrivateRoots.PolicyOf(settings.RootPem) });
+
+    // GitHub does not count a request whose answer is unchanged.
+    private readonly Dictionary<string, (EntityTagHeaderValue Tag, object Value)> _kept = [];
     private ForgeSite? _site = ForgeSite.Of(settings);
 
     /// <summary>Returns null if the forge has the status now.</summary>
@@ -25,11 +30,17 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
         CommitStatus status, string link, string token, CancellationToken cancellation) =>
         CallAsync(token, limit => SendAsync(status, link, token, limit), cancellation);
 
-    /// <summary>Returns null if <paramref name="read"/> has got the answer, and whether a next page exists.</summary>
-    public Task<StatusFailure?> GetAsync(
-        Func<ForgeSite, string> url, string token, Action<ForgeSite, JsonElement, bool> read,
-        CancellationToken cancellation) =>
-        CallAsync(token, limit => ReadAsync(url(_site!), token, read, limit), cancellation);
+    /// <param name="read">Gets the answer, and whether a next page exists. Its result may be returned again.</param>
+    public async Task<(T? Value, StatusFailure? Failure)> GetAsync<T>(
+        Func<ForgeSite, string> url, string token, Func<ForgeSite, JsonElement, bool, T> read,
+        CancellationToken cancellation)
+        where T : class
+    {
+        (T? Value, StatusFailure? Failure) answer = default;
+        var failure = await CallAsync(
+            token, async limit => (answer = await ReadAsync(url(_site!), token, read, limit)).Failure, cancellation);
+        return (answer.Value, failure);
+    }
 
     public void Dispose() => _http.Dispose();
 
@@ -38,8 +49,7 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
     {
         if (FindObstacle(token) is { } obstacle)
             return obstacle;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_patience);
+        using var limit = new TimeLimit(s_patience, cancellation);
         try
         {
             return await DetectAsync(limit.Token) ?? await call(limit.Token);
@@ -99,32 +109,55 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
     private async Task<StatusFailure?> SendAsync(
         CommitStatus status, string link, string token, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, _site!.StatusUrl(status.Run.Commit.Id));
-        request.Content = new StringContent(BodyOf(status, link), new MediaTypeHeaderValue("application/json"));
-        using var answer = await SendAsync(request, token, cancellation);
-        return await JudgeAsync(answer, token, cancellation);
+        foreach (var (url, body) in new StatusPosts(_site!, settings, status, link).List())
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, url);
+            request.Content = new StringContent(body.ToJsonString(), new MediaTypeHeaderValue("application/json"));
+            using var answer = await SendAsync(request, token, cancellation);
+            if (await JudgeAsync(answer, token, cancellation) is not { } failure)
+                continue;
+            // GitLab refuses the status of a branch to which the token may not push.
+            var isOfBranch = _site!.Kind == Forge.Gitlab && answer.StatusCode == HttpStatusCode.Forbidden;
+            return isOfBranch && failure.Fault == StatusFault.Token ? failure with { Fault = StatusFault.Branch }
+                : failure;
+        }
+        return null;
     }
 
-    private async Task<StatusFailure?> ReadAsync(
-        string url, string token, Action<ForgeSite, JsonElement, bool> read, CancellationToken cancellation)
+    private async Task<(T? Value, StatusFailure? Failure)> ReadAsync<T>(
+        string url, string token, Func<ForgeSite, JsonElement, bool, T> read, CancellationToken cancellation)
+        where T : class
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        if (_kept.TryGetValue(url, out var kept))
+            request.Headers.IfNoneMatch.Add(kept.Tag);
         using var answer = await SendAsync(request, token, cancellation);
+        if (answer.StatusCode == HttpStatusCode.NotModified && kept.Value is T unchanged)
+            return (unchanged, null);
         if (!answer.IsSuccessStatusCode)
-            return await JudgeAsync(answer, token, cancellation);
+            return (null, await JudgeAsync(answer, token, cancellation));
         await answer.Content.LoadIntoBufferAsync(AnswerBytesMost, cancellation);
         var hasNext = answer.Headers.TryGetValues("Link", out var links)
             && links.Any(link => link.Contains("rel=\"next\"", StringComparison.Ordinal));
         try
         {
             using var json = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellation));
-            read(_site!, json.RootElement, hasNext);
-            return null;
+            return (Keep(url, answer.Headers.ETag, read(_site!, json.RootElement, hasNext)), null);
         }
         catch (JsonException)
         {
-            return new StatusFailure(StatusFault.Down, $"the answer of {_site!.Pages} is cut off or invalid");
+            return (null, new StatusFailure(StatusFault.Down, $"the answer of {_site!.Pages} is cut off or invalid"));
         }
+    }
+
+    private T Keep<T>(string url, EntityTagHeaderValue? tag, T value)
+        where T : class
+    {
+        if (_kept.Count >= KeptAnswerLimit)
+            _kept.Clear();
+        if (tag is not null)
+            _kept[url] = (tag, value);
+        return value;
     }
 
     private Task<HttpResponseMessage> SendAsync(
@@ -142,22 +175,5 @@ internal sealed class ForgeClient(GitSettings settings) : IDisposable
         return StatusFailure.Of(
             (int)answer.StatusCode, reason.Replace(token, "...", StringComparison.Ordinal),
             RateLimitRule.AskedBy(answer));
-    }
-
-    private string BodyOf(CommitStatus status, string link)
-    {
-        var isGitLab = _site!.Kind == Forge.Gitlab;
-        var body = new JsonObject
-        {
-            ["state"] = _site.WordOf(status.Run.State), [isGitLab ? "name" : "context"] = status.Context,
-            ["description"] = status.Description,
-        };
-        if (link.Length > 0)
-            body["target_url"] = link;
-        // GitLab would otherwise choose any branch that has the commit.
-        var name = status.Run.Commit.Tag is { Length: > 0 } tag ? tag : status.Branch ?? settings.Branch;
-        if (isGitLab && name.Length > 0)
-            body["ref"] = name;
-        return body.ToJsonString();
     }
 }

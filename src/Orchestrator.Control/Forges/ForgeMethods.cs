@@ -16,8 +16,8 @@ internal static class ForgeMethods
         var webhooks = new Webhooks(
             work.Settings.Time, name => work.Get<SourceWork>().PollSoon(name),
             (name, finding) => work.Get<SourceWork>().Report(name, Webhooks.Part, finding));
-        work.AddLoop(work.Keep(webhooks).RunAsync);
-        work.AddLoop(new StatusLoop(work).RunAsync);
+        work.AddLoop("webhooks", work.Keep(webhooks).RunAsync);
+        work.AddLoopUnlessDrill("forges", new StatusLoop(work).RunAsync);
     }
 
     // The state is read without a barrier, so that strangers cause no traffic between the servers.

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Orchestrator.Model;
 using Orchestrator.Model.Forges;
 using Orchestrator.Model.Sources;
@@ -6,7 +7,7 @@ using Orchestrator.Model.Sources;
 namespace Orchestrator.Control.Forges;
 
 /// <summary>Reads pull requests. One counts as a fork unless the forge says that it is none.</summary>
-internal static class PullJson
+internal static partial class PullJson
 {
     private const int TextMost = 100;
 
@@ -26,14 +27,27 @@ internal static class PullJson
         pull.Branch = GitRuns.Clean(pull.Branch, TextMost);
         return new ForgePull(
             pull, TextAt(item, isGitLab ? "target_branch" : "base.ref"),
-            TextAt(item, "state") is not ("closed" or "merged"));
+            TextAt(item, "state") is not ("closed" or "merged"))
+        {
+            Bot = BotIn(item, isGitLab), Tip = CommitAt(item, "base.sha"),
+        };
+    }
+
+    public static string ReadMergeBase(JsonElement comparison) => CommitAt(comparison, "merge_base_commit.sha");
+
+    // Only GitHub marks all of its bots, so the usual names count, too.
+    private static string BotIn(JsonElement item, bool isGitLab)
+    {
+        var name = GitRuns.Clean(TextAt(item, isGitLab ? "author.username" : "user.login"), TextMost);
+        var isMarked = TextAt(item, "user.type") == "Bot" || Find(item, "author.bot").ValueKind == JsonValueKind.True;
+        return isMarked || BotName().IsMatch(name) ? name : "";
     }
 
     // With AGit, anybody who may read pushes a request to Gitea's repository itself. Such a request has no branch.
     private static GitPull ReadGitHub(JsonElement item) => new GitPull
     {
         Branch = TextAt(item, "head.ref"), Commit = CommitAt(item, "head.sha"),
-        Base = CommitAt(item, "merge_base") is { Length: > 0 } start ? start : CommitAt(item, "base.sha"),
+        Base = CommitAt(item, "merge_base"),
         IsFork = Differ(item, "head.repo.id", "base.repo.id") || TextAt(item, "head.label").Length == 0
             || TextAt(item, "head.ref").StartsWith("refs/", StringComparison.Ordinal),
     };
@@ -68,4 +82,9 @@ internal static class PullJson
 
     private static JsonElement Find(JsonElement item, string path) => path.Split('.').Aggregate(item, (outer, name) =>
         outer.ValueKind == JsonValueKind.Object && outer.TryGetProperty(name, out var inner) ? inner : default);
+
+    [GeneratedRegex(
+        @"(^|[-_\[])(bot|dependabot|renovate|service_account)([-_\]]|\z)",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex BotName();
 }

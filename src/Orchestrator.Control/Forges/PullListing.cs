@@ -16,18 +16,22 @@ internal sealed class PullListing(ForgeClient client, GitSource source, string t
 
     private readonly Dictionary<int, ForgePull> _found = [];
     private readonly List<int> _gone = [];
+    private Forge _kind;
+
+    /// <summary>True if a request is held back, because the forge has not named its merge base yet.</summary>
+    public bool IsIncomplete => _found.Values.Any(NeedsBase);
 
     /// <summary>Returns the differences from the known requests. After a failure, they are those found so far.
     /// </summary>
     public async Task<(ListPulls News, StatusFailure? Failure)> RunAsync(CancellationToken stop)
     {
-        var failure = await ListAsync(stop) ?? await AskSinglesAsync(stop);
+        var failure = await ListAsync(stop) ?? await AskSinglesAsync(stop) ?? await CompareAsync(stop);
         var news = new ListPulls { SettingsRevision = source.SettingsRevision, Closed = { _gone } };
         foreach (var (number, found) in _found.OrderByDescending(entry => entry.Key))
         {
             var known = source.FindPull(number);
-            if (found.GetsPreviews(source.Settings) && IsNews(found.Pull, known))
-                news.Open.Add(found.Pull);
+            if (found.GetsPreviews(source.Settings) && !NeedsBase(found) && IsNews(found.Pull, known))
+                news.Open.Add(known?.Commit == found.Pull.Commit ? found.WithBase(known.Base).Pull : found.Pull);
             else if (!found.GetsPreviews(source.Settings) && known is not null)
                 news.Closed.Add(number);
         }
@@ -43,15 +47,15 @@ internal sealed class PullListing(ForgeClient client, GitSource source, string t
         var hasMore = true;
         for (var page = 1; hasMore && page <= PullRules.OpenMost / PageSize; page++)
         {
-            var failure = await client.GetAsync(site => site.PullsUrl(page, PageSize), token, (site, json, hasNext) =>
-            {
-                var listed = PullJson.ReadList(site, json);
-                foreach (var each in listed.Take(PageSize))
-                    _found[each.Pull.Number] = each;
-                hasMore = listed.Count > 0 && (hasNext || listed.Count >= PageSize);
-            }, stop);
-            if (failure is not null)
+            var (listed, failure) = await client.GetAsync(
+                site => site.PullsUrl(page, PageSize), token,
+                (site, json, hasNext) => new Page(site.Kind, PullJson.ReadList(site, json), hasNext), stop);
+            if (listed is null)
                 return failure;
+            foreach (var each in listed.Pulls.Take(PageSize))
+                _found[each.Pull.Number] = each.JudgedBy(source.Settings);
+            _kind = listed.Kind;
+            hasMore = listed.Pulls.Count > 0 && (listed.HasNext || listed.Pulls.Count >= PageSize);
         }
         return null;
     }
@@ -60,14 +64,14 @@ internal sealed class PullListing(ForgeClient client, GitSource source, string t
     {
         var missing = source.Pulls.Select(pull => pull.Number).Except(_found.Keys)
             .OrderByDescending(previewed.Contains);
-        foreach (var number in missing.Concat(_found.Values.Where(NeedsBase).Select(each => each.Pull.Number))
-            .Take(SinglesMost).ToList())
+        // GitLab leaves the merge base out of its lists.
+        var baseless = _found.Values.Where(each => _kind == Forge.Gitlab && NeedsBase(each));
+        foreach (var number in missing.Concat(baseless.Select(each => each.Pull.Number)).Take(SinglesMost).ToList())
         {
-            var failure = await client.GetAsync(site => site.PullUrl(number), token, (site, json, _) =>
-            {
-                if (PullJson.Read(site, json) is var found && found.Pull.Number == number)
-                    _found[number] = found;
-            }, stop);
+            var (found, failure) = await client.GetAsync(
+                site => site.PullUrl(number), token, (site, json, _) => PullJson.Read(site, json), stop);
+            if (found?.Pull.Number == number)
+                _found[number] = found.JudgedBy(source.Settings);
             if (failure is { IsNotFound: false })
                 return failure;
             // A forge also answers so to a token that has lost a right. The previews then end by their time.
@@ -77,7 +81,25 @@ internal sealed class PullListing(ForgeClient client, GitSource source, string t
         return null;
     }
 
-    // GitLab leaves it out of its lists.
+    // With the tip in place of the merge base, later commits of the target would count as changes of the request.
+    private async Task<StatusFailure?> CompareAsync(CancellationToken stop)
+    {
+        var baseless = _found.Values.Where(each => each.Tip.Length > 0 && NeedsBase(each)).ToList();
+        foreach (var found in _kind == Forge.Github ? baseless.Take(SinglesMost) : baseless)
+        {
+            var (start, failure) = _kind != Forge.Github ? default : await client.GetAsync(
+                site => site.CompareUrl(found.Tip, found.Pull.Commit), token,
+                (_, json, _) => PullJson.ReadMergeBase(json), stop);
+            if (failure is { Fault: StatusFault.Down, AskedPause.Ticks: > 0 })
+                return failure;
+            // A token without the right to read contents must still get its previews.
+            _found[found.Pull.Number] = found.WithBase(start is { Length: > 0 } ? start : found.Tip);
+        }
+        return null;
+    }
+
     private bool NeedsBase(ForgePull found) => found.GetsPreviews(source.Settings)
         && found.Pull is { Base: "", Commit.Length: > 0 } pull && source.FindPull(pull.Number)?.Commit != pull.Commit;
+
+    private sealed record Page(Forge Kind, List<ForgePull> Pulls, bool HasNext);
 }

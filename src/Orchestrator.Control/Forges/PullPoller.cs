@@ -3,18 +3,21 @@ using Orchestrator.Control.Sources;
 using Orchestrator.Model;
 using Orchestrator.Model.Forges;
 using Orchestrator.Model.Sources;
+using Orchestrator.Units;
 
 namespace Orchestrator.Control.Forges;
 
 /// <summary>Lists the pull requests of one source whenever its repository is polled, and sooner after a failure.
 /// </summary>
-internal sealed class PullPoller(LeaderWork work, string name, string id)
+internal sealed class PullPoller(LeaderWork work, string name, string id) : IDisposable
 {
-    private const int QuietFailures = 2, DoublingsMost = 6;
-    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(5), s_askedMost = TimeSpan.FromHours(1);
+    private const int QuietFailures = 2, EarlyPolls = 5;
+    private static readonly TimeSpan s_askedMost = TimeSpan.FromHours(1);
+    private static readonly Backoff Retries = new Backoff(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(320));
 
-    private int _failures;
+    private int _failures, _incomplete;
     private StatusFailure? _told;
+    private (ForgeClient Client, ulong SettingsRevision)? _kept;
 
     private GitSource? Source =>
         work.Store.State.Sources.GetValueOrDefault(name) is { } source && source.Id == id ? source : null;
@@ -26,8 +29,8 @@ internal sealed class PullPoller(LeaderWork work, string name, string id)
         var signal = memory.PullSignalOf(id);
         while (Source is not null)
         {
-            var pause = _failures == 0 ? Timeout.InfiniteTimeSpan
-                : s_retry * (1 << Math.Min(_failures - 1, DoublingsMost));
+            var repeats = Math.Max(_failures, _incomplete <= EarlyPolls ? _incomplete : 0);
+            var pause = repeats == 0 ? Timeout.InfiniteTimeSpan : Retries.After(repeats);
             await Together.RunAsync(
                 stop, ended => signal.Asked.WaitAsync(ended), ended => Task.Delay(pause, time, ended));
             stop.ThrowIfCancellationRequested();
@@ -43,19 +46,33 @@ internal sealed class PullPoller(LeaderWork work, string name, string id)
         }
     }
 
+    public void Dispose() => _kept?.Client.Dispose();
+
+    private ForgeClient ClientOf(GitSource source)
+    {
+        if (_kept?.SettingsRevision != source.SettingsRevision)
+        {
+            _kept?.Client.Dispose();
+            _kept = (new ForgeClient(source.Settings), source.SettingsRevision);
+        }
+        return _kept!.Value.Client;
+    }
+
     // The first words stay, because a forge may put a new id into each answer.
     private StatusFailure? Keep(StatusFailure? failure) => _told = _told?.Fault == failure?.Fault ? _told : failure;
 
     private async Task<StatusFailure?> PollAsync(GitSource source, CancellationToken stop)
     {
+        var earlier = _incomplete;
+        _incomplete = 0;
         var owner = SourceOwner.Of(work.Store.State, source, work.Clock.GetUtcNow().ToUnixTimeMilliseconds());
         if (!source.Settings.Previews || source.Paused || owner.FindObstacle(source.Settings) is not null
             || work.Key() is not { } key)
             return null;
-        using var client = new ForgeClient(source.Settings);
         var previewed = PullPreviews.NumbersOf(work.Store.State, source);
-        var (news, failure) = await new PullListing(client, source, SourceSecrets.Open(source, key).Token, previewed)
-            .RunAsync(stop);
+        var listing = new PullListing(ClientOf(source), source, SourceSecrets.Open(source, key).Token, previewed);
+        var (news, failure) = await listing.RunAsync(stop);
+        _incomplete = listing.IsIncomplete ? earlier + 1 : 0;
         var change = new ChangeSource { Source = name, ListPulls = news };
         if (news.Open.Count + news.Closed.Count > 0)
             await work.Proposals.ProposeAsync([new Operation { ChangeSource = change }], stop);

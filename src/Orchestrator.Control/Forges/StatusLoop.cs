@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Leading;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Forges;
@@ -8,12 +8,12 @@ namespace Orchestrator.Control.Forges;
 /// delays no other one.</summary>
 internal sealed class StatusLoop(LeaderWork work)
 {
-    private static readonly TimeSpan s_afterFailure = TimeSpan.FromSeconds(30);
-
     private readonly Dictionary<string, (StatusPoster Poster, GitSource Seen)> _posters = [];
 
     public async Task RunAsync(CancellationToken cancellation)
     {
+        // The posters of an earlier attempt have ended with its token.
+        _posters.Clear();
         var state = work.Store.State;
         while (true)
         {
@@ -39,36 +39,17 @@ internal sealed class StatusLoop(LeaderWork work)
         {
             var poster = new StatusPoster(work, source.Name, source.Id);
             _posters[source.Id] = (poster, source);
-            _ = Task.Run(() => ServeAsync(poster, source, cancellation), CancellationToken.None);
+            Task.Run(() => ServeAsync(poster, source, cancellation), CancellationToken.None).Detach();
         }
     }
 
     private async Task ServeAsync(StatusPoster poster, GitSource source, CancellationToken cancellation)
     {
         using var owned = poster;
-        var pulls = new PullPoller(work, source.Name, source.Id);
+        using var pulls = new PullPoller(work, source.Name, source.Id);
+        Task KeepRunningAsync(string name, Func<CancellationToken, Task> run) => work.Supervisor.KeepRunningAsync(
+            new BackgroundLoop(name, run) { Subject = $"source {source.Name}" }, cancellation);
         await Task.WhenAll(
-            KeepRunningAsync(poster.RunAsync, $"the statuses of source {source.Name}", cancellation),
-            KeepRunningAsync(pulls.RunAsync, $"the pull requests of source {source.Name}", cancellation));
-    }
-
-    // The failure of one source must not restart all work of the leader.
-    private async Task KeepRunningAsync(Func<CancellationToken, Task> run, string what, CancellationToken cancellation)
-    {
-        while (!cancellation.IsCancellationRequested)
-        {
-            try
-            {
-                await run(cancellation);
-                return;
-            }
-            catch (Exception e)
-            {
-                if (!cancellation.IsCancellationRequested)
-                    work.Logger.LogWarning("{What} must wait: {Reason}", what, e.Message);
-            }
-            await Task.Delay(s_afterFailure, work.Settings.Time, cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+            KeepRunningAsync("commit statuses", poster.RunAsync), KeepRunningAsync("pull requests", pulls.RunAsync));
     }
 }

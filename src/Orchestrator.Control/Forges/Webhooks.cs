@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Control.Calls;
+using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Forges;
 using Orchestrator.Model.Sources;
@@ -49,7 +50,7 @@ internal sealed class Webhooks(TimeProvider time, Action<string> poll, Action<st
                 return;
             }
         }
-        _ = PollAsync(source.Name);
+        PollAsync(source.Name).Detach();
     }
 
     public async Task RunAsync(CancellationToken cancellation)

@@ -7,6 +7,6 @@ namespace Orchestrator.Model.Forges;
 /// <param name="Covered">The runs whose states count as told once the forge has this status.</param>
 public sealed record CommitStatus(GitRun Run, string Context, string Description, IReadOnlyList<GitRun> Covered)
 {
-    /// <summary>The branch of the run's pull request, if it has one.</summary>
+    /// <summary>The branch of the run's pull request, if it has one. For a fork, it is the request's ref.</summary>
     public string? Branch { get; init; }
 }

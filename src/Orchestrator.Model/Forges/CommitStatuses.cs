@@ -25,7 +25,7 @@ public static class CommitStatuses
                orderby shown.Pull is not null, untold[^1].Number descending
                select new CommitStatus(shown, runs.Key.Context, Describe(shown), untold)
                {
-                   Branch = shown.Pull is null ? null : source.FindPull(shown.Pull.Number)?.Branch ?? "",
+                   Branch = shown.Pull is null ? null : RefOf(source.FindPull(shown.Pull.Number)),
                },
         ];
     }
@@ -35,6 +35,9 @@ public static class CommitStatuses
     public static string LinkTo(GitSource source, GitRun run, Cluster? cluster) =>
         run.Address.Length == 0 && DashboardOf(source.Settings, cluster) is { Length: > 0 } dashboard
             ? $"{dashboard.TrimEnd('/')}/#/runs/{source.Name}/{run.Number}" : run.Address;
+
+    // The branch of a fork may have the name of one of ours, such as "main".
+    private static string RefOf(GitPull? pull) => pull is { IsFork: true } ? pull.Ref : pull?.Branch ?? "";
 
     private static string DashboardOf(GitSettings settings, Cluster? cluster)
     {

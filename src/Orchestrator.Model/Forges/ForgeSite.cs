@@ -54,6 +54,11 @@ public sealed record ForgeSite(Forge Kind, string Pages, string Project)
 
     public string PullUrl(int number) => $"{Pulls}/{number}";
 
+    /// <summary>GitHub names the merge base only in a comparison.</summary>
+    public string CompareUrl(string tip, string commit) => $"{Repository}/compare/{tip}...{commit}?per_page=1";
+
+    public string NotesUrl(int number) => $"{PullUrl(number)}/notes";
+
     public string PullRef(int number) => $"refs/{(Kind == Forge.Gitlab ? "merge-requests" : "pull")}/{number}/head";
 
     public string PullPage(int number) => Kind switch

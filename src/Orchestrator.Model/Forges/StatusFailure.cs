@@ -45,9 +45,15 @@ public sealed record StatusFailure(StatusFault Fault, string Reason, TimeSpan As
         if (RepeatsProblemOf(source))
             return null;
         var set = $"orc git set {source.Name}";
-        var remedy = Fault is StatusFault.Token or StatusFault.Commit
-            ? $"give it a token that may write statuses in this repository: `{set} --token-file FILE`"
-            : AdviseOnAddress(set);
+        var remedy = Fault switch
+        {
+            StatusFault.Token or StatusFault.Commit =>
+                $"give it a token that may write statuses in this repository: `{set} --token-file FILE`",
+            StatusFault.Branch =>
+                $"give it a token with the scope api, and the role Maintainer for a protected branch: `{set} "
+                + "--token-file FILE`",
+            _ => AdviseOnAddress(set),
+        };
         return SourceFindings.Of(
             source, Part, $"its commits get no status: {Reason}",
             $"{remedy}; `{set} --forge none` turns statuses off");
@@ -59,7 +65,8 @@ public sealed record StatusFailure(StatusFault Fault, string Reason, TimeSpan As
 
     internal string AdviseOnAddress(string set) => Fault switch
     {
-        StatusFault.Address => $"name the forge: `{set} --forge github|gitlab|gitea --forge-url URL`",
+        StatusFault.Address => $"if the repository has moved, run `{set} --url URL`; otherwise name the forge: "
+            + $"`{set} --forge github|gitlab|gitea --forge-url URL`",
         StatusFault.PlainHttp => $"run `{set} --forge-url URL` with HTTPS, or `{set} --allow-http`",
         _ => $"the cluster tries again; if the forge has another address, run `{set} --forge-url URL`",
     };

@@ -18,4 +18,7 @@ public enum StatusFault
     /// <summary>The forge refuses this status. It may have lost the commit, and still take the statuses of others.
     /// </summary>
     Commit,
+
+    /// <summary>The forge refuses the token for this branch, and may still take the statuses of others.</summary>
+    Branch,
 }

@@ -62,7 +62,7 @@ public sealed class ForgeClientTests
     [Theory]
     [InlineData(302)]
     [InlineData(307)]
-    public async Task A_redirect_is_not_followed(int status)
+    public async Task A_redirect_to_another_server_is_not_followed(int status)
     {
         await using var other = await StartAsync(_ => { });
         await using var forge = await StartAsync(context =>
@@ -71,6 +71,49 @@ public sealed class ForgeClientTests
 
         Assert.Equal(StatusFault.Address, (await PostAsync(client))?.Fault);
         Assert.Single(_requests);
+    }
+
+    [Theory]
+    [InlineData(307, null)]
+    [InlineData(301, StatusFault.Address)]
+    public async Task A_status_follows_a_renamed_repository_unless_it_would_lose_its_body(int code, StatusFault? fault)
+    {
+        await using var forge = await StartAsync(http =>
+            (http.Response.StatusCode, http.Response.Headers.Location) = (_requests.Count > 1 ? 201 : code, "/7"));
+        using var client = new ForgeClient(SettingsOf(forge, Forge.Github));
+
+        Assert.Equal(fault, (await PostAsync(client))?.Fault);
+        Assert.Equal(fault is null, _requests.Last().StartsWith("/7 Bearer t0k {'state'", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(GitRunState.Deploying, false, "")]
+    [InlineData(GitRunState.Succeeded, false, "/api/v4/projects/a%2Fb/merge_requests/7/notes")]
+    [InlineData(GitRunState.Succeeded, true, "/api/v4/projects/a%2Fb/statuses/c0")]
+    public async Task A_preview_joins_a_pipeline_of_GitLab_only_on_request(GitRunState state, bool joins, string path)
+    {
+        await using var forge = await StartAsync(_ => { });
+        using var client =
+            new ForgeClient(new GitSettings(SettingsOf(forge, Forge.Gitlab)) { PreviewsPostStatuses = joins });
+        var run = new GitRun(s_failed.Run) { State = state, Pull = new GitPullOrigin { Number = 7 } };
+
+        Assert.Null(await client.PostAsync(s_failed with { Run = run }, "https://d", Token, ServerGroup.Deadline));
+
+        Assert.Equal(path, string.Concat(_requests.Select(request => request.Split(' ')[0])));
+        Assert.All(_requests, request => Assert.Contains("https://d", request));
+    }
+
+    [Fact]
+    public async Task GitLab_gets_a_new_pending_status_for_an_approval_and_may_refuse_one_branch()
+    {
+        await using var forge = await StartAsync(http => http.Response.StatusCode = _requests.Count > 2 ? 403 : 201);
+        using var client = new ForgeClient(SettingsOf(forge, Forge.Gitlab));
+        var run = new GitRun(s_failed.Run) { State = GitRunState.AwaitsApproval };
+
+        Assert.Null(await client.PostAsync(s_failed with { Run = run }, "", Token, ServerGroup.Deadline));
+
+        Assert.Equal(["canceled", "pending"], _requests.Select(request => request.Split('\'')[3]));
+        Assert.Equal(StatusFault.Branch, (await PostAsync(client))?.Fault);
     }
 
     [Fact]

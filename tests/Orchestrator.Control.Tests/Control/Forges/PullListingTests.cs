@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Control.Forges;
 using Orchestrator.Model;
@@ -110,6 +111,70 @@ public sealed class PullListingTests
         Assert.Contains("previews stay as they are", PullFailures.ToFinding(_source, failure)?.Problem);
     }
 
+    [Theory]
+    [InlineData(200, 'c')]
+    [InlineData(403, 'b')]
+    public async Task GitHub_is_asked_for_the_merge_base_if_the_token_may_do_that(int status, char expected)
+    {
+        Use(Forge.Github);
+        _forge.MergeBase = new string('c', 40);
+        _forge.Open(7, s_commit);
+        _forge.Disturb = http => Task.FromResult(
+            http.Request.Path.Value!.Contains("/compare/") && (http.Response.StatusCode = status) != 200);
+
+        Assert.Equal(new string(expected, 40), Assert.Single((await ListAsync()).News.Open).Base);
+        Assert.Contains($"/api/v3/repos/a/b/compare/{new string('b', 40)}...{s_commit}?per_page=1", _forge.Requests);
+    }
+
+    [Fact]
+    public async Task A_request_waits_until_GitLab_names_its_merge_base()
+    {
+        Use(Forge.Gitlab);
+        _forge.Open(7, s_commit)["diff_refs"] = null;
+        Assert.Empty((await ListAsync()).News.Open);
+
+        _forge.Open(7, s_commit);
+
+        Assert.Single((await ListAsync()).News.Open);
+    }
+
+    [Theory]
+    [InlineData(Forge.Github, "user", """{"login": "dependabot[bot]", "type": "Bot"}""", "Dependabot[bot]")]
+    [InlineData(Forge.Gitlab, "author", """{"username": "project_7_bot_1a2b"}""", "project_7_bot_1a2b")]
+    [InlineData(Forge.Gitea, "user", """{"login": "renovate"}""", "renovate")]
+    public async Task The_request_of_a_bot_is_a_fork_until_a_setting_names_the_bot(
+        Forge kind, string key, string author, string name)
+    {
+        Use(kind);
+        _forge.Open(7, s_commit)[key] = JsonNode.Parse(author);
+        _forge.Open(8, s_commit)[key] = JsonNode.Parse("""{"login": "abbot", "username": "abbot"}""");
+        Assert.Equal(8, Assert.Single((await ListAsync()).News.Open).Number);
+
+        _source.Settings.PreviewBots.Add(name);
+
+        Assert.Equal([false, false], (await ListAsync()).News.Open.Select(pull => pull.IsFork));
+    }
+
+    [Fact]
+    public async Task An_unchanged_list_costs_nothing_and_a_used_up_limit_is_obeyed()
+    {
+        await using var server = await LoopbackServer.StartAsync(_forge.AnswerAsync);
+        _source.Settings.Url = $"{server.Url}/a/b.git";
+        using var client = new ForgeClient(_source.Settings);
+        _forge.Open(7, s_commit);
+        Assert.Equal((await ListAsync(client)).News, (await ListAsync(client)).News);
+        Assert.Equal(1, _forge.Unchanged);
+
+        _forge.Disturb = http =>
+        {
+            (http.Response.StatusCode, http.Response.Headers["x-ratelimit-remaining"]) = (403, "0");
+            http.Response.Headers["x-ratelimit-reset"] = $"{DateTimeOffset.UtcNow.AddMinutes(30).ToUnixTimeSeconds()}";
+            return Task.FromResult(true);
+        };
+
+        Assert.InRange((await ListAsync(client)).Failure!.AskedPause.TotalMinutes, 25, 30);
+    }
+
     private void Use(Forge kind) => _forge = new ScriptedForge(_source.Settings.Forge = kind);
 
     private async Task<(ListPulls News, StatusFailure? Failure)> ListAsync()
@@ -117,6 +182,9 @@ public sealed class PullListingTests
         await using var server = await LoopbackServer.StartAsync(_forge.AnswerAsync);
         _source.Settings.Url = $"{server.Url}/a/b.git";
         using var client = new ForgeClient(_source.Settings);
-        return await new PullListing(client, _source, "t0k", _previewed).RunAsync(ServerGroup.Deadline);
+        return await ListAsync(client);
     }
+
+    private Task<(ListPulls News, StatusFailure? Failure)> ListAsync(ForgeClient client) =>
+        new PullListing(client, _source, "t0k", _previewed).RunAsync(ServerGroup.Deadline);
 }

@@ -18,6 +18,10 @@ internal sealed class ScriptedForge(Forge kind)
 
     public ConcurrentQueue<JsonNode> Statuses { get; } = [];
 
+    public string MergeBase { get; set; } = new string('b', 40);
+
+    public int Unchanged { get; private set; }
+
     public int PageMost { get; set; } = 100;
 
     /// <summary>Returns true if it has answered in place of the forge.</summary>
@@ -41,7 +45,9 @@ internal sealed class ScriptedForge(Forge kind)
         Requests.Enqueue($"{http.Request.Path}{http.Request.QueryString}");
         if (await Disturb(http))
             return;
-        if (http.Request.Method == "POST")
+        if (http.Request.Path.Value!.Contains("/compare/"))
+            await http.Response.WriteAsync($$"""{"merge_base_commit": {"sha": "{{MergeBase}}"} }""");
+        else if (http.Request.Method == "POST")
             Statuses.Enqueue((await JsonNode.ParseAsync(http.Request.Body))!);
         else if (!int.TryParse(http.Request.Path.Value!.Split('/')[^1], out var number))
             await ListAsync(http);
@@ -61,6 +67,11 @@ internal sealed class ScriptedForge(Forge kind)
             http.Response.Headers.Link = "<https://elsewhere.invalid/>; rel=\"next\"";
         var items = rest.Take(size).Select(pull => pull.Value.DeepClone().AsObject()).ToList();
         items.ForEach(item => item.Remove("diff_refs"));
-        return http.Response.WriteAsync($"[{string.Join(',', items.Select(item => item.ToJsonString()))}]");
+        var body = $"[{string.Join(',', items.Select(item => item.ToJsonString()))}]";
+        http.Response.Headers.ETag = $"W/\"{body.GetHashCode(StringComparison.Ordinal)}\"";
+        if (http.Request.Headers.IfNoneMatch != http.Response.Headers.ETag)
+            return http.Response.WriteAsync(body);
+        (http.Response.StatusCode, Unchanged) = (304, Unchanged + 1);
+        return Task.CompletedTask;
     }
 }

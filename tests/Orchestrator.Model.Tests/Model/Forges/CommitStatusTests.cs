@@ -32,6 +32,19 @@ public sealed class CommitStatusTests
         Assert.Single(CommitStatuses.Due(SourceWith("a:web:Skipped a:web:Failed:Failed a:web:Succeeded:Queued")))
             .Covered.Select(run => run.Number));
 
+    [Theory]
+    [InlineData(false, "main")]
+    [InlineData(true, "refs/merge-requests/7/head")]
+    public void The_status_of_a_fork_names_no_branch_of_the_project(bool isFork, string expected)
+    {
+        var source = SourceWith("a:web:Failed");
+        source.Runs[0].Pull = new GitPullOrigin { Number = 7 };
+        source.Pulls.Add(
+            new GitPull { Number = 7, Branch = "main", Ref = "refs/merge-requests/7/head", IsFork = isFork });
+
+        Assert.Equal(expected, Assert.Single(CommitStatuses.Due(source)).Branch);
+    }
+
     [Fact]
     public void A_source_without_a_token_or_a_forge_posts_nothing()
     {

@@ -52,6 +52,16 @@ public sealed class StatusRetryTests
         Assert.NotNull(Fail(s_new, StatusFault.Commit, 5).Lasting);
     }
 
+    [Fact]
+    public void A_refused_branch_delays_no_preview_and_stays_a_problem()
+    {
+        var (retries, preview) = (Fail(s_new, StatusFault.Branch, 3), s_old with { Branch = "try" });
+
+        Assert.Equal((4000, 4000, 0), (retries.ReadyMs(s_new), retries.ReadyMs(s_old), retries.ReadyMs(preview)));
+        Assert.Contains("role Maintainer", retries.AfterSuccess(preview).Lasting?.ToFinding(s_source)?.Remedy);
+        Assert.Null(retries.AfterSuccess(s_old).Lasting);
+    }
+
     [Theory]
     [InlineData(60, 60_000)]
     [InlineData(1_000_000, 3_600_000)]
