@@ -46,7 +46,7 @@ push_base() (
 
 make_cluster() { # FIRST SECOND
   echo "== each machine gets the packages for its processor"
-  PROGRAMS=${programs[arm64]} QUICK=1 PACKAGES=$dir/laptop/packages "$root/scripts/package.sh" >/dev/null
+  PROGRAMS=${programs[arm64]} QUICK=1 PACKAGES=$dir/laptop/packages "$root/scripts/releasing/package.sh" >/dev/null
   orc cluster init "root@10.99.0.$1" --packages packages
   orc node add "root@10.99.0.$2"
   await "two nodes" nodes_are 2
@@ -95,7 +95,7 @@ make_next_release() {
       { cat "${programs[$architecture]}/$program"; echo; } | install -D /dev/stdin "$dir/next/$architecture/$program"
     done
     SIGNING_KEY=$dir/release.key PROGRAMS=$dir/next/$architecture COMPRESS=fast PACKAGES=$dir/laptop/next \
-      "$root/scripts/package.sh" >/dev/null
+      "$root/scripts/releasing/package.sh" >/dev/null
   done
 }
 

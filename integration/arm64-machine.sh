@@ -12,7 +12,7 @@ arm_kernel() { # 4k|16k
 make_arm_tree() { # KERNEL
   local tree=$arm/root unit
   mkdir -p "$tree"
-  tar -C "$tree" -xf "$("$root/scripts/arm64-image.sh")"
+  tar -C "$tree" -xf "$("$root/scripts/tools/arm64-image.sh")"
   cp -r "$(find "$1" -maxdepth 3 -type d -name modules)" "$tree/usr/lib/"
   depmod -b "$tree" "$(ls "$tree/usr/lib/modules")"
   echo arm >"$tree/etc/hostname"

@@ -54,7 +54,7 @@ upgrade_and_remove() {
   local server agent
   server=$(pid_of server) agent=$(pid_of agent)
   PROGRAMS=$ORC_BIN VERSION=99 COMPRESS=fast SHARED=$dir/release/site PACKAGES=$dir/server1/root/root/next \
-    "$root/scripts/package.sh" >/dev/null
+    "$root/scripts/releasing/package.sh" >/dev/null
   on 1 'dnf install -y next/*.rpm' 2>&1 | grep "orcd-server still runs the earlier release" ||
     fail "the upgrade does not name the server"
   [ "$(pid_of server)" = "$server" ] || fail "the upgrade has restarted the server"

@@ -77,7 +77,7 @@ StrictHostKeyChecking accept-new
 BatchMode yes
 LogLevel ERROR
 END
-  PROGRAMS=$ORC_BIN QUICK=1 PACKAGES=$dir/laptop/packages "$root/scripts/package.sh" >/dev/null
+  PROGRAMS=$ORC_BIN QUICK=1 PACKAGES=$dir/laptop/packages "$root/scripts/releasing/package.sh" >/dev/null
 }
 
 nodes_are() { [ "$(orc node ls -o json | grep -c NODE_READY)" -eq "$1" ]; }

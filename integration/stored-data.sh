@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Records the data directory of a release in integration/stored/, or checks that the programs open it whole.
 # DIR becomes a lab, which `lab.sh down DIR` removes. The recorded keys belong to no real cluster.
-#   ORC_BIN=$(scripts/release.sh COMMIT) stored-data.sh record VERSION DIR
+#   ORC_BIN=$(scripts/tools/release.sh COMMIT) stored-data.sh record VERSION DIR
 #   stored-data.sh check VERSION DIR
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)

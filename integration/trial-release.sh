@@ -16,4 +16,5 @@ echo manual >site/index.html
 echo components >components.txt
 printf '#!/bin/sh\necho orc for macOS\n' >clients/macos-arm64
 SIGNING_KEY=$PWD/signing.pem OPENPGP_KEY=$PWD/openpgp.asc RELEASES_ADDRESS=$2 PROGRAMS=${*:3} RELEASE=$PWD/www \
-  SITE=$PWD/site CLIENTS=$PWD/clients COMPONENTS=$PWD/components.txt COMPRESS=fast "$root/scripts/make-release.sh"
+  SITE=$PWD/site CLIENTS=$PWD/clients COMPONENTS=$PWD/components.txt COMPRESS=fast \
+    "$root/scripts/releasing/make-release.sh"

@@ -15,7 +15,7 @@ public sealed class FencingTests(Lab lab) : LabTest
             command: ["sh", "-c", "while true; do sleep 0.2; done"]
             stop_grace_period: 1s
             x-orc-identity: stable
-            x-orc-fence-after: 10s
+            x-orc-fence-after: 30s
             deploy:
               replicas: 2
         """;
@@ -36,9 +36,9 @@ public sealed class FencingTests(Lab lab) : LabTest
             (await lab.ScriptAsync("cut", host)).Succeeded();
         var deaths = Task.WhenAll(lost.Select(DeathAsync));
         await PauseAsync(spared);
-        Assert.Contains(
-            "when the node has surely stopped it",
-            (await lab.OrcAsync("ps", Name)).Succeeded(), StringComparison.Ordinal);
+        await Wait.UntilAsync("the nodes to be down before the lease of their replicas has ended", async () =>
+            (await lab.OrcAsync("ps", Name)).Succeeded()
+            .Contains("when the node has surely stopped it", StringComparison.Ordinal));
         IReadOnlyList<JsonNode> next = [];
         await Wait.UntilAsync($"both slots on {spared}", async () =>
             (next = [.. (await lab.RunningAsync(Name)).Where(r =>

@@ -26,6 +26,10 @@ public sealed class SetupTests
     public Task The_commands_of_the_tutorial_work_as_shown() => RunAsync("tutorial.sh", "the tutorial works as shown");
 
     [Fact]
+    public Task Four_commands_bring_everything_back_after_the_loss_of_all_machines() =>
+        RunAsync("total-loss.sh", "everything has come back");
+
+    [Fact]
     public Task A_minimal_machine_installs_a_release_by_its_script_and_by_apt() =>
         RunAsync("from-release.sh", "the release reaches a stack");
 

@@ -149,7 +149,7 @@ public sealed class ShareTests : IAsyncLifetime
     private async Task LoadOnAsync(string node, string content, string name)
     {
         var archive = Path.Combine(_lab.Directory, node, "large.tar");
-        (await TestCommands.RunAsync(Lab.Tool("archive.sh"), [content, name, archive])).Succeeded();
+        (await TestCommands.RunAsync(Lab.Tool("tools/archive.sh"), [content, name, archive])).Succeeded();
         await OnAsync(node, "load", "-i", archive);
         File.Delete(archive);
     }

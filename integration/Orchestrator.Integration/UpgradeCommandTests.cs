@@ -137,7 +137,7 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
     private async Task StartReleaseAsync(string commit)
     {
         Lab.NeedsRoot();
-        _lab.Programs = (await TestCommands.RunAsync(Lab.Tool("release.sh"), [commit, "--single-files"]))
+        _lab.Programs = (await TestCommands.RunAsync(Lab.Tool("tools/release.sh"), [commit, "--single-files"]))
             .Succeeded().Trim();
         await _lab.InitializeAsync();
     }

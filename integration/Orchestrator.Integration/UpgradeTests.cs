@@ -109,10 +109,10 @@ public sealed class UpgradeTests : IAsyncDisposable
 
     private static async Task<string> BuildAsync()
     {
-        var scripts = Path.GetDirectoryName(Lab.Tool("release.sh"))!;
+        var scripts = Path.GetDirectoryName(Lab.Tool("tools/release.sh"))!;
         var known = await TestCommands.RunAsync("git", ["-C", scripts, "cat-file", "-e", FirstRelease + "^{commit}"]);
         Assert.SkipWhen(known.ExitCode != 0, "this clone has no history; `git fetch --unshallow` gets it");
-        return (await TestCommands.RunAsync(Lab.Tool("release.sh"), [FirstRelease])).Succeeded().Trim();
+        return (await TestCommands.RunAsync(Lab.Tool("tools/release.sh"), [FirstRelease])).Succeeded().Trim();
     }
 
     private static IEnumerable<string> Missing(

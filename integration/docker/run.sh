@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 . scripts/sdk.sh
 [[ $* != *clients* && $* != *buildkit* ]] || scripts/conda.sh
 [[ $* != *buildkit* ]] || scripts/npm.sh
-[[ $* != *faults* && $* != *checkpoint* ]] || PATH=$(scripts/criu.sh)/bin:$PATH
+[[ $* != *faults* && $* != *checkpoint* ]] || PATH=$(scripts/tools/criu.sh)/bin:$PATH
 dir=$(mktemp -d /tmp/orc-docker-XXXX)
 chmod a+rx "$dir"
 trap '[ $? = 0 ] || tail -n 10 "$dir/orcd.log" >&2; integration/machine.sh down "$dir"' EXIT

@@ -279,8 +279,9 @@ public sealed class EscapeTests
         // The kernel must refuse forks in the container, while the host can still start processes.
         Wait.Until(() => long.Parse(bundle.GroupValue(id, "pids", "pids.events").Split(' ')[^1],
             CultureInfo.InvariantCulture) > 100, "refused forks");
+        // The kernel adds each fork to pids.current before it refuses it, so only the list shows the processes.
         for (var i = 0; i < 50; i++)
-            Assert.InRange(long.Parse(bundle.GroupValue(id, "pids", "pids.current"), CultureInfo.InvariantCulture), 1, limit);
+            Assert.InRange(bundle.GroupValue(id, "pids", "cgroup.procs").Split('\n').Length, 2, limit);
         using (var process = Process.Start("true"))
             process.WaitForExit();
         Assert.Equal(0, bundle.Runtime(["delete", "--force", id]).ExitCode);

@@ -33,9 +33,8 @@ public sealed class ManualTime : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new Timer(dueTime, _now + dueTime, () => callback(state));
-        lock (_running)
-            _running.Add(timer);
+        var timer = new Timer(this, dueTime, () => callback(state));
+        timer.Change(dueTime, period);
         _timers.Writer.TryWrite(timer);
         return timer;
     }
@@ -50,13 +49,13 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    private sealed class Timer(TimeSpan dueTime, DateTimeOffset at, Action fire) : ITimer
+    private sealed class Timer(ManualTime clock, TimeSpan dueTime, Action fire) : ITimer
     {
         private volatile bool _stopped;
 
         public TimeSpan DueTime => dueTime;
 
-        public DateTimeOffset At => at;
+        public DateTimeOffset At { get; private set; } = clock._now + dueTime;
 
         public void Fire()
         {
@@ -64,7 +63,17 @@ public sealed class ManualTime : TimeProvider
                 fire();
         }
 
-        public bool Change(TimeSpan dueTime, TimeSpan period) => throw new NotSupportedException("a timer of the manual clock runs once");
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            lock (clock._running)
+            {
+                At = clock._now + dueTime;
+                clock._running.Remove(this);
+                if (dueTime != Timeout.InfiniteTimeSpan)
+                    clock._running.Add(this);
+            }
+            return true;
+        }
 
         public void Dispose() => _stopped = true;
 

@@ -61,6 +61,8 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public BackupRecord Backups { get; } = new();
 
+    public RestoreResult Restored { get; } = new RestoreResult();
+
     public List<ClusterVolume> Volumes { get; } = [];
 
     public List<ReplacedFiles> Replaced { get; } = [];
@@ -103,6 +105,14 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
         var streams = new Streams(new MemoryStream(input ?? []), output, error, Terminal: false, () => 80);
         var exitCode = await new Shell(streams, _ => _channel.CreateCallInvoker(), time: Time).RunAsync(arguments);
         return (exitCode, Encoding.UTF8.GetString(error.ToArray()));
+    }
+
+    public override Task RestoreCluster(
+        RestoreClusterRequest request, IServerStreamWriter<RestoreStep> responseStream, ServerCallContext context)
+    {
+        Requests.Enqueue(request);
+        return responseStream.WriteAsync(
+            request.Confirmed ? new RestoreStep { Result = Restored } : new() { Consequences = { "n1 is removed" } });
     }
 
     public override Task<BackupRecord> ScheduleBackups(ScheduleBackupsRequest request, ServerCallContext context)

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Stacks;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 using Orchestrator.Tests.Model;
 using Xunit;
 
@@ -14,7 +15,7 @@ public sealed class FullNetworkTests
     {
         var time = new SteppingTime(TimeSpan.FromSeconds(1));
         await using var cluster = await FakeCluster.StartAsync(time);
-        cluster.Pictures.Add(Watches.Seen(StateWithFullNetwork(), "shop"));
+        cluster.Pictures.Add(ServiceCounts.OfStack(StateWithFullNetwork(), "shop"));
         var (exitCode, _, error) = await cluster.OrcAsync(
             ["apply", "-f", "-", "-n", "shop"], "services: { web: { image: x } }"u8.ToArray());
         Assert.Equal(1, exitCode);

@@ -65,7 +65,7 @@ public sealed class ReleaseFileTests : IDisposable
 
     private Task<ReleaseFile> ReadAsync() => ReleaseFile.ReadAsync(Archive, TestContext.Current.CancellationToken);
 
-    // Signs the archive like `openssl dgst -sha256 -sign`, which scripts/package.sh runs.
+    // Signs the archive like `openssl dgst -sha256 -sign`, which scripts/releasing/package.sh runs.
     private Task SignAsync(ECDsa key) => File.WriteAllBytesAsync(
         Archive + ".sig",
         key.SignData(File.ReadAllBytes(Archive), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence),

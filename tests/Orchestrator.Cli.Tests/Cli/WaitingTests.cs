@@ -73,14 +73,14 @@ public sealed class WaitingTests
     }
 
     [Fact]
-    public void Canaries_that_wait_to_be_promoted_are_up()
+    public void Canaries_that_are_ready_wait_for_a_command()
     {
         var picture = Picture(12, 1, 3, [Replica(1, ReplicaState.Running)]);
         picture.Services[0].Service.Rollout = new Rollout { State = RolloutState.RolloutCanary, Message = "1 of 3 replicas run version 2" };
         var progress = ServiceProgress.Of(picture, s_short, new AppliedChange(9)).Single();
         Assert.Equal(
-            (Outcome.Up, "1/3 up; 1 of 3 replicas run version 2; to continue the rollout, run `orc rollout promote "
-                + "shop/web`"),
+            (Outcome.AwaitsCommand, "1/3 up; 1 of 3 replicas run version 2; to continue the rollout, run "
+                + "`orc rollout promote shop/web`"),
             (progress.Outcome, progress.Describe(withDetail: true)));
     }
 
@@ -93,7 +93,7 @@ public sealed class WaitingTests
 
         var progress = ServiceProgress.Of(picture, s_short, new AppliedChange(9)).Single();
 
-        Assert.Equal(Outcome.Up, progress.Outcome);
+        Assert.Equal(Outcome.AwaitsCommand, progress.Outcome);
         Assert.Contains("stays stopped", progress.Detail, StringComparison.Ordinal);
     }
 

@@ -37,7 +37,7 @@ internal sealed class RoutedStack : IAsyncDisposable
     /// <summary>Serves the example of the guide that has this text.</summary>
     public static Task<RoutedStack> FromGuideAsync(string text, int version, HttpSettings? settings = null) =>
         StartAsync(
-            Manual.Examples.Single(e => e.File == "docs/guides/http.md" && e.Text.Contains(text)).Text, version,
+            Manual.Examples.Single(e => e.File == "docs/reference/http.md" && e.Text.Contains(text)).Text, version,
             settings);
 
     public static async Task<RoutedStack> StartAsync(string file, int version, HttpSettings? settings = null)

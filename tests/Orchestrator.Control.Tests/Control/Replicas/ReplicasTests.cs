@@ -2,6 +2,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Replicas;
 using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
+using Orchestrator.Model.Status;
 using Orchestrator.Tests.Model;
 using Xunit;
 using FakeCluster = Orchestrator.Tests.Model.FakeCluster;
@@ -38,7 +39,7 @@ public sealed class ReplicasTests
             cluster.End(replica, replica.Slot - 1);
         cluster.Settle();
 
-        var status = Services.StatusOf(cluster.State, cluster.State.Services["shop/job"]);
+        var status = ServiceCounts.StatusOf(cluster.State, cluster.State.Services["shop/job"]);
 
         Assert.Equal((1, 1, 1), (status.Running, status.Completed, status.Failed));
     }

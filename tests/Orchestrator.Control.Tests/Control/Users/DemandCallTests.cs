@@ -39,7 +39,9 @@ public sealed class DemandCallTests
         await user.AskAsync(Apply, cluster.Shop("user: first"));
         await user.AskAsync(Apply, cluster.Shop());
 
-        Assert.Equal("shop/web", $"{(await cluster.Owner.AskAsync(Update, User))["replacing"]![0]}");
+        var plan = (await cluster.Owner.AskAsync("Api/PlanDemand", User))["plan"]![0]!;
+        Assert.Equal(("shop/web", Isolation.None), ($"{plan["serviceId"]}", Web().Spec.Container.Isolation));
+        Assert.Equal($"{plan}", $"{(await cluster.Owner.AskAsync(Update, User))["plan"]![0]}");
         await user.AskAsync(Update, "'stack':'shop','allow':['preview:data']");
 
         Assert.True(Web().Rollout.Confined);
@@ -47,7 +49,7 @@ public sealed class DemandCallTests
         Assert.DoesNotContain("x-orc-isolation", export);
         foreach (var project in new[] { cluster.Project("shop", export), cluster.Shop("x-orc-isolation: none") })
             Assert.Equal("UNCHANGED", $"{(await user.AskAsync(Apply, project))["actions"]![0]!["verb"]}");
-        Assert.Equal(3, Web().Version);
+        Assert.Equal(2, Web().Version);
         await user.AskAsync("Api/RevertStack", "'stack':'shop','number':1");
         Assert.Equal(("first", Isolation.User), (Web().Spec.Container.User, Web().Spec.Container.Isolation));
         Assert.Contains("does not cover", $"{await user.AskAsync(Apply, cluster.Shop("x-orc-egress: [b.example]"))}");

@@ -42,7 +42,7 @@ internal static class MethodCases
         deployer shop
           Api/PlanStack 'spec':{'name':'shop'}; Api/ApplyStack 'spec':{'name':'shop','services':[{}]}
           Api/ApplyStackPart 'spec':{'name':'shop','services':[{}]}; Api/RemoveStackPart 'stack':'shop'
-          Api/CheckCompose 'stack':'shop'; Api/GetPreviewLogin 'stack':'shop.pr-1'
+          Api/CheckCompose 'stack':'shop'; Api/GetPreviewLogin 'stack':'shop.pr-1'; Api/GetStackHome 'stack':'shop'
           Api/PlanCompose 'stack':'shop'; Api/ApplyCompose 'stack':'shop'; Api/RevertStack 'stack':'shop','number':99
           ProjectUploads/Upload 'stack':'shop'; LocalBuilds/Build 'options':{'tags':['shop-web']}
           LocalImages/Inspect 'name':'shop-web'; LocalImages/Push 'reference':'shop-web'
@@ -58,10 +58,11 @@ internal static class MethodCases
           Api/RestoreVolume 'start':{'name':'shop_data','node':'none'}
           Api/RestoreVolumeBackup 'schedule':{'volume':'shop_data'}; Api/FailoverVolume 'name':'shop_data'
           Api/RemoveVolumeSnapshot 'name':'shop_data'; Api/RewindVolume 'name':'shop_data'
-          Api/KeepVolume 'name':'shop_data','node':'none'
+          Api/KeepVolume 'name':'shop_data','node':'none'; Api/RenameVolume 'name':'shop_data','to':'shop_data'
         owner cluster
           Api/RemoveReplacedFiles; Api/RecoverVolume 'name':'shop_data'; LocalImages/Load; LocalImages/Tag
           Api/UpdatePolicy 'stack':'shop'; Api/ScheduleVolumeBackups; Api/CreateNetwork; Api/RemoveNetwork
+          Api/PlanDemand 'stack':'shop','demands':{}; Api/RestoreCluster 'stack':'shop'
           Api/ListRegistryUsers; Api/RemoveFromRegistry; Api/AddRegistryUser; Api/DeleteRegistryUser; Api/RemoveNode
           Api/UpdateCluster; Api/SetWeb 'port':-1; Api/LockCluster 'verb':1; Api/UnlockCluster; Api/RotateDataKey
           Api/BackupCluster; Api/ScheduleBackups; Upgrades/Upload; Upgrades/Call; Api/GetClusterInfo 'tokens':true
@@ -70,7 +71,8 @@ internal static class MethodCases
           ClusterAccess/AdvanceAuthority 'fromStep':9; Accounts/ListUsers; Accounts/InviteUser; Accounts/SetUserRoles
           Accounts/RemoveUser; Accounts/SetGroupRoles; Accounts/SetOidc; Api/MoveVolume 'name':'/srv'
           Accounts/CreateToken 'name':'t','grants':[{'role':1}]; Api/RemoveSecret 'name':'cluster-backup-password'
-          Alerting/SetChannel; Alerting/RemoveChannel; Alerting/TestChannel
+          Alerting/SetChannel; Alerting/RemoveChannel; Alerting/TestChannel; Api/RestoreCluster 'stack':'none'
+          Api/RenameStack 'name':'none','to':'store'; Api/RenameVolume 'name':'shop_data','to':'/srv/../data'
         secrets any
           Api/ListSecrets; Api/ListSecrets 'kind':1
         secrets cluster

@@ -28,7 +28,7 @@ public sealed class PermitPathTests
     // These methods start nothing. Builds and images have their own tests.
     private const string Harmless = """
         Api/PlanStack Api/PlanCompose Api/RemoveStack Api/RemoveStackPart Api/RemoveService Api/StopRun Api/StopStack
-        Api/CheckCompose Api/GetPreviewLogin
+        Api/CheckCompose Api/GetPreviewLogin Api/GetStackHome
         ProjectUploads/Upload Api/MoveVolume Api/BackupVolume Api/VerifyVolumeBackup Alerting/SetSilence
         LocalBuilds/Build LocalImages/Inspect LocalImages/Push LocalImages/Save LocalImages/ExportImage LocalImages/Join
         """;
@@ -110,6 +110,8 @@ public sealed class PermitPathTests
         open.AddRange(await TryAsync(user, s_applies.Select(m => (m, m == s_applies[0] ? $"{project}"[1..^1] : spec))));
 
         var clean = cluster.Shop("deploy: {update_config: {failure_action: rollback, order: start-first}}");
+        var risks = (await user.AskAsync("Api/PlanCompose", clean))["risks"]?.AsArray() ?? [];
+        clean.Accept.Add(risks.Select(risk => $"{risk!["id"]}"));
         // The change of the owner is what a server would store if it forgot the limits of its caller.
         await (forgetsCaller ? cluster.Owner : user).AskAsync("Api/ApplyCompose", clean);
         open.AddRange(await TryAsync(user, s_returns));

@@ -3,6 +3,7 @@ using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Status;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Sleeping;
@@ -104,7 +105,7 @@ internal sealed class SleepStory
 
     public ServiceCondition ConditionOf(string name)
     {
-        var status = Orchestrator.Control.Stacks.Services.StatusOf(State, this[name]);
+        var status = ServiceCounts.StatusOf(State, this[name]);
         ServiceHealth.Judge(State, status, Cluster.NowMs);
         return status.Condition;
     }

@@ -93,8 +93,13 @@ public sealed class ConnectionTests : BalancedPair
         Open.Add(new NamedServer(Two.NetnsPath, "two"));
         await ApplyAsync(Service([Two]));
         Assert.StartsWith("two", Client.Tcp(Stranger.NetnsPath, A.Address, 8080), StringComparison.Ordinal);
+        // The server may close its side after the client has returned, and a listing can skip an entry.
+        bool HasEnded() => A.Run("cat", "/proc/net/nf_conntrack").Split('\n').Any(line =>
+            line.Contains($"src={Address(Two)}", StringComparison.Ordinal)
+            && line.Split(' ').Any(word => word is "TIME_WAIT" or "CLOSE"));
+        await Testing.Wait.UntilAsync(HasEnded);
         await TableA.ResetConnectionsAsync([new IPNetwork(Address(Two), 32)]);
-        Assert.Contains(A.Run("cat", "/proc/net/nf_conntrack").Split('\n'), line => line.Contains($"src={Address(Two)}", StringComparison.Ordinal));
+        await Testing.Wait.UntilAsync(HasEnded);
     }
 
     [Fact]
