@@ -15,7 +15,7 @@ public sealed partial class GuideTests(Lab lab) : LabTest
 
     public static TheoryData<string> Guides { get; } =
     [
-        .. Manual.Pages.Where(p => p.StartsWith("docs/guides/", StringComparison.Ordinal))
+        .. Manual.Pages.Where(IsGuideOrItsReference)
             .Where(p => Manual.Examples.Any(e => e.File == p && e.Language == "sh")),
     ];
 
@@ -37,6 +37,10 @@ public sealed partial class GuideTests(Lab lab) : LabTest
 
         (await lab.ScriptAsync("run", machine, "timeout", "180", "bash", Path.Combine(home, "guide.sh"))).Succeeded();
     }
+
+    private static bool IsGuideOrItsReference(string page) =>
+        Path.GetDirectoryName(page) is "docs/guides" or "docs/reference"
+        && Manual.Pages.Contains($"docs/guides/{Path.GetFileName(page)}");
 
     private static string MachineFor(string guide) => guide switch
     {

@@ -32,9 +32,11 @@ make_images() {
   rm -r tree
   ! curl -fs -o /dev/null "http://$REGISTRY/v2/report/tags/list" || return 0
   local name
-  for name in nginx:1.27 postgres:17 web:1 web:3 shop:7; do
+  for name in nginx:1.27 web:1 web:3 shop:7; do
     image "$name" httpd -f -p 80 -h /www
   done
+  # One guide loads web:3 on a node. An image with the same digest would then count as made there.
+  image postgres:17 httpd -f -p 80 -h /www/
   for name in debian:12 tool:1 backup:3 images:2 report:1; do
     image "$name" true
   done

@@ -32,15 +32,18 @@ orcd() {
     sleep 0.05
   done
 }
+make_app() {
+  orc pull "$REGISTRY/web:3"
+  orc tag "$REGISTRY/web:3" app:7
+  orc save -o app.tar app:7
+}
+has_login='' has_draft=''
 before() {
   case $1 in
-    "orc load -i app.tar"*)
-      orc pull "$REGISTRY/web:3"
-      orc tag "$REGISTRY/web:3" app:7
-      orc save -o app.tar app:7
-      orc rmi app:7
-      printf 'services:\n  app:\n    image: app:7\n' >compose.yaml
-      ;;
+    "orc load -i app.tar"*) make_app; orc rmi app:7 ;;
+    "docker save app:7"*) make_app ;;
+    "orc login "*) has_login=1 ;;
+    "orc run --name draft"*) has_draft=1 ;;
     "orc image import rootfs.tar"*) cp "$IMAGE" rootfs.tar ;;
     "orcd registry"*--tls-cert*)
       openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 1 -subj /CN=registry \
@@ -50,6 +53,6 @@ before() {
 }
 after() {
   end_registry
-  orc logout "$REGISTRY"
-  orc rm -f draft
+  [ -z "$has_login" ] || orc logout "$REGISTRY"
+  [ -z "$has_draft" ] || orc rm -f draft
 }
