@@ -151,8 +151,11 @@ public sealed class LifecycleTests : IDisposable
     public void Processes_beyond_the_limit_are_refused(string runtime)
     {
         using var bundle = new Bundle(runtime);
-        var result = bundle.Run("sleep 1 & sleep 1 & sleep 1 & sleep 1 & sleep 1 & echo made", c => Limit(c, new ResourcesConfig { Pids = new PidsResources { Limit = 4 } }));
+        // The threads with which runc prepares a container count, too, so the limit must leave room for them.
+        var limit = new ResourcesConfig { Pids = new PidsResources { Limit = 32 } };
+        var result = bundle.Run("for child in $(seq 32); do sleep 60 & done; echo made", c => Limit(c, limit));
         Assert.Contains("can't fork", result.Error);
+        Assert.DoesNotContain("made", result.Output);
     }
 
     [Fact]
