@@ -87,7 +87,7 @@ internal sealed class StatusPoster(LeaderWork work, string name, string id) : ID
             return;
         var operations =
             from run in runs
-            let told = new GitRun { Number = run.Number, Told = run.State }
+            let told = new GitRun { Number = run.Number, Told = run.State, Commit = run.Commit }
             select new Operation { ChangeSource = new ChangeSource { Source = name, Tell = told } };
         var result = await work.Proposals.ProposeAsync([.. operations], cancellation);
         if (result.Refusal is not null)

@@ -16,7 +16,7 @@ public static class CommitStatuses
             return [];
         return
         [
-            .. from run in source.Runs
+            .. from run in source.Runs.SelectMany(WithLaterCommits)
                where run.Commit is { Id.Length: > 0 }
                group WithoutLiftedRefusal(source, run) by (run.Commit.Id, Context: ContextOf(source, run)) into runs
                let untold = runs.Where(run => !run.HasTold || run.Told != run.State).ToList()
@@ -35,6 +35,19 @@ public static class CommitStatuses
     public static string LinkTo(GitSource source, GitRun run, Cluster? cluster) =>
         run.Address.Length == 0 && DashboardOf(source.Settings, cluster) is { Length: > 0 } dashboard
             ? $"{dashboard.TrimEnd('/')}/#/runs/{source.Name}/{run.Number}" : run.Address;
+
+    private static IEnumerable<GitRun> WithLaterCommits(GitRun run)
+    {
+        foreach (var later in run.LaterCommits.Reverse())
+        {
+            var copy = new GitRun(run) { Commit = later.Commit, Told = later.Told };
+            if (!later.HasTold)
+                copy.ClearTold();
+            yield return copy;
+        }
+
+        yield return run;
+    }
 
     // The branch of a fork may have the name of one of ours, such as "main".
     private static string RefOf(GitPull? pull) => pull is { IsFork: true } ? pull.Ref : pull?.Branch ?? "";

@@ -5,6 +5,8 @@ namespace Orchestrator.Model.Sources;
 /// <summary>Records a commit. Its runs are queued in the same change, so no commit is lost between both.</summary>
 internal sealed class HeadChange(SourceEdit edit, ReadHead read)
 {
+    private const int MaxLaterCommits = 10;
+
     private readonly GitSource _source = edit.Source;
 
     // A run that waits may name a commit that is gone, or may have a plan for other settings.
@@ -21,6 +23,8 @@ internal sealed class HeadChange(SourceEdit edit, ReadHead read)
         var vanished = NoteVanished();
         foreach (var directories in read.Stacks.GroupBy(found => found.Name))
             Follow([.. directories]);
+        if (isNew && edit.Draft.Level >= FormatLevel.Fifth)
+            ReportUndeployed();
         if (isNew && _source.LastRun == lastRun)
             AddReport(vanished);
         KeepFacts();
@@ -61,6 +65,25 @@ internal sealed class HeadChange(SourceEdit edit, ReadHead read)
         (stack.Obstacle, stack.Vanished) = (obstacle, false);
         if (changes && edit.AddRun(stack.Name, read.Commit) is var run && obstacle.Length > 0)
             edit.End(run, GitRunState.Failed, obstacle);
+    }
+
+    private void ReportUndeployed()
+    {
+        var unchanged = _source.Stacks.Where(stack => !stack.Vanished)
+            .Select(stack => _source.LastCommitRunOf(stack.Name)).OfType<GitRun>()
+            .Where(run => run.Commit.Id != read.Commit.Id).ToLookup(run => run.State == GitRunState.Succeeded);
+        foreach (var run in unchanged[false])
+        {
+            if (run.LaterCommits.Count >= MaxLaterCommits)
+                run.LaterCommits.RemoveAt(0);
+            run.LaterCommits.Add(new LaterCommit { Commit = new GitCommit(read.Commit) { Author = "", Subject = "" } });
+        }
+
+        var held = unchanged[true].Select(run => run.Stack).Where(name => _source.FindStack(name)!.HeldBy.Length > 0);
+        if (string.Join(", ", held) is { Length: > 0 } names)
+            edit.End(
+                edit.AddRun("", read.Commit), GitRunState.Failed,
+                $"a person has rolled back or removed these stacks, so they differ from the commit: {names}");
     }
 
     // The commit still gets a status, so that its author sees that the cluster has read it.

@@ -126,7 +126,11 @@ internal sealed class RunChanges(SourceEdit edit)
 
     private Refusal? Tell(GitRun told)
     {
-        _source.FindRun(told.Number)?.Told = told.Told;
+        var run = _source.FindRun(told.Number);
+        if (told.Commit is null || told.Commit.Id == run?.Commit.Id)
+            run?.Told = told.Told;
+        foreach (var later in run?.LaterCommits.Where(each => each.Commit.Id == told.Commit?.Id) ?? [])
+            later.Told = told.Told;
         return null;
     }
 

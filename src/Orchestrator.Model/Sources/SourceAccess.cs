@@ -27,7 +27,12 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
         || (rights.Has(Right.Deploy, run.Stack)
             && (Manages || run.AppliedRevision == 0 || run.State == GitRunState.Succeeded));
 
-    public static GitRun Show(GitRun run) => new GitRun(run) { Log = ByteString.Empty, Login = "" };
+    public static GitRun Show(GitRun run)
+    {
+        var shown = new GitRun(run) { Log = ByteString.Empty, Login = "" };
+        shown.LaterCommits.Clear();
+        return shown;
+    }
 
     public SourceStatus Show(IEnumerable<StackDrift> drifts, IEnumerable<Finding> findings)
     {
