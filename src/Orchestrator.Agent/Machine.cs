@@ -34,6 +34,7 @@ internal static class Machine
             RunsHooks = true,
             KnowsPreviews = true,
             ReadsGit = true,
+            ReadsGitVariables = true,
             OutboundOnly = options.IsOutboundOnly,
             OwnAddresses = { NodeAddress.All().Select(a => a.ToString()).Order(StringComparer.Ordinal) },
             NanoCpus = nanoCpus - reservedNanoCpus,

@@ -96,7 +96,7 @@ internal sealed partial class OrcStep(Sandbox sandbox, SourceOptions options, Gi
     private SourceStepOrder OrderOf(IEnumerable<ReadStack> stacks) => new SourceStepOrder
     {
         Settings = remote.Settings, Stacks = { stacks }, Unreadable = { checkout.Unreadable },
-        Decrypted = { checkout.Decrypted.Keys },
+        Decrypted = { checkout.Decrypted.Keys }, Variables = { remote.Secrets.Variables },
     };
 
     // The step cannot see its cgroup, so a variable tells the garbage collector about the limit.

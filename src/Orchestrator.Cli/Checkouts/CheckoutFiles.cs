@@ -4,6 +4,7 @@ using System.Text;
 using Orchestrator.Cli.LocalFiles;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Sources;
 
 namespace Orchestrator.Cli.Checkouts;
 
@@ -22,6 +23,15 @@ internal sealed class CheckoutFiles(string root, SourceStepOrder order, SecretMa
     public List<byte[]> Opened { get; } = [];
 
     public string Root => root;
+
+    /// <summary>Returns the source's variables for a stack, and hides their values in the log.</summary>
+    public Dictionary<string, string> TakeVariables(string stack)
+    {
+        var variables = SourceVariables.Of(order.Variables, stack);
+        foreach (var value in variables.Values)
+            mask.AddSecret($"={value}");
+        return variables;
+    }
 
     /// <summary>Opens a file for the loader of compose files. Returns null if there is none.</summary>
     /// <exception cref="IOException">The stack may not read the file.</exception>

@@ -28,10 +28,12 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
     {
         var directory = Path.GetFullPath(stack.Directory, files.Root);
         Explained(stack.Directory, () => files.Check(directory));
+        var given = files.TakeVariables(stack.Name);
+        var own = new Dictionary<string, string>(PreviewFlags.VariablesOf(Preview)) { ["PWD"] = directory };
         var request = new ComposeRequest(
             ComposeRequest.DirectoryOf(settings.Files, directory),
             path => files.Open(Path.GetFullPath(path, directory)),
-            new Dictionary<string, string>(PreviewFlags.VariablesOf(Preview)) { ["PWD"] = directory })
+            own.UnionBy(given, variable => variable.Key).ToDictionary())
         {
             Files = settings.Files, EnvFiles = settings.EnvFiles, Profiles = settings.Profiles, StackName = stack.Name,
             TraefikLabels = traefikLabels, IsOfSource = true,

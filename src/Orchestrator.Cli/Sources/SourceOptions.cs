@@ -42,7 +42,7 @@ internal sealed class SourceOptions
         _keepFailed = Flag.Switch("--keep-failed", "do not roll back a stack after a commit has failed"),
         _previews = Flag.Switch("--previews", "make a preview for each pull request; it needs a token"),
         _previewForks = Flag.Switch("--preview-forks", "also for requests from forks, without data and secrets"),
-        _previewSops = Flag.Switch("--preview-sops", "decrypt the files of requests that come from no fork"),
+        _previewSops = Flag.Switch("--preview-sops", "give SOPS files and variables to requests, except forks"),
         _previewStatuses = Flag.Switch("--preview-statuses", "at GitLab, previews join the request's pipeline"),
         _allowHttp = Flag.Switch("--allow-http", "send the token without TLS");
 

@@ -246,6 +246,8 @@ internal static class MethodTable
         List<RemoveSourceRequest>("GitSources/RemoveSource", Deploy, r => $"remove source {r.Name}"),
         List<RotateSourceKeyRequest>("GitSources/RotateSourceKey", Deploy,
             r => $"change the {Word(r.Key)} key of source {r.Name}"),
+        List<SetSourceVariablesRequest>("GitSources/SetSourceVariables", Deploy,
+            r => $"change variables of source {r.Name}{(r.Stack.Length > 0 ? $" for stack {r.Stack}" : "")}"),
         List<PauseSourceRequest>("GitSources/PauseSource", Operate,
             r => $"{(r.Paused ? "pause" : "resume")} source {r.Name}"),
         List<SyncSourceRequest>("GitSources/SyncSource", Operate,

@@ -34,6 +34,7 @@ internal sealed class GitOrders(NodeRelay relay, TimeProvider time)
             Token = GitUrl.Parse(source.Settings.Url)!.IsSsh ? "" : secrets.Token,
             AgeIdentities = { opensFiles ? secrets.AgeIdentities : [] },
             DigestKey = opensFiles ? secrets.DigestKey : ByteString.Empty,
+            Variables = { opensFiles ? secrets.Variables : [] },
         },
     };
 

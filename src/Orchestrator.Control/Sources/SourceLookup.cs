@@ -52,6 +52,9 @@ internal sealed class SourceLookup(ServerParts parts)
         source = state.Sources.GetValueOrDefault(source.Name) is { } now && now.Id == source.Id ? now : source;
         var status = AccessTo(source, caller).Show(memory.DriftsOf(state, source),
             memory.FindingsOf(state, source, null));
+        var variables = SourceVariables.FollowRenames(state, source, status.Source.Variables);
+        status.Source.Variables.Clear();
+        status.Source.Variables.Add(variables);
         status.PolledMs = memory.SignalOf(source.Id).PolledMs;
         return status;
     }

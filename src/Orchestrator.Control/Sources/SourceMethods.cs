@@ -18,6 +18,7 @@ internal sealed class SourceMethods(ServerParts parts, NodeRelay relay, StackCal
         api.Unary<SourceRequest, SourceStatus>("GitSources/AddSource", setup.AddAsync);
         api.Unary<SourceRequest, SourceStatus>("GitSources/UpdateSource", setup.UpdateAsync);
         api.Unary<RotateSourceKeyRequest, RotateSourceKeyResponse>("GitSources/RotateSourceKey", setup.RotateAsync);
+        api.Unary<SetSourceVariablesRequest, SourceStatus>("GitSources/SetSourceVariables", setup.SetVariablesAsync);
         api.Unary<ListSourcesRequest, ListSourcesResponse>("GitSources/ListSources", calls.ListAsync);
         api.Unary<RemoveSourceRequest, Nothing>("GitSources/RemoveSource", calls.RemoveAsync);
         api.Unary<PauseSourceRequest, Nothing>("GitSources/PauseSource", calls.PauseAsync);

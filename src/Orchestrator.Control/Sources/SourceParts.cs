@@ -2,6 +2,7 @@ using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Stacks;
 using Orchestrator.Model;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Sources;
@@ -33,7 +34,16 @@ internal sealed record SourceParts(LeaderWork Work, SourceWork Memory, GitOrders
     ];
 
     /// <summary>Returns null while the leader lacks the data key.</summary>
-    public GitSecrets? Open(GitSource source) => Work.Key() is { } key ? SourceSecrets.Open(source, key) : null;
+    public GitSecrets? Open(GitSource source)
+    {
+        if (Work.Key() is not { } key)
+            return null;
+        var secrets = SourceSecrets.Open(source, key);
+        var variables = SourceVariables.FollowRenames(State, source, secrets.Variables);
+        secrets.Variables.Clear();
+        secrets.Variables.Add(variables);
+        return secrets;
+    }
 
     /// <returns>False if the change was refused.</returns>
     public async Task<bool> ProposeAsync(GitSource source, ChangeSource change, CancellationToken stop)

@@ -8,7 +8,7 @@ using Orchestrator.Model.Sources;
 
 namespace Orchestrator.Control.Sources;
 
-/// <summary>Adds sources, and changes their settings and keys.</summary>
+/// <summary>Adds sources, and changes their settings, keys and variables.</summary>
 internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrders orders)
 {
     private const int IdChars = 24, SecretBytes = 32, TokenMost = 1000, HostKeysMost = 10;
@@ -67,6 +67,22 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
         };
     }
 
+    public async Task<SourceStatus> SetVariablesAsync(
+        SetSourceVariablesRequest request, Caller caller, CancellationToken stop)
+    {
+        var known = await lookup.FindManagedAsync(request.Name, caller, stop);
+        parts.Proposals.NeedLevel(FormatLevel.Fifth, "variables of a source");
+        var (source, secrets) = (CopyOf(known), SourceSecrets.Open(known, parts.Key()));
+        var before = SourceVariables.FollowRenames(lookup.State, known, secrets.Variables);
+        if (SourceVariables.FindError(known, before, request) is { } error)
+            throw Refusals.Invalid($"source {known.Name}: {error}");
+        secrets.Variables.Clear();
+        secrets.Variables.Add(SourceVariables.After(before, request));
+        source.VariableChanges++;
+        await CommitAsync(new ChangeSource { Edit = source }, secrets, caller, stop);
+        return lookup.Describe(source, caller, await lookup.FindMemoryAsync(stop));
+    }
+
     private async Task ConfigureAsync(GitSource source, GitSecrets secrets, SourceRequest request,
         CancellationToken stop)
     {
@@ -109,6 +125,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
     {
         var source = change.Add ?? change.Edit;
         (source.Keys.HasToken, source.Keys.HasWebhook) = (secrets.Token.Length > 0, secrets.WebhookSecret.Length > 0);
+        source.Variables.Add(secrets.Variables.Select(variable => new GitVariable(variable) { Value = "" }));
         source.Secrets = SourceSecrets.Seal(source.Id, secrets, parts.Key());
         await lookup.CommitAsync(source.Name, change, caller, stop);
         (await lookup.FindMemoryAsync(stop)).PollSoon(source.Name);
@@ -132,7 +149,7 @@ internal sealed class SourceSetup(ServerParts parts, SourceLookup lookup, GitOrd
     private static GitSource CopyOf(GitSource known) => new GitSource
     {
         Name = known.Name, Id = known.Id, Settings = known.Settings, Owner = known.Owner, Keys = known.Keys.Clone(),
-        SettingsRevision = known.SettingsRevision,
+        SettingsRevision = known.SettingsRevision, VariableChanges = known.VariableChanges,
     };
 
     private static (string?, string?) ReceiversOf(GitSettings? settings) =>

@@ -46,6 +46,7 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
             Runs = { source.Runs.Where(SeesRun).Select(Show) },
             Pulls = { source.Pulls.Where(pull => SeesEach || source.RunsOf(pull.Number).Any(SeesRun)) },
             OldKeyFiles = { SeesEach ? source.OldKeyFiles : [] },
+            Variables = { source.Variables.Where(each => each.Stack.Length == 0 || SeesStack(each.Stack)) },
         };
         if (!SeesEach)
             shown.Settings.Adopted.Clear();

@@ -66,7 +66,11 @@ public static class SourceChanges
             return Refuse.Invalid($"source {source.Name}: {error}");
         // A new secret for the webhook must neither stop a build nor replace a plan that somebody is reading.
         var readsAlike = before.Equals(next.Settings) && source.ReadRevision == source.SettingsRevision
-            && source.Owner.Equals(next.Owner) && source.Keys.AgeRecipients.Equals(next.Keys.AgeRecipients);
+            && source.Owner.Equals(next.Owner) && source.Keys.AgeRecipients.Equals(next.Keys.AgeRecipients)
+            && source.VariableChanges == next.VariableChanges;
+        source.VariableChanges = next.VariableChanges;
+        source.Variables.Clear();
+        source.Variables.Add(next.Variables);
         (source.Settings, source.Owner, source.Keys, source.Secrets) =
             (next.Settings, next.Owner, next.Keys, next.Secrets);
         (source.SettingsRevision, source.Problem) = (edit.Draft.Revision, null);

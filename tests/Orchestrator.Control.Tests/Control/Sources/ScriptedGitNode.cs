@@ -57,6 +57,7 @@ internal sealed class ScriptedGitNode : IAsyncDisposable
     private async Task KeepSessionAsync()
     {
         var description = Specs.Node(4, 4096).With(node => (node.RelaysCalls, node.ReadsGit) = (true, true));
+        description.ReadsGitVariables = true;
         while (!_stop.IsCancellationRequested)
             try
             {

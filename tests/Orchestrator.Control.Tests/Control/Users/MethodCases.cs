@@ -38,7 +38,7 @@ internal static class MethodCases
           Api/UpdateNode; LocalBuilds/PruneCache; Alerting/SetSilence 'silence':{'machine':'a'}
         deployer any
           GitSources/AddSource; GitSources/UpdateSource; GitSources/RemoveSource; GitSources/RotateSourceKey
-          GitSources/ApproveRun; Builders/Choose
+          GitSources/ApproveRun; GitSources/SetSourceVariables; Builders/Choose
         deployer shop
           Api/PlanStack 'spec':{'name':'shop'}; Api/ApplyStack 'spec':{'name':'shop','services':[{}]}
           Api/ApplyStackPart 'spec':{'name':'shop','services':[{}]}; Api/RemoveStackPart 'stack':'shop'
