@@ -46,6 +46,10 @@ public sealed record ComposeRequest(string Directory, Func<string, Stream?> Open
     /// another name in the files gives a warning.</summary>
     public bool IsOfSource { get; init; }
 
+    /// <summary>Returns the variables that take the place of a missing <c>env_file</c>, or null. It gets the path, and
+    /// whether the file is required.</summary>
+    public Func<string, bool, IReadOnlyDictionary<string, string>?> ReplaceEnvFile { get; init; } = (_, _) => null;
+
     /// <summary>Returns the cluster's default for <c>x-orc-traefik</c>, or an empty text. It is called only for files
     /// that need it.</summary>
     public Func<string> TraefikLabels { get; init; } = () => "";

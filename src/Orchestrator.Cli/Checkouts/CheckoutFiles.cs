@@ -33,6 +33,8 @@ internal sealed class CheckoutFiles(string root, SourceStepOrder order, SecretMa
         return variables;
     }
 
+    public bool HasVariablesOnlyFor(string stack) => order.Variables.Any(variable => variable.Stack == stack);
+
     /// <summary>Opens a file for the loader of compose files. Returns null if there is none.</summary>
     /// <exception cref="IOException">The stack may not read the file.</exception>
     public Stream? Open(string path)

@@ -5,6 +5,9 @@ using Orchestrator.Cli.Stacks;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
+using Orchestrator.Model.Previews;
+using Orchestrator.Model.Sources;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Checkouts;
 
@@ -17,6 +20,9 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
     /// <summary>The builds that an apply would run, with their Dockerfiles and the files of their contexts.</summary>
     public List<(ServiceBuild Build, DockerfileSource? Dockerfile, IReadOnlyList<ContextFile> Files)> Contexts { get; }
         = [];
+
+    /// <summary>The variables and files that the last load has lacked, also if it has failed.</summary>
+    public IReadOnlyList<MissingInput> Missing { get; private set; } = [];
 
     /// <summary>Set if the stack is loaded for a preview.</summary>
     public PreviewOptions? Preview { get; init; }
@@ -37,14 +43,25 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
         {
             Files = settings.Files, EnvFiles = settings.EnvFiles, Profiles = settings.Profiles, StackName = stack.Name,
             TraefikLabels = traefikLabels, IsOfSource = true,
+            ReplaceEnvFile = (path, isRequired) => given.Count > 0 && MayReplace(path, isRequired) ? given : null,
         };
         ComposeResult result = null!;
         Explained("the compose file cannot be read", () => result = ComposeLoader.Load(request));
+        Missing = [.. result.Missing.Where(input => input.Name != PreviewRoutes.NameVariable)];
         foreach (var path in result.ProjectPaths)
             Explained(path.Place, () => files.CheckTree(path.Local));
         foreach (var build in result.Builds.Where(build => build.PullPolicy is not ("never" or "always")))
             Explained($"service {build.Service}: build", () => Check(build));
         return result;
+    }
+
+    // The variables for all stacks seldom have the passwords that the file in one stack's directory would have.
+    private bool MayReplace(string envFile, bool isRequired)
+    {
+        if (!isRequired && Path.GetFileName(envFile) is not (".env" or "stack.env"))
+            return false;
+        return !SourceLayout.IsPattern(settings) || files.HasVariablesOnlyFor(stack.Name)
+            || !DataPaths.IsWithin(files.Check(envFile), stack.Directory);
     }
 
     private static void Explained(string place, Action read)

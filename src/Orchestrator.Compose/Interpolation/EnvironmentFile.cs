@@ -154,6 +154,8 @@ internal sealed class EnvironmentFile
             value, v => _lookup(v) ?? _values.GetValueOrDefault(v) ?? _earlier?.GetValueOrDefault(v));
         if (expansion.Error is { } error)
             _report.Error(at, name, error);
+        foreach (var missing in expansion.Missing)
+            _report.NoteMissing(at, name, missing);
         foreach (var unset in expansion.Unset)
         {
             _report.Warn(at, name, $"the variable {unset} is not set, so an empty text is used");

@@ -6,7 +6,11 @@ namespace Orchestrator.Compose.Interpolation;
 /// The result of expanding the variables in a text. <see cref="Error"/> is null if there was no error.
 /// <see cref="Unset"/> lists variables that are not set and were replaced by an empty text.
 /// </summary>
-internal sealed record Expansion(string Value, string? Error, IReadOnlyList<string> Unset);
+internal sealed record Expansion(string Value, string? Error, IReadOnlyList<string> Unset)
+{
+    /// <summary>The variables that the text needs, including a required one that has caused the error.</summary>
+    public IReadOnlyList<string> Missing { get; init; } = [];
+}
 
 /// <summary>
 /// Expands variables: <c>$V ${V} ${V:-d} ${V-d} ${V:?e} ${V?e} ${V:+r} ${V+r}</c>, where the texts d, e and r may
@@ -19,7 +23,7 @@ internal sealed class Template
 
     private readonly string _text;
     private readonly Func<string, string?> _lookup;
-    private readonly List<string> _unset = [];
+    private readonly List<string> _unset = [], _required = [];
     private int _at;
     private string? _error;
 
@@ -35,7 +39,10 @@ internal sealed class Template
             return new Expansion(text, null, []);
         var template = new Template(text, lookup);
         var value = template.ReadText(nesting: 0, live: true);
-        return new Expansion(value, template._error, template._unset);
+        return new Expansion(value, template._error, template._unset)
+        {
+            Missing = [.. template._unset, .. template._required],
+        };
     }
 
     public static bool IsName(string text) => text.Length > 0 && NameLength(text, 0) == text.Length;
@@ -100,6 +107,8 @@ internal sealed class Template
                 return isSet ? replacement : "";
             case '?':
                 var message = ReadText(nesting + 1, live && !isSet);
+                if (live && !isSet)
+                    _required.Add(name);
                 return isSet || !live ? value ?? "" : Fail(Missing(name, emptyCounts && value is not null, message));
             default:
                 return Fail(

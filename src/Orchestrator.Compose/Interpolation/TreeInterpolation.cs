@@ -23,6 +23,8 @@ internal sealed class TreeInterpolation(Func<string, string?> lookup, Report rep
         if (scalar.Value.StartsWith("$PWD", StringComparison.Ordinal)
             || scalar.Value.StartsWith("${PWD", StringComparison.Ordinal))
             report.Notes.TextsWithDirectory.Add(expansion.Value);
+        foreach (var name in expansion.Missing)
+            report.NoteMissing(scalar.At, path, name);
         foreach (var name in expansion.Unset)
         {
             report.Warn(scalar.At, path,

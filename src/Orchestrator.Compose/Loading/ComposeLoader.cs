@@ -23,6 +23,11 @@ public static class ComposeLoader
     public static ComposeResult Load(ComposeRequest request)
     {
         var report = new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
+        return Load(request, report) with { Missing = report.Notes.Missing };
+    }
+
+    private static ComposeResult Load(ComposeRequest request, Report report)
+    {
         var variables = new ProjectVariables(request, report);
         variables.Read();
         var files = request.Files.Count > 0 ? request.Files : UsualFiles.Find(request, variables.Find, report);
@@ -60,7 +65,10 @@ public static class ComposeLoader
 
     private static ComposeResult Read(YamlMapping merged, ComposeRequest request, string name, Func<string, string?> lookup, Report report)
     {
-        var draft = new StackDraft(request.Open) { Spec = { Name = name }, TraefikMode = request.TraefikLabels };
+        var draft = new StackDraft(request.Open)
+        {
+            Spec = { Name = name }, TraefikMode = request.TraefikLabels, Request = request,
+        };
         var asked = request.Profiles.Count > 0 ? request.Profiles
             : (lookup(Profiles.Variable) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         // Read the values only if there is no error yet. Otherwise a value with an invalid variable would be reported

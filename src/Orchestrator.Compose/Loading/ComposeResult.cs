@@ -18,6 +18,9 @@ public sealed record ComposeResult(StackSpec? Spec, IReadOnlyList<Diagnostic> Er
     /// <summary>True if the file has <c>x-orc-keep</c> at its top level, as an exported one has.</summary>
     public bool KeepsStored { get; init; }
 
+    /// <summary>The variables and files that the project lacks. They are also listed if there are errors.</summary>
+    public IReadOnlyList<MissingInput> Missing { get; init; } = [];
+
     /// <summary>The facts that the cluster needs beside the spec.</summary>
     public ProjectFacts Facts { get; init; } = new ProjectFacts();
 

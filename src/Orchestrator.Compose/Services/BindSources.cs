@@ -28,6 +28,8 @@ internal sealed class BindSources
         var local = Path.GetFullPath(item.PathOf(written));
         mount.Source = NodePaths.Of(written, local);
         item.Report.Notes.NotePath(written, mount.Source);
+        if (written is "~" or ['~', '/', ..] && (item.Lookup("HOME") ?? item.Lookup("USERPROFILE")) is null)
+            item.Report.NoteMissing(item.Node.At, $"{item.Path}: there is no home directory for ~", "HOME");
         var source = DataPaths.Of(mount);
         if (source is not null && !written.StartsWith('/'))
             _relative.Add(source);

@@ -67,13 +67,25 @@ internal static class EnvironmentReader
         var (text, error) = SourceFile.Read(service.Stack.Open, path);
         if (error is not null)
             item.Refuse($"{path} {error}");
-        else if (text is null && file.Required)
-            item.Refuse(
-                $"got \"{file.Path}\", but there is no file {path}; if it may be missing, add `required: false`");
+        else if (text is null)
+            ReplaceMissing(item, file, service, values);
         var report = item.Report with { File = path };
         string? Known(string name) => item.Lookup(name) ?? service.Container.Environment.GetValueOrDefault(name);
         foreach (var (name, value) in EnvironmentFile.Read(text ?? "", Known, report, values, file.Raw))
             values[name] = TemplateReader.CheckVariable(item, value, $"{path}: {name}");
+    }
+
+    private static void ReplaceMissing(
+        Field item, EnvFile file, ServiceDraft service, Dictionary<string, string> values)
+    {
+        var path = item.PathOf(file.Path);
+        var given = service.Stack.Request?.ReplaceEnvFile(path, file.Required);
+        foreach (var (name, value) in given ?? new Dictionary<string, string>())
+            values[name] = TemplateReader.CheckVariable(item, value, $"{path}: {name}");
+        if (given is not null || !file.Required)
+            return;
+        item.Report.NoteMissing(item.Node.At, item.Path, file.Path, isFile: true);
+        item.Refuse($"got \"{file.Path}\", but there is no file {path}; if it may be missing, add `required: false`");
     }
 
     private sealed class EnvFile

@@ -14,6 +14,8 @@ internal sealed class StackDraft(Func<string, Stream?> open)
 
     public StackSpec Spec { get; } = new();
 
+    public ComposeRequest? Request { get; init; }
+
     public PublishedPorts PublishedPorts { get; } = new();
 
     /// <summary>All HTTP routes of the stack (<c>x-orc-http</c>), to find a host and path that two services

@@ -108,6 +108,8 @@ internal static class SecretReader
         try
         {
             using var file = draft.Stack.Open(path);
+            if (file is null && FindReplacement(field, draft) is { } value)
+                return ByteString.CopyFromUtf8(value);
             if (file is null)
             {
                 field.Refuse($"got \"{written}\", but there is no {path}");
@@ -124,12 +126,24 @@ internal static class SecretReader
         }
     }
 
+    // Repositories often ignore the files of their secrets, so a source can have a variable in their place.
+    private static string? FindReplacement(Field field, Draft draft)
+    {
+        if (draft.Spec.Kind != SecretKind.Secret || draft.Stack.Request is not { IsOfSource: true } request)
+            return null;
+        var name = $"SECRET_{draft.Spec.Name.ToUpperInvariant().Replace('-', '_').Replace('.', '_')}";
+        if (!request.Environment.TryGetValue(name, out var value))
+            field.Report.NoteMissing(field.Node.At, $"{field.Path}: the repository lacks this file", name);
+        return value;
+    }
+
     private static ByteString? ReadVariable(Field field)
     {
         if (field.Text("the name of a variable") is not { } name)
             return null;
         if (field.Lookup(name) is { } value)
             return ByteString.CopyFromUtf8(value);
+        field.Report.NoteMissing(field.Node.At, field.Path, name);
         field.Refuse($"the variable {name} is not set");
         return null;
     }

@@ -10,6 +10,8 @@ internal sealed class LoadNotes
 
     public List<UnsetVariable> Unset { get; } = [];
 
+    public List<MissingInput> Missing { get; } = [];
+
     /// <summary>The absolute forms of the paths that depend on the place of the project.</summary>
     public HashSet<string> RelativePaths { get; } = new HashSet<string>(StringComparer.Ordinal);
 
@@ -23,6 +25,12 @@ internal sealed class LoadNotes
         var isRelative = written is not ['/' or '~', ..] && !Path.IsPathRooted(written);
         if (isRelative || TextsWithDirectory.Exists(text => text.StartsWith(written, StringComparison.Ordinal)))
             RelativePaths.Add(DataPaths.Normalize(path));
+    }
+
+    public void NoteMissing(MissingInput input)
+    {
+        if (Missing.Count < UnsetMost && !Missing.Exists(known => known.Name == input.Name))
+            Missing.Add(input);
     }
 
     public void NoteUnset(string name, string place, string field, string text)

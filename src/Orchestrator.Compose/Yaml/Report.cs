@@ -32,6 +32,9 @@ internal sealed record Report(string File)
     public void NoteUnset(Position at, string field, string variable, string text) =>
         Notes.NoteUnset(variable, $"{at.Origin?.File ?? File}:{at.Line}", field, text);
 
+    public void NoteMissing(Position at, string field, string name, bool isFile = false) =>
+        Notes.NoteMissing(new MissingInput(name, $"{at.Origin?.File ?? File}:{at.Line}: {field}", isFile));
+
     /// <summary>
     /// Registers a compose file. Messages are sorted by file in the order of these calls. Messages about other files
     /// come last.

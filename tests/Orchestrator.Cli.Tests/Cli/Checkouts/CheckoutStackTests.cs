@@ -178,6 +178,42 @@ public sealed class CheckoutStackTests : IDisposable
         Assert.Distinct([first, second, Digest()]);
     }
 
+    [Theory]
+    [InlineData("environment: [A=$A, 'B=${B:-b}', C]", "A")]
+    [InlineData("user: ${A:?}", "A")]
+    [InlineData("env_file: db.env", "db.env")]
+    [InlineData("volumes: ['~/data:/data']", "HOME")]
+    [InlineData("secrets: [s]\nsecrets: {s: {environment: A}}", "A")]
+    [InlineData("secrets: [db-key]\nsecrets: {db-key: {file: key.txt}}", "SECRET_DB_KEY")]
+    public void A_variable_of_the_source_gives_what_the_repository_lacks(string key, string missing)
+    {
+        Write("shop/compose.yaml", Web + key);
+        Assert.Equal(missing, Assert.Single(Load().Missing).Name);
+        var before = Digest();
+
+        _order.Variables.Add(new GitVariable { Name = missing, Value = "/hunter2" });
+
+        Assert.Equal(("", 0), (Errors(), Load().Missing.Count));
+        Assert.NotEqual(before, Digest());
+        Assert.Equal("got ***", _mask.Apply("got /hunter2"));
+    }
+
+    [Theory]
+    [InlineData(".env", "shop", true)]
+    [InlineData(".env", "", false)]
+    [InlineData("../.env", "", true)]
+    [InlineData("../.env", "bank", false)]
+    [InlineData("[{path: .env, required: false}]", "shop", true)]
+    [InlineData("[{path: local.env, required: false}]", "shop", false)]
+    public void Only_variables_that_are_meant_for_a_missing_file_replace_it(string file, string stack, bool replaces)
+    {
+        _order.Settings.Directory = "*";
+        _order.Variables.Add(new GitVariable { Stack = stack, Name = "A", Value = "a$b'" });
+        Write("shop/compose.yaml", $"{Web}env_file: {file}");
+
+        Assert.Equal(replaces ? "a$b'" : null, Load().Spec?.Services[0].Container.Environment.GetValueOrDefault("A"));
+    }
+
     private void PlantMarkers()
     {
         Write("../node/vars.env", $"A={Marker}");
