@@ -5,4 +5,11 @@ namespace Orchestrator.Compose;
 /// <param name="Local">The path on the user's machine.</param>
 /// <param name="Project">The directory that links must not leave. It contains the compose file and the path.</param>
 /// <param name="Place">The file, line and field of the mount.</param>
-public sealed record ProjectPath(string Source, string Local, string Project, string Place);
+public sealed record ProjectPath(string Source, string Local, string Project, string Place)
+{
+    /// <summary>For a Git source: the path in the repository without links, as in RepositoryPlaces.</summary>
+    public string? InRepository { get; init; }
+
+    /// <summary>For a read-only copy: the path at which another stack of its repository would write.</summary>
+    public string? SharedPlace { get; init; }
+}

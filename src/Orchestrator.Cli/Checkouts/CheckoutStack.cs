@@ -52,8 +52,14 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
             Explained(path.Place, () => files.CheckTree(path.Local));
         foreach (var build in result.Builds.Where(build => build.PullPolicy is not ("never" or "always")))
             Explained($"service {build.Service}: build", () => Check(build));
-        return result;
+        return result with { ProjectPaths = [.. result.ProjectPaths.Select(InRepository)] };
     }
+
+    private ProjectPath InRepository(ProjectPath path) => path with
+    {
+        Project = files.Root,
+        InRepository = DataPaths.Normalize($"{SharedPaths.Top}/{files.Check(path.Local)}"),
+    };
 
     // The variables for all stacks seldom have the passwords that the file in one stack's directory would have.
     private bool MayReplace(string envFile, bool isRequired)

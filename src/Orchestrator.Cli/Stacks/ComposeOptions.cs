@@ -72,7 +72,7 @@ internal sealed class ComposeOptions
         if (PreviewNames.IsPreview(stack))
             return project;
         var moved = ProjectHome.Move(project, FetchHome(session, stack));
-        if (!moved.Spec!.Equals(project.Spec))
+        if (moved.Facts.Home != project.Directory && !moved.Spec!.Equals(project.Spec))
             session.Error.WriteLine(
                 $"note: on the nodes, the relative paths of stack {stack} begin at {Text.OneLine(moved.Facts.Home)}");
         return moved;

@@ -16,15 +16,17 @@ public static class ProjectHome
         if (mounts.Count == 0)
             return project;
         var home = HomePaths.Choose(known, project.Directory, mounts);
+        var repository = new RepositoryMounts(project, known, home, mounts);
         var moved = (from source in mounts.Select(mount => mount.Source).Distinct()
-                     let path = HomePaths.Move(source, project.Directory, home)
+                     let path = repository.PlaceOf(source)
                      where path is not null && (!onlyKnown || known.Mounts.Any(mount => mount.Source == path))
                      select (source, path)).ToDictionary(StringComparer.Ordinal);
         return project with
         {
-            Spec = home == project.Directory ? project.Spec : Move(project.Spec!, moved),
+            Spec = moved.All(path => path.Key == path.Value) ? project.Spec : Move(project.Spec!, moved),
             ProjectPaths =
-                [.. project.ProjectPaths.Select(p => p with { Source = moved.GetValueOrDefault(p.Source, p.Source) })],
+                [.. repository.FindSent().Select(p => p with { Source = moved.GetValueOrDefault(p.Source, p.Source) })
+                    .DistinctBy(p => p.Source)],
             Warnings = [.. project.Warnings.Select(warning => Move(warning, moved))],
             Facts = new ProjectFacts(project.Facts) { Home = home },
         };

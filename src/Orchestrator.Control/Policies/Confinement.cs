@@ -29,6 +29,14 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
 
     public bool MayReadOnNodes(string path) => !IsOn || Allows(NodeNeeds.OfPath(path, isReadOnly: true));
 
+    /// <summary>Returns the paths whose permits come only with this apply, although nodes have their files already.
+    /// </summary>
+    public HashSet<string> FindSharedPaths(StackSpec spec) =>
+    [
+        .. OwnPaths.Find(state, caller.Login, spec).Select(permit => permit.Split(':', 2)[1])
+            .Where(state.Volumes.ContainsKey),
+    ];
+
     /// <summary>Checks a spec before anything is looked up for it, because the answers would tell about other stacks.
     /// Paths whose files the client offers, or the stack keeps, are left to <see cref="Check"/>.</summary>
     public void CheckEarly(StackSpec spec, ProjectOffer? offer) => Demand(() => NeedsOf(spec)
@@ -102,7 +110,7 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
     private Func<Need, bool> IsNotGivenWith(StackSpec spec)
     {
         var given = OwnPaths.Find(state, caller.Login, spec);
-        return need => !given.Contains(need.Permit);
+        return need => !Permits.Allow(given, need);
     }
 
     private Need? OfImage(ServiceSpec service)

@@ -138,7 +138,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
             TraefikLabels = () => state.Cluster?.TraefikLabels ?? "",
             Export = _ => state.Stacks.ContainsKey(project.Stack) ? Export(state, project.Stack, caller).Text : null,
         });
-        return ProjectHome.Move(loaded, StackHomes.Of(state, project.Stack), onlyKnown: true);
+        return ProjectHome.Move(loaded, FollowedStacks.HomeOf(state, project.Stack), onlyKnown: true);
     }
 
     private static Dictionary<string, string> FilesOf(ComposeProject project)

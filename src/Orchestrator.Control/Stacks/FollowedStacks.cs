@@ -3,6 +3,7 @@ using Orchestrator.Control.Images;
 using Orchestrator.Model;
 using Orchestrator.Model.Risks;
 using Orchestrator.Model.Sources;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
@@ -57,6 +58,9 @@ internal sealed class FollowedStacks(Proposals proposals)
             + $"{(source.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
         return stack with { Warnings = [.. stack.Warnings, warning] };
     }
+
+    public static StackHome HomeOf(ClusterState state, string stack) =>
+        new StackHome(StackHomes.Of(state, stack)) { Repository = SharedPaths.Find(state, stack) };
 
     public static GitSource? FindSource(ClusterState state, string stack) =>
         state.Sources.Values.FirstOrDefault(source => source.FindStack(stack)?.IsDeployable() == true);

@@ -117,7 +117,7 @@ internal sealed class StackCalls(
     public async Task<StackHome> GetHomeAsync(GetStackHomeRequest request, Caller _, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        return StackHomes.Of(store.State, request.Stack);
+        return FollowedStacks.HomeOf(store.State, request.Stack);
     }
 
     public async Task<Stack> RenameAsync(RenameStack request, Caller caller, CancellationToken cancellation)

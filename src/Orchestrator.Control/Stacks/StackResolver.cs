@@ -58,7 +58,9 @@ internal sealed class StackResolver(
             warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
         warnings.AddRange([.. StandbyRules.Warnings(spec, state), .. IsolationFindings.Warnings(state, spec)]);
         var confinement = Confine(caller, state);
-        bool MayReadOnNodes(string path) => preview is null && confinement.MayReadOnNodes(path);
+        var shared = confinement.FindSharedPaths(spec);
+        bool MayReadOnNodes(string path) =>
+            preview is null && (confinement.MayReadOnNodes(path) || shared.Contains(path));
         var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
         warnings.AddRange([.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);

@@ -105,7 +105,7 @@ internal sealed class VolumePlaces(ClusterState state)
     private IReadOnlyList<string> Joined(Service service, ServiceSpec spec, int slot)
     {
         var stack = state.Stacks.GetValueOrDefault(service.Stack)?.Spec;
-        return [.. DataPaths.Joined(stack, spec, slot), .. SidecarLinks.Ties(stack, spec)];
+        return [.. JoinedPaths.Of(state, service.Stack, spec, slot), .. SidecarLinks.Ties(stack, spec)];
     }
 
     /// <summary>Returns the volumes beside which the replica must run.</summary>

@@ -11,7 +11,6 @@ namespace Orchestrator.Model.ProjectFiles;
 /// <param name="answers">The answers of the nodes.</param>
 public sealed class Sending(ClusterState state, string stack, OfferedPath offer, string? version, NodeAnswers answers)
 {
-    internal const string GitRoot = "/srv/orc-git";
 
     internal const string Copy = "the files of this machine are not sent there, but `orc cp` copies them";
 
@@ -43,7 +42,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     private bool IsOnAllNodes => _findings.Count > 0 && _findings.TrueForAll(path => path == NodePath.PathOwn);
 
     // No machine has files of its own below the root of Git sources, so containers have written them.
-    private bool IsFromGit => DataPaths.IsWithin(offer.Path, GitRoot);
+    private bool IsFromGit => DataPaths.IsWithin(offer.Path, DataPaths.GitRoot);
 
     private bool HasArrived => state.Volumes.GetValueOrDefault(offer.Path)?.Copies
         .Any(copy => copy.Arrival.Length > 0) == true;

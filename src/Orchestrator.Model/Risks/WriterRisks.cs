@@ -1,4 +1,5 @@
 using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -33,9 +34,12 @@ internal sealed class WriterRisks(
         from other in Foreign
         where Covers(other.Data, data) || Covers(data, other.Data)
         // Users share a named volume between different services on purpose, so only the same service twice is a risk.
-        where DataPaths.IsPath(data) || IsTwin(spec, other.Service)
+        where (DataPaths.IsPath(data) && !IsOfOneRepository(data, other.Service)) || IsTwin(spec, other.Service)
         where WouldMeet(spec, other.Service, other.Data)
         select SecondWriter(spec, data, other.Service);
+
+    private bool IsOfOneRepository(string path, Service other) =>
+        DataPaths.IsWithin(path, DataPaths.GitRoot) && SharedPaths.AreSiblings(after, stack.Name, other.Stack);
 
     private bool WouldMeet(ServiceSpec spec, Service other, string data)
     {
@@ -57,7 +61,7 @@ internal sealed class WriterRisks(
         RiskKind.SecondWriter, spec.Name, data,
         $"service {spec.Name} would write to {MountedData.Describe(data)}, as service {other.Name} of stack "
         + $"{other.Stack} does, and two writers can destroy these files",
-        IsTwin(spec, other)
+        IsTwin(spec, other) && !IsOfOneRepository(data, other)
             ? $"if only the name of the stack changes, first run `orc stack rename {other.Stack} {stack.Name}`"
             : "mount other data, or add x-orc-volume-overlap if the services can share their files")
         .Identify(other.Stack);

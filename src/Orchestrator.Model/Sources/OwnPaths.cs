@@ -5,21 +5,37 @@ using Orchestrator.Model.Templating;
 
 namespace Orchestrator.Model.Sources;
 
-/// <summary>Gives a stack the permits for writable mounts of its own checkout, if the cluster's owner has added the
+/// <summary>Gives a stack the permits for writable mounts in its repository, if the cluster's owner has added the
 /// source. A container can put a link into a writable directory, so no such path may lie inside another one.</summary>
 public static class OwnPaths
 {
     /// <summary>Returns the permits that the spec of this caller gets when it is applied.</summary>
     public static IReadOnlyList<string> Find(ClusterState state, Login? caller, StackSpec spec) =>
         caller?.Run is { } run && state.Sources.GetValueOrDefault(run.Source) is { } source
-            ? Find(
-                SourceOwner.Of(state, source, caller.CreatedMs).Rights, state.Accounts.PolicyOf(spec.Name), spec,
-                RootsOf(source, state.Stacks.GetValueOrDefault, spec.Name))
-            : [];
+        && SourceOwner.Of(state, source, caller.CreatedMs).Rights.OwnsCluster
+            ? Find(source, state.Stacks.GetValueOrDefault, state.Accounts, spec, state.FormatLevel) : [];
+
+    /// <summary>Returns those permits for a source that has the rights of the cluster's owner.</summary>
+    internal static IReadOnlyList<string> Find(
+        GitSource source, Func<string, Stack?> stacks, AccountRecords accounts, StackSpec spec, int level)
+    {
+        var (roots, policy) = (RootsOf(source, stacks, spec.Name), accounts.PolicyOf(spec.Name));
+        if (level < FormatLevel.Fifth || PreviewNames.IsPreview(spec.Name))
+            return FindWritable(policy, policy, spec, roots);
+        var siblings = source.Stacks.Where(stack => stack.Owned && stack.Name != spec.Name).ToList();
+        roots.AddRange([SharedPaths.RootOf(source), .. siblings.Select(stack => SourceLayout.RootOf(stack.Name))]);
+        var ofOthers = accounts.Policies.Values.SelectMany(other => other.Permits)
+            .Where(permit => permit.Contains($"path:{DataPaths.GitRoot}/", StringComparison.Ordinal));
+        var all = new StackPolicy(policy) { Permits = { ofOthers } };
+        var shared = siblings.SelectMany(stack => ValuesOf(accounts.PolicyOf(stack.Name), "path:")).ToHashSet();
+        var read = NeedsOf(spec, "read-path").Where(need =>
+            shared.Contains(need.Value) && IsInCheckout(roots, need.Value) && !Permits.Allow(policy.Permits, need));
+        return [.. FindWritable(policy, all, spec, roots), .. read.Select(need => need.Permit)];
+    }
 
     /// <summary>Returns the directories that count as the stack's checkout. A renamed stack keeps its data below its
     /// former name, and an adopted one where it has been.</summary>
-    internal static List<string> RootsOf(GitSource source, Func<string, Stack?> stacks, string name) =>
+    private static List<string> RootsOf(GitSource source, Func<string, Stack?> stacks, string name) =>
     [
         SourceLayout.RootOf(name),
         .. (stacks(name)?.FormerNames ?? []).Where(former => stacks(former) is null).Select(SourceLayout.RootOf),
@@ -27,13 +43,15 @@ public static class OwnPaths
             ? stacks(name)?.Spec.Services.SelectMany(service => DataPaths.Written(name, service, 1)) ?? [] : [],
     ];
 
-    internal static IReadOnlyList<string> Find(Rights owner, StackPolicy policy, StackSpec spec, List<string> roots)
+    private static IEnumerable<Need> NeedsOf(StackSpec spec, string kind) =>
+        spec.Services.SelectMany(service => NodeNeeds.Of(spec.Name, service))
+            .Where(need => need.Kind == kind).DistinctBy(need => need.Value);
+
+    /// <param name="all">Has the permits of each stack whose containers could put a link into the checkout.</param>
+    private static List<string> FindWritable(StackPolicy policy, StackPolicy all, StackSpec spec, List<string> roots)
     {
-        if (!owner.OwnsCluster)
-            return [];
-        var written = spec.Services.SelectMany(service => NodeNeeds.Of(spec.Name, service))
-            .Where(need => need.Kind == "path").DistinctBy(need => need.Value).ToList();
-        var (writable, readable) = (ValuesOf(policy, "path:"), ValuesOf(policy, "read-path:"));
+        var written = NeedsOf(spec, "path").ToList();
+        var (writable, readable) = (ValuesOf(all, "path:"), ValuesOf(all, "read-path:"));
         return
         [
             .. from need in written

@@ -72,8 +72,8 @@ internal static class SourceApplies
             && (last.Origin is null || stack.Deployed is not null))
             run.EarlierApply = FindSkipped(edit, last)?.EarlierApply ?? last.Number;
         (run.AppliedRevision, stack.HeldBy) = (draft.Revision, "");
-        var roots = OwnPaths.RootsOf(edit.Source, draft.Stack, run.Stack);
-        var paths = OwnPaths.Find(edit.Owner.Rights, draft.Accounts.PolicyOf(run.Stack), spec, roots);
+        var paths = edit.Owner.Rights.OwnsCluster
+            ? OwnPaths.Find(edit.Source, draft.Stack, draft.Accounts, spec, draft.Level) : [];
         return paths.Count == 0 ? null
             : PolicyChanges.Update(draft, new UpdatePolicyRequest { Stack = run.Stack, Allow = { paths } });
     }

@@ -1,4 +1,4 @@
-using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Sources;
 
@@ -46,7 +46,7 @@ public static class SourceLayout
 
     /// <summary>Returns the path at which `orc apply` sees the repository. Writable project files get this path on the
     /// nodes, so it must never change.</summary>
-    public static string RootOf(string stack) => $"{Sending.GitRoot}/{stack}";
+    public static string RootOf(string stack) => $"{DataPaths.GitRoot}/{stack}";
 
     private static bool MatchesName(string pattern, string name) => pattern == name
         || (pattern.Split('*') is [var start, var end] && !name.StartsWith('.') && name.Length >= pattern.Length - 1

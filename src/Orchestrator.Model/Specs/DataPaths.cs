@@ -6,6 +6,9 @@ namespace Orchestrator.Model.Specs;
 /// volume, so that placement, moves and backups follow the same rules.</summary>
 public static class DataPaths
 {
+    /// <summary>The directory of the nodes below which the stacks of Git sources have their relative paths.</summary>
+    public const string GitRoot = "/srv/orc-git";
+
     // Every machine has its own content below these directories, and no service keeps data there.
     private static readonly string[] s_systemTrees =
     [

@@ -83,7 +83,7 @@ public static class VolumeNames
             .Where(path => state.Volumes.GetValueOrDefault(path)?.On(replica.NodeId)?.IsOnlyHere() == false);
 
     private static IReadOnlyList<string> Joined(ClusterState state, Replica replica) =>
-        DataPaths.Joined(state.Stacks.GetValueOrDefault(replica.Stack)?.Spec, replica.Spec, replica.Slot);
+        JoinedPaths.Of(state, replica.Stack, replica.Spec, replica.Slot);
 
     private static IEnumerable<string> Named(string stack, ServiceSpec spec, int slot) => spec.Container.Mounts
         .Where(Pins).Select(m => OfSlot(stack, spec, m, slot)).OfType<string>().Distinct(StringComparer.Ordinal);

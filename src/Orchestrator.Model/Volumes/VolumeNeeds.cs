@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Volumes;
@@ -33,6 +32,6 @@ public static class VolumeNeeds
         var ending = volume.AsSpan(volume.LastIndexOf('.') + 1);
         var slot = int.TryParse(ending, CultureInfo.InvariantCulture, out var number) && number > 0 ? number : 1;
         return VolumeNames.Pinning(service.Stack, service.Spec, slot).Contains(volume)
-            || DataPaths.Joined(state.Stacks.GetValueOrDefault(service.Stack)?.Spec, service.Spec, 1).Contains(volume);
+            || JoinedPaths.Of(state, service.Stack, service.Spec, 1).Contains(volume);
     }
 }

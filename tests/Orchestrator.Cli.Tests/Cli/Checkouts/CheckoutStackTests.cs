@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Cli;
 using Orchestrator.Cli.Checkouts;
+using Orchestrator.Cli.ProjectFiles;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Xunit;
@@ -212,6 +213,20 @@ public sealed class CheckoutStackTests : IDisposable
         Write("shop/compose.yaml", $"{Web}env_file: {file}");
 
         Assert.Equal(replaces ? "a$b'" : null, Load().Spec?.Services[0].Container.Environment.GetValueOrDefault("A"));
+    }
+
+    [Fact]
+    public void A_link_may_lead_anywhere_in_the_repository()
+    {
+        Write("common/templates/page.html", "text");
+        Link("shop/templates", "../common/templates");
+        Write("shop/compose.yaml", Web + "volumes: ['./templates:/t:ro']");
+
+        var offered = Assert.Single(new OfferedProject(Load()).Offer.Paths);
+
+        Assert.Equal("", offered.Problem);
+        Assert.Contains("page.html", offered.Archive.ToStringUtf8());
+        Assert.Equal("/repository/common/templates", Load().ProjectPaths[0].InRepository);
     }
 
     private void PlantMarkers()
