@@ -20,6 +20,10 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
 
     private readonly HashSet<string> _placed = new(StringComparer.Ordinal);
 
+    /// <summary>If true, new entries get the owner of the directory, because their archive has no real owners.
+    /// </summary>
+    public bool InheritsOwner { get; init; }
+
     /// <summary>Writes the new files, without changing any present one.</summary>
     public void Stage(Stream tar, IReadOnlyDictionary<string, ListedFile> edits)
     {
@@ -89,11 +93,13 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
     {
         var key = Bytes(KeyOf(name));
         FileStatus? old = tree.StatusOf(name) is { Kind: FileKind.Regular } status ? status : null;
+        var (uid, gid) =
+            InheritsOwner && tree.Top.Status("."u8) is { } top ? (top.Uid, top.Gid) : (entry.Uid, entry.Gid);
         if (entry.Kind == TarEntryKind.SymbolicLink && staging.TryMakeSymbolicLink(key, entry.LinkName))
-            staging.SetOwner(key, entry.Uid, entry.Gid);
+            staging.SetOwner(key, uid, gid);
         if (entry.Kind == TarEntryKind.Directory && staging.TryMakeDirectory(key, Private))
         {
-            staging.SetOwner(key, entry.Uid, entry.Gid);
+            staging.SetOwner(key, uid, gid);
             TrySetMode($"{record.Staging}/{KeyOf(name)}", next);
         }
         if (entry.Kind != TarEntryKind.Regular)
@@ -101,7 +107,7 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
         using var file = staging.TryCreateFile(key) ?? throw new IOException($"a container writes in {record.Staging}");
         for (var offset = 0L; reader.ReadData() is { IsEmpty: false } part; offset += part.Length)
             ByteDirectory.Write(file, part, offset);
-        FileSystem.ChangeOwner(file, old?.Uid ?? entry.Uid, old?.Gid ?? entry.Gid);
+        FileSystem.ChangeOwner(file, old?.Uid ?? uid, old?.Gid ?? gid);
         var mode = record.Files.GetValueOrDefault(name)?.Mode == next.Mode ? old?.Permissions : null;
         File.SetUnixFileMode(file, (UnixFileMode)((mode ?? next.Mode) & ModesWithoutSetId));
     }

@@ -93,7 +93,10 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
             KeepRemoved(path, tree, [.. plan.RemovedFiles(edits)]);
             // After a crash, the directory has neither the old version nor the new one.
             SetVersion(path, record, sources, "");
-            var update = new DirectoryUpdate(tree, record, () => Save(path, record));
+            var update = new DirectoryUpdate(tree, record, () => Save(path, record))
+            {
+                InheritsOwner = DataPaths.IsInRepository(path),
+            };
             if (edits.Count == 0 || Edit(update, plan, edits, archive))
                 SetVersion(path, record, sources, version);
             return record;

@@ -24,6 +24,8 @@ internal sealed class Bundle(EngineOptions engine, VolumeStore volumes, UserName
         mounts = [.. mounts, .. WriteNetworkFiles(options, hostname).Where(f => mounts.All(m => m.Target != f.Target))];
         var user = ImageUser.Resolve(process.User, image.ReadText("/etc/passwd"), image.ReadText("/etc/group"), options.AddGroups);
         var users = Isolate(options, user, mounts);
+        foreach (var bind in options.Mounts.OfType<BindMount>().Where(bind => bind.IsGivenToUser))
+            RootFiles.Give(bind.Source, user.Uid, user.Gid);
         CreateWritableLayer(options.ImitatesDocker);
         var group = engine.CgroupPathOf(options.Id, options.IsIdle);
         var config = new BundleConfig(options, process, user, hostname, mounts, group, directory)

@@ -230,6 +230,9 @@ public sealed record BindMount(string Source, string Target, bool ReadOnly = fal
     public string Propagation { get; init; } = "";
 
     public BindOwners Owners { get; init; }
+
+    /// <summary>If true, a source that belongs to root is given to the container's user.</summary>
+    public bool IsGivenToUser { get; init; }
 }
 
 /// <summary>A tmpfs mount. A size of 0 means half of the machine's memory, which is the kernel's default. A mode of 0

@@ -40,6 +40,10 @@ public static class DataPaths
     public static bool IsWithin(string path, string directory) => path.StartsWith(directory, StringComparison.Ordinal)
         && (path.Length == directory.Length || path[directory.Length] == '/' || directory.EndsWith('/'));
 
+    /// <summary>Returns whether a path of the nodes is that of a Git source's repository, or lies within it.</summary>
+    public static bool IsInRepository(string path) =>
+        IsWithin(Normalize(path), $"{GitRoot}/") && !path.Split('/').Contains("..");
+
     public static bool Overlap(string one, string other) => IsWithin(one, other) || IsWithin(other, one);
 
     /// <summary>Returns the path of a mount without placeholders, or null if the mount holds no data of one
