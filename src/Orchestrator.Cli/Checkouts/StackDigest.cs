@@ -11,18 +11,27 @@ using Orchestrator.Model;
 namespace Orchestrator.Cli.Checkouts;
 
 /// <summary>Computes the digest of all that an apply would read. It leaves out times and the places in files, so only
-/// a change of the stack's meaning changes it.</summary>
+/// a change of the stack's meaning or of its warnings changes it.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class StackDigest(IncrementalHash hash)
 {
+    private readonly List<string> _remarks = [];
+
     /// <param name="root">The path at which the stack sees the repository.</param>
     public static byte[] Of(SourceStepOrder order, ReadStack stack, string root)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, order.DigestKey.Span);
         var (digest, files) = (new StackDigest(hash), new CheckoutFiles(root, order, new SecretMask()));
         if (!digest.TryAdd(new CheckoutStack(files, order.Settings, stack)))
+        {
             files.Opened.ForEach(opened => digest.Add(opened));
-        return hash.GetHashAndReset();
+            foreach (var (name, value) in files.TakeVariables(stack.Name))
+                digest.Add([name, value]);
+        }
+
+        var meaning = hash.GetHashAndReset();
+        digest.Add(digest._remarks);
+        return [.. meaning, .. hash.GetHashAndReset()];
     }
 
     // Returns false if the loaded spec does not tell all, so that the texts of the files must count. That is so after
@@ -38,6 +47,8 @@ internal sealed class StackDigest(IncrementalHash hash)
                 return "";
             });
             Add([.. result.Errors.Select(error => error.ToString())]);
+            _remarks.AddRange(result.Warnings.Select(warning => $"{warning.Field} {warning.Message}"));
+            _remarks.AddRange(stack.Missing.Select(input => input.Name));
             if (result.Spec is null)
                 return false;
             Add(result, stack);

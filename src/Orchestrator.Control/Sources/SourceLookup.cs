@@ -55,6 +55,8 @@ internal sealed class SourceLookup(ServerParts parts)
         var variables = SourceVariables.FollowRenames(state, source, status.Source.Variables);
         status.Source.Variables.Clear();
         status.Source.Variables.Add(variables);
+        status.Needs.Add(RunNeeds.FindOpen(state, source).Where(need => caller.Rights.SeesValues(need.Stack)));
+        status.HasDueRuns = RunRepeats.FindDue(state, source, NowMs).Any();
         status.PolledMs = memory.SignalOf(source.Id).PolledMs;
         return status;
     }

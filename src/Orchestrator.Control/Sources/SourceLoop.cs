@@ -78,6 +78,8 @@ internal sealed class SourceLoop(SourceParts parts)
         var drifts = source.Settings.RepairsDrift ? parts.Memory.DriftsOf(parts.State, source) : [];
         foreach (var needed in SourceSteps.FindNeeded(parts.State, source, drifts, parts.NowMs).ToList())
             await parts.ProposeAsync(source, new ChangeSource { Queue = needed }, stop);
+        foreach (var due in RunRepeats.FindDue(parts.State, source, parts.NowMs).ToList())
+            await parts.ProposeAsync(source, new ChangeSource { Repeat = due.Number }, stop);
     }
 
     // Previews have their own room, so that they never delay a commit of the branch.

@@ -65,8 +65,7 @@ internal sealed class FollowedStacks(Proposals proposals)
     public static GitSource? FindSource(ClusterState state, string stack) =>
         state.Sources.Values.FirstOrDefault(source => source.FindStack(stack)?.IsDeployable() == true);
 
-    private static GitRun? FindRun(ClusterState state, Caller caller) =>
-        caller.Login?.Run is { } origin ? state.Sources.GetValueOrDefault(origin.Source)?.FindRun(origin.Run) : null;
+    private static GitRun? FindRun(ClusterState state, Caller caller) => GitRuns.FindRun(state, caller.Login);
 
     // The plan knows only the image of the last build, which may be that of any earlier commit.
     private static PlannedAction Built(PlannedAction action) => new PlannedAction

@@ -18,6 +18,10 @@ public static class GitRuns
     public static GitRun? FindRun(this GitSource source, int number) =>
         source.Runs.FirstOrDefault(run => run.Number == number);
 
+    /// <summary>Returns the run to which a token belongs, or null.</summary>
+    public static GitRun? FindRun(ClusterState state, Login? token) =>
+        token?.Run is { } origin ? state.Sources.GetValueOrDefault(origin.Source)?.FindRun(origin.Run) : null;
+
     public static GitRun? LastRunOf(this GitSource source, string stack) =>
         source.Runs.LastOrDefault(run => run.Stack == stack);
 

@@ -59,7 +59,7 @@ internal sealed class HeadChange(SourceEdit edit, ReadHead read)
         var obstacle = directories is [_, var second, ..]
             ? $"the directories {found.Directory} and {second.Directory} give the same name; rename one"
             : StackClaims.Claim(edit.Draft, _source, stack) ?? "";
-        var changes = stack.Digest != found.Digest || stack.Obstacle != obstacle
+        var changes = !StepProtocol.AreEqual(stack.Digest.Span, found.Digest.Span) || stack.Obstacle != obstacle
             || (_renewsWaiting && _source.LastCommitRunOf(stack.Name)?.Waits() == true);
         (stack.Directory, stack.Digest) = (found.Directory, found.Digest);
         (stack.Obstacle, stack.Vanished) = (obstacle, false);

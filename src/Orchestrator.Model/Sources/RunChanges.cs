@@ -17,6 +17,9 @@ internal sealed class RunChanges(SourceEdit edit)
         ChangeSource.KindOneofCase.Approve => Edit(change.Approve.Number, run => Approve(run, change.Approve)),
         ChangeSource.KindOneofCase.Plan => Edit(change.Plan.Number, run => NotePlan(run, change.Plan)),
         ChangeSource.KindOneofCase.Tell => Tell(change.Tell),
+        ChangeSource.KindOneofCase.Note when edit.Draft.Level >= FormatLevel.Fifth =>
+            Edit(change.Note.Number, run => Note(run, change.Note)),
+        ChangeSource.KindOneofCase.Repeat when edit.Draft.Level >= FormatLevel.Fifth => Edit(change.Repeat, Repeat),
         _ => Refuse.Invalid("the change of the source is empty"),
     };
 
@@ -43,6 +46,24 @@ internal sealed class RunChanges(SourceEdit edit)
         run.Layout = isHeadGood ? SourceLayout.Of(_source.Settings, stack) : stack.Layout;
         if (stack.Spec is not null)
             run.Images.Add(GitRuns.DigestsIn(Drift.WithPresentImages(stack.Spec, edit.Draft.Service).Services));
+        return null;
+    }
+
+    private Refusal? Repeat(GitRun run)
+    {
+        if (_source.Paused || !RunRepeats.MayRepeat(_source, run, edit.Draft.Stack(run.Stack)))
+            return null;
+        var next = edit.AddRun(run.Stack, _source.Head);
+        next.Repeats = run.Repeats + 1;
+        NoteAccepted(next, run);
+        return null;
+    }
+
+    private Refusal? Note(GitRun run, GitRun told)
+    {
+        if (!run.IsUnderWay() || run.Login != told.Login)
+            return Conflict($"this attempt of run {run.Number} has ended");
+        run.Findings = RunNotes.Merge(run.Findings, told.Findings);
         return null;
     }
 
@@ -83,7 +104,7 @@ internal sealed class RunChanges(SourceEdit edit)
             return Conflict($"run {run.Number} cannot begin now");
         var plans = _source.Settings.NeedsApproval && run is { ApprovedBy: "", Pull: null };
         (run.State, run.Message) = (plans ? GitRunState.Planning : GitRunState.Deploying, "");
-        (run.Node, run.Login) = (begin.Node, begin.Login.Id);
+        (run.Node, run.Login, run.Findings) = (begin.Node, begin.Login.Id, null);
         run.Attempts++;
         if (run.Pull is not null)
             run.Layout = SourceLayout.Of(

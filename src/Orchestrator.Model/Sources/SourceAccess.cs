@@ -29,7 +29,7 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
 
     public static GitRun Show(GitRun run)
     {
-        var shown = new GitRun(run) { Log = ByteString.Empty, Login = "" };
+        var shown = new GitRun(run) { Log = ByteString.Empty, Login = "", Findings = null };
         shown.LaterCommits.Clear();
         return shown;
     }

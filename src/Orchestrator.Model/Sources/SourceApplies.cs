@@ -42,6 +42,8 @@ internal static class SourceApplies
         if (operation.PutStack is not { Reverts: false })
         {
             stack.HeldBy = user;
+            // An undo leaves the revision of the stack as it is, but it must keep the run from being repeated, too.
+            edit.Source.LastCommitRunOf(stack.Name)?.Findings?.StackRevision = ulong.MaxValue;
             foreach (var run in edit.Source.Runs.Where(run => run.Stack == stack.Name && run is { IsRepair: true }))
                 if (!run.HasEnded() && run.AppliedRevision == 0)
                     edit.End(run, GitRunState.Skipped, $"{user} has rolled back the stack");

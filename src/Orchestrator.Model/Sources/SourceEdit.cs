@@ -49,6 +49,7 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
             return;
         run.Images.Clear();
         run.Layout = null;
+        run.Findings?.StackRevision = draft.Stack(run.Stack)?.Revision ?? 0;
     }
 
     /// <summary>Stops the attempts that have applied nothing yet. Their runs begin again later.</summary>
@@ -69,6 +70,8 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
             .Concat(FindOldOfPulls());
         foreach (var run in old.Where(run => run.HasEnded() && !IsNeeded(run)).ToList())
             Source.Runs.Remove(run);
+        foreach (var run in Source.Runs.Where(run => run.Findings is not null && run.HasEnded() && !IsNeeded(run)))
+            run.Findings = null;
         LimitLogs(Source.Runs.Where(run => run.Pull is null), LogBytes + (Source.Stacks.Count * LogBytesOfStack));
         LimitLogs(Source.Runs.Where(run => run.Pull is not null), LogBytes);
         draft.Sources = draft.Sources.SetItem(Source.Name, Source);

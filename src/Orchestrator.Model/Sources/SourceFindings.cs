@@ -17,7 +17,7 @@ public static class SourceFindings
     };
 
     /// <param name="nowMs">If set, problems that usually pass are left out for a while, so that they raise no alert.
-    /// </param>
+    /// The warnings of runs are then left out, too.</param>
     public static IEnumerable<Finding> Of(
         ClusterState state, GitSource source, IReadOnlyList<StackDrift> drifts, long? nowMs) => new[]
     {
@@ -25,6 +25,7 @@ public static class SourceFindings
             ? Of(source, "poll", problem.Message, RemedyFor(source, problem)) : FindNoStack(state, source),
         FindRestore(source),
     }.Concat(source.Stacks.Select(stack => Find(state, source, stack, nowMs)))
+        .Concat(nowMs is null ? RunWarnings.Of(state, source) : [])
         .Concat(drifts.Select(drift => FindDrift(source, source.FindStack(drift.Stack)!))).OfType<Finding>();
 
     /// <summary>Returns the finding that stands for all troubles of a stack's last run.</summary>
@@ -67,8 +68,9 @@ public static class SourceFindings
         if (stack.Obstacle.Length > 0)
             return Of(source, $"directory {name}", $"directory {stack.Directory} is not deployed: {stack.Obstacle}",
                 $"remove the cause, and run orc git sync {source.Name}");
-        if ((last is { IsRepair: true } ? source.LastCommitRunOf(name) : last) is { State: GitRunState.Failed } failed)
-            return OfRun(source, failed, $"has failed for stack {name}: {failed.Message}");
+        if (source.Runs.LastOrDefault(run => run.Stack == name && !run.IsRepair && !IsUndecidedRepeat(run))
+            is { State: GitRunState.Failed } failed)
+            return OfFailure(state, source, failed);
         if (last is { State: GitRunState.Queued, Message.Length: > 0 } && source is { Problem: null, Paused: false })
             return nowMs - last.CreatedMs < PatienceMs ? null : new Finding(
                 OfRun(source, last, $"waits for stack {name}: {last.Message}"))
@@ -76,6 +78,18 @@ public static class SourceFindings
                 Remedy = "remove the cause; the cluster tries again by itself",
             };
         return null;
+    }
+
+    // The alert of a failure must not end and begin again with each repeat. A plan shows that its cause is gone.
+    private static bool IsUndecidedRepeat(GitRun run) =>
+        run is { Repeats: > 0, State: not GitRunState.AwaitsApproval, ApprovedBy: "" } && !run.HasEnded();
+
+    private static Finding OfFailure(ClusterState state, GitSource source, GitRun run)
+    {
+        var finding = OfRun(source, run, $"has failed for stack {run.Stack}: {run.Message}");
+        if (RunNeeds.FindOpen(state, run).Count > 0)
+            finding.Remedy = $"orc git review {source.Name}";
+        return finding;
     }
 
     private static Finding? FindDrift(GitSource source, GitStack stack)
@@ -92,7 +106,7 @@ public static class SourceFindings
                 : $"`orc git diff {name}` shows how; commit the change, or undo it with orc git repair {name}");
     }
 
-    private static Finding OfStack(string stack, string part, string problem, string remedy) =>
+    internal static Finding OfStack(string stack, string part, string problem, string remedy) =>
         new Finding
         {
             Subject = Subject, Stack = stack, About = stack, Part = part, Problem = problem,

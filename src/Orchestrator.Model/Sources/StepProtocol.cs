@@ -15,4 +15,12 @@ public static class StepProtocol
 
     /// <summary>The exit code of `orc` if no server answers.</summary>
     public const int Unreachable = 3;
+
+    private const int MeaningLength = 32;
+
+    /// <summary>Compares two digests of a stack. One part covers its meaning, and one its warnings. Earlier releases
+    /// lack the second part, and their upgrade must deploy nothing.</summary>
+    public static bool AreEqual(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+        Math.Min(one.Length, other.Length) == MeaningLength ? one.CommonPrefixLength(other) == MeaningLength
+            : one.SequenceEqual(other);
 }
