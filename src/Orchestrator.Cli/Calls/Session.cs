@@ -34,6 +34,9 @@ internal sealed class Session(
     /// function for the cluster's Traefik setting.</summary>
     public Func<Func<string>, ComposeResult>? LoadSource { get; init; }
 
+    /// <summary>Gets the stack of a Git source once its paths have their places on the nodes.</summary>
+    public Action<ComposeResult>? CheckSource { get; init; }
+
     /// <summary>The clock that measures how long a command waits.</summary>
     public TimeProvider Time => time;
 
@@ -130,8 +133,9 @@ internal sealed class Session(
 
     public void Warn<T>(IEnumerable<T> warnings) where T : notnull
     {
-        foreach (var warning in warnings)
-            Error.WriteLine($"warning: {Text.OneLine(warning.ToString()!)}");
+        var lines = warnings.Select(warning => Text.OneLine(warning.ToString()!)).ToList();
+        lines.ForEach(line => Error.WriteLine($"warning: {line}"));
+        streams.Warned(lines);
     }
 
     /// <summary>Prints the answer as JSON or as a table, as the user chose.</summary>

@@ -21,6 +21,9 @@ internal sealed class Shell(
     /// <inheritdoc cref="Session.LoadSource"/>
     public Func<Func<string>, ComposeResult>? LoadSource { get; init; }
 
+    /// <inheritdoc cref="Session.CheckSource"/>
+    public Action<ComposeResult>? CheckSource { get; init; }
+
     public Option<string?> Context { get; } = new Option<string?>("--context")
     {
         Description = "name of a saved cluster, or a file with its servers and a certificate "
@@ -58,7 +61,7 @@ internal sealed class Shell(
     public Session OpenSession(string? context, bool json) =>
         new Session(streams, () => connect(context), json, context, connectEngine, time ?? TimeProvider.System)
         {
-            LoadSource = LoadSource,
+            LoadSource = LoadSource, CheckSource = CheckSource,
         };
 
     private async Task<int> GuardedAsync(Func<Task<int>> run, CancellationToken cancellation)

@@ -34,11 +34,17 @@ internal static class SourceStep
         void Fail(string message) => streams.Error.WriteLine(string.Concat(
             Text.OneLine(mask.Apply(message.Trim().Split('\n')[0])).EnumerateRunes().Take(ErrorCharsMost)));
         var files = new CheckoutFiles(SourceLayout.RootOf(stack.Name), order, mask);
-        var logged = new Streams(Stream.Null, log, log, Terminal: false, () => 0) { Failed = Fail };
         var preview = order.Preview.Length > 0 ? new PreviewOptions { Name = order.Preview } : null;
+        using var servers = ForwardedServers.Open(order);
+        var checkout = new CheckoutStack(files, order.Settings, stack) { Preview = preview };
+        var report = new RunReport(new GitSources.GitSourcesClient(servers), checkout, stack.Name, mask);
+        var logged = new Streams(Stream.Null, log, log, Terminal: false, () => 0)
+        {
+            Failed = Fail, Warned = report.SendWarnings,
+        };
         var shell = new Shell(logged, _ => ForwardedServers.Open(order))
         {
-            LoadSource = new CheckoutStack(files, order.Settings, stack) { Preview = preview }.Load,
+            LoadSource = report.Load, CheckSource = report.Check,
         };
         try
         {

@@ -59,6 +59,7 @@ internal sealed class ComposeOptions
         var result = session.LoadSource?.Invoke(TraefikLabels) ?? LoadNamed(session, parse, TraefikLabels, preview);
         if (AsksCluster && preview is null && result.RelativePaths.Count > 0)
             result = MoveHome(session, result);
+        session.CheckSource?.Invoke(result);
         session.Warn(result.Warnings);
         // Servers that cannot export would look up all tags again, and drop the files of the project.
         if (AsksCluster && result is { KeepsStored: true, Spec: { } kept })

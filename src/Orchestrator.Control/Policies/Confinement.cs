@@ -96,8 +96,19 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
     public void Demand(Func<IEnumerable<Need?>> needs)
     {
         if (IsOn && needs().OfType<Need>().Where(n => !Allows(n)).Distinct().Take(NeedsShown).ToList() is [_, ..] lacks)
-            throw Refusals.Denied(string.Join('\n', lacks.Select(need => need.Explain(caller.Stack))));
+            throw Refusals.Denied(Explain(lacks));
     }
+
+    /// <summary>Returns all permits that a spec and the names of its built images lack.</summary>
+    public IEnumerable<Need> FindLacking(StackSpec spec, IEnumerable<string> built) => NeedsOf(spec)
+        .Concat(built.Select(image => Scope.NeedToBuild(ImageReference.Complete(image))).OfType<Need>())
+        .Where(need => !Allows(need));
+
+    // The log of a run hides the values of variables, so a command with a permit in it may be of no use there.
+    private string Explain(List<Need> lacks) =>
+        GitRuns.FindRun(state, caller.Login) is { } run && RunNeeds.FindOpen(state, run) is [_, ..] open
+            ? RunNeeds.Explain(caller.Login!.Run.Source, open)
+            : string.Join('\n', lacks.Select(need => need.Explain(caller.Stack)));
 
     private bool Allows(Need need) => Permits.Allow(PreviewPermits.Of(state, caller.Stack, caller.Login), need);
 

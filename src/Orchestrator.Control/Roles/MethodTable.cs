@@ -253,6 +253,7 @@ internal static class MethodTable
         List<SyncSourceRequest>("GitSources/SyncSource", Operate,
             r => r.Accept.Length > 0 ? $"accept commit {r.Accept} for source {r.Name}" : null),
         List<SourceRunName>("GitSources/ApproveRun", Deploy, r => $"approve run {r.Run} of source {r.Source}"),
+        OnStack<CheckRunRequest>("GitSources/CheckRun", Deploy, (r, _) => r.Stack),
         OnStack<DeployFromSourceRequest>("GitSources/DeployFromSource", Deploy, (r, _) => r.Stack,
             r => $"{(r.Repairs ? "repair" : "deploy")} stack {r.Stack} from its source{(r.Force ? " by force" : "")}"),
     ];

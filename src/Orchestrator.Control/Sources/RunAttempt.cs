@@ -36,6 +36,8 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
             return;
         if (run.Pull is not null && end.State == GitRunState.Succeeded)
             AddAddress(end);
+        if (end.State == GitRunState.Succeeded && now.Findings?.Warnings.Count > 0)
+            end.Message += "; its log has warnings";
         log.Add(PrivateText.Show(end.Message));
         (end.Run, end.Log) = (run.Number, log.Pack());
         await parts.ProposeAsync(source, new ChangeSource { End = end }, stop);

@@ -25,6 +25,7 @@ internal sealed class SourceMethods(ServerParts parts, NodeRelay relay, StackCal
         api.Unary<SyncSourceRequest, SourceStatus>("GitSources/SyncSource", calls.SyncAsync);
         api.Unary<DeployFromSourceRequest, SourceRunName>("GitSources/DeployFromSource", calls.DeployAsync);
         api.Unary<SourceRunName, Nothing>("GitSources/ApproveRun", calls.ApproveAsync);
+        api.Unary<CheckRunRequest, Nothing>("GitSources/CheckRun", new RunCheck(lookup, stacks).CheckAsync);
         api.Stream<ReadRunLogRequest, RunLogPart>("GitSources/ReadRunLog", calls.ReadLogAsync);
     }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Images;
+using Orchestrator.Control.Policies;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
@@ -137,6 +138,8 @@ internal sealed class StackCalls(
             shown.Warnings.Add(EarlierApplies.FindRolledBack(state, stored));
         return history;
     }
+
+    public Confinement Confine(Caller caller, ClusterState state) => resolver.Confine(caller, state);
 
     public static IReadOnlyList<StackApply> AppliesOf(ClusterState state, string name) => EarlierApplies.Of(
         state, state.Stacks.GetValueOrDefault(name)

@@ -49,7 +49,7 @@ internal static class MethodCases
           LocalImages/Save 'names':['shop-web']; LocalImages/ExportImage 'name':'shop-web'
           LocalImages/Join 'names':['shop-web']; Api/StartRun 'service':'shop/web','spec':{}
           Api/UpdateImage 'service':'shop/web'
-          GitSources/DeployFromSource 'stack':'shop'
+          GitSources/DeployFromSource 'stack':'shop'; GitSources/CheckRun 'stack':'shop'
         owner any
           Accounts/ListAudit; Accounts/RotateToken
         owner shop
