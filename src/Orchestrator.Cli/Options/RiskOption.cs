@@ -38,7 +38,13 @@ internal sealed class RiskOption
     {
         foreach (var line in risks.Split('\n'))
             session.Error.WriteLine($"risk: {Text.OneLine(line)}");
-        session.Error.Write("Accept and go on? [y/N] ");
+        await ConfirmAsync(session, "Accept and go on?", stop);
+    }
+
+    /// <exception cref="RefusedException">The user has not agreed.</exception>
+    public static async Task ConfirmAsync(Session session, string question, CancellationToken stop)
+    {
+        session.Error.Write($"{question} [y/N] ");
         var answer = await Task.Run(session.Streams.Lines.ReadLine, stop).WaitAsync(stop);
         if (answer?.Trim() is not ("y" or "Y" or "yes"))
             throw new RefusedException("nothing was changed");

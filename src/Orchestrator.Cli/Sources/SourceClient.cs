@@ -55,6 +55,27 @@ internal sealed class SourceClient(Session session, CancellationToken stop)
         return runs.TrueForAll(run => run.State == GitRunState.Succeeded) ? ExitCode.Done : ExitCode.StillWorking;
     }
 
+    /// <summary>Follows the open runs of a source, and those that the cluster repeats because of them.</summary>
+    /// <returns>The source after these runs.</returns>
+    public async Task<SourceStatus> FollowAllAsync(SourceStatus status)
+    {
+        var (name, last, followed) = (status.Source.Name, status.Source.LastRun, new HashSet<int>());
+        while (status.Source.Problem is null)
+        {
+            var open = status.Source.Runs
+                .Where(run => run.Pull is null && (run.Number <= last ? !run.HasEnded() : run.Repeats > 0))
+                .Select(run => run.Number).Where(followed.Add).ToList();
+            if (open.Count == 0 && !status.HasDueRuns)
+                break;
+            await (open.Count > 0 ? FollowAsync(name, open) : PauseAsync());
+            status = await FindAsync(name);
+        }
+
+        return status;
+    }
+
+    public Task PauseAsync() => Task.Delay(s_pause, session.Time, stop);
+
     public static string Summarize(GitRun run) => Text.OneLine(
         $"run {run.Number}{(run.Stack.Length > 0 ? $" for stack {run.Stack}" : "")}: {SourceText.StateOf(run)}"
         + (run.Message.Length > 0 && run.State != GitRunState.AwaitsApproval ? $": {run.Message}" : "")

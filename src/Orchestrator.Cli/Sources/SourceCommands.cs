@@ -17,7 +17,8 @@ internal static class SourceCommands
         SourceRunCommands.Logs(shell), SourceRunCommands.Approve(shell), SourceRunCommands.Diff(shell),
         SourceRunCommands.Deploy(shell, repairs: true), SourceRunCommands.Deploy(shell, repairs: false),
         SourceKeyCommands.Age(shell), SourceKeyCommands.DeployKey(shell),
-        SourceKeyCommands.Webhook(shell), SourceVariableCommands.Create(shell),
+        SourceKeyCommands.Webhook(shell), SourceVariableCommands.Create(shell), SourceReviewCommands.Review(shell),
+        SourceReviewCommands.Grant(shell),
     };
 
     private static Command Add(Shell shell)

@@ -26,11 +26,9 @@ internal static class SourceRunCommands
                 Name = parse.GetRequiredValue(name),
                 Accept = parse.GetValue(accept) ?? ""
             };
-            var source = (await client.Api.SyncSourceAsync(request, cancellationToken: stop)).Source;
-            var open = source.Runs.Where(run =>
-                run.Pull is null && !run.HasEnded() && !parse.GetValue(detach) && source.Problem is null);
-            await client.FollowAsync(source.Name, open.Select(run => run.Number));
-            return Conclude(session, await client.FindAsync(source.Name), parse.GetValue(detach));
+            var status = await client.Api.SyncSourceAsync(request, cancellationToken: stop);
+            var detaches = parse.GetValue(detach);
+            return Conclude(session, detaches ? status : await client.FollowAllAsync(status), detaches);
         });
     }
 

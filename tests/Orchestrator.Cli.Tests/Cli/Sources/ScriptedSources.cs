@@ -23,6 +23,8 @@ internal sealed class ScriptedSources : CallInvoker
 
     public SourceRequest? Sent { get; private set; }
 
+    public List<UpdatePolicyRequest> Grants { get; } = [];
+
     public async Task<(int ExitCode, string Output, string Error)> OrcAsync(params string[] arguments)
     {
         using MemoryStream output = new MemoryStream(), error = new MemoryStream();
@@ -40,6 +42,12 @@ internal sealed class ScriptedSources : CallInvoker
     public override TOut BlockingUnaryCall<TIn, TOut>(
         Method<TIn, TOut> method, string? host, CallOptions options, TIn request)
     {
+        if (request is UpdatePolicyRequest grant)
+        {
+            Grants.Add(grant);
+            return (TOut)(object)new PolicyStatus();
+        }
+
         Sent = request as SourceRequest ?? Sent;
         return Status as TOut ?? (TOut)(object)new ListSourcesResponse { Sources = { Status } };
     }
