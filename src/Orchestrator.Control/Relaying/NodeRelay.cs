@@ -31,7 +31,9 @@ internal sealed class NodeRelay(ReplicatedStore store, Leader leader)
     public async Task<Node> FindBuilderAsync(ServerCallContext context)
     {
         var node = await FindNamedAsync(context);
-        if (!BuildNodes.IsAllowed(node, store.State.Nodes.Values) || node.Availability != Availability.Active)
+        if (node.Availability != Availability.Active && !Caller.Of(context).Rights.OwnsCluster)
+            throw Refusals.Denied($"node {node.Hostname} is drained or paused, so it takes no builds; build again");
+        if (!BuildNodes.IsAllowed(node, store.State.Nodes.Values))
             Caller.Of(context).Need(Right.Own, Rights.Cluster);
         return node;
     }

@@ -17,6 +17,7 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
     private static readonly TimeSpan SuccessorPeriod = TimeSpan.FromSeconds(1);
 
     private readonly List<AgentSession?> _sessions = parts.ListSessions();
+    private readonly List<string> _builders = ListBuilders(parts, source);
 
     private GitRun? Now => parts.Find(source)?.FindRun(run.Number);
 
@@ -161,7 +162,7 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
                 GitRunState.AwaitsApproval, $"the plan awaits approval: orc git approve {source.Name} {run.Number}"),
             Usage => End(GitRunState.Failed, $"its files are invalid: {new PrivateText(error)}"),
             Failed when WasDisturbed() => End(
-                GitRunState.Queued, $"a node was lost or away during the attempt: {new PrivateText(error)}"),
+                GitRunState.Queued, $"a node was lost, away or drained during the attempt: {new PrivateText(error)}"),
             Failed => End(GitRunState.Failed, $"nothing was applied: {new PrivateText(error)}"),
             _ => End(GitRunState.Queued, $"orc has ended with exit code {result.ExitCode}: {new PrivateText(error)}"),
         };
@@ -173,7 +174,11 @@ internal sealed class RunAttempt(SourceParts parts, GitSource source, GitRun run
 
     // An apply needs the node that builds, and asks all nodes about paths. Their failure is no fault of the commit.
     private bool WasDisturbed() => run.Attempts < DisturbedAttemptsMost
-        && (_sessions.Contains(null) || _sessions.Except(parts.ListSessions()).Any());
+        && (_sessions.Contains(null) || _sessions.Except(parts.ListSessions()).Any()
+            || _builders.Except(ListBuilders(parts, source)).Any());
+
+    private static List<string> ListBuilders(SourceParts parts, GitSource source) =>
+        [.. SourceSteps.ChooseNodes(parts.State, source.Id).Select(node => node.Id)];
 
     private static Task<EndGitRun> JudgeAppliedAsync(
         RunVerdict verdict, DeployResult result, string error, CancellationToken stop) => result switch

@@ -174,6 +174,23 @@ public sealed class SourceRunTests
     }
 
     [Fact]
+    public async Task A_build_whose_node_is_drained_waits_for_another_one()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        team.Node.Deploy = async (_, _) =>
+        {
+            var drain = new UpdateNodeRequest { Node = "n1", Availability = Availability.Drain };
+            await team.Cluster.Owner.AskAsync("Api/UpdateNode", drain);
+            return 1;
+        };
+
+        await team.Cluster.Owner.AskAsync("GitSources/AddSource", SourceTeam.Request());
+
+        await Wait.UntilAsync(() => team.Source.Runs is [{ Attempts: 1, Login: "" }]);
+        Assert.Equal(GitRunState.Queued, team.Source.Runs[0].State);
+    }
+
+    [Fact]
     public async Task A_commit_is_deployed_when_the_forge_is_back()
     {
         await using var team = await SourceTeam.StartAsync();
