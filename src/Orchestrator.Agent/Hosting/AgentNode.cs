@@ -50,6 +50,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     private SurroundingsLook _surroundings = null!;
     private StandbyNode _standby = null!;
     private SleepWatch _sleep = null!;
+    private ListenerWait _listeners = null!;
     private TrialLoop _trials = null!;
     private volatile OrderlyStop? _orderlyStop;
 
@@ -128,7 +129,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new(replicas, engine, logs, http, options), new NodeGitEndpoint(sources), loggers);
         var pulls = new ImagePulls(around.PullAsync, reports, options.Time, logger, cancellationToken);
         _standby = new(StandbyPartsOf(around, membership), reports.Nudge);
-        WatchSleep(new UseSearch(http, table, dataPlane, replicas, around, options.Time), http, reports, logger);
+        WatchSleep(http, table, dataPlane, replicas, around, reports);
         var meter = new UsageMeter(replicas, engine, () => http.Passed, options.Time);
         var node = BackgroundLoop.Vital("node", stop => ServeAsync(
             membership, servers, meter, engine, replicas, pulls, dataPlane, new ImageReports(images, sharing),
@@ -153,9 +154,13 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             await dataPlane.Egress.Refusals.AddMetricsAsync(await http.MetricsAsync())),
         logger);
 
-    private void WatchSleep(UseSearch use, Ingress http, ObservedReports reports, ILogger logger)
+    private void WatchSleep(
+        Ingress http, EndpointTable table, DataPlane dataPlane, ReplicaTable replicas, ReplicaSurroundings around,
+        ObservedReports reports)
     {
-        _sleep = new SleepWatch(use, reports.Nudge, options.Time, logger);
+        var use = new UseSearch(http, table, dataPlane, replicas, around, options.Time);
+        _sleep = new SleepWatch(use, reports.Nudge, options.Time, around.Logger);
+        _listeners = new ListenerWait(dataPlane, replicas, around, options.Time);
         http.Wanted = _sleep.Want;
     }
 
@@ -267,7 +272,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             new Dispatcher.DispatcherClient(servers), replicas, engine, examiner, dataPlane, logger, cancellationToken)
         {
             Upgrade = upgrade,
-            Relay = relay,
+            Relay = relay, Listeners = _listeners,
             Machine = machine,
         };
         var data = new NodeData(

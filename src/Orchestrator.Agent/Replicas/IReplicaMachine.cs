@@ -53,11 +53,6 @@ internal interface IReplicaMachine
     Task<string?> RunHookAsync(string replicaId, Hook hook, CancellationToken cancellation) =>
         Task.FromResult<string?>("cannot run on this machine");
 
-    /// <summary>Waits until a started replica of a service with <c>x-orc-sleep</c> listens on the ports of its routes,
-    /// because requests wait for it. Returns at once for other replicas.</summary>
-    Task AwaitListeningAsync(Assignment replica, Action<string> report, Func<bool> isOver, CancellationToken stop) =>
-        Task.CompletedTask;
-
     /// <returns>Null if the container has no health check and no probes.</returns>
     ProbePlan? ProbesOf(ContainerSpec spec);
 

@@ -315,9 +315,6 @@ internal sealed class ReplicaRunner : IDisposable
     {
         if (Assignment.Spec.Container.PostStart.Count > 0 && !await RunPostStartAsync(Container!, cancellationToken))
             return;
-        await _machine.AwaitListeningAsync(
-            Assignment, message => Observe(Observed.At(ReplicaState.Starting).Saying(message)),
-            () => _ending.Task.IsCompleted || MustEnd || Container?.State != ContainerState.Running, cancellationToken);
         NoteRunning();
     }
 

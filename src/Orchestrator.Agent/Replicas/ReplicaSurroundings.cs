@@ -279,20 +279,6 @@ internal sealed class ReplicaSurroundings(
         KeepVolumes(replica);
     }
 
-    // The wait outlasts that of requests, so that the leader sees that the service could not be woken. Only probes
-    // may take over after that, because a replica without them would count as healthy.
-    public Task AwaitListeningAsync(
-        Assignment replica, Action<string> report, Func<bool> isOver, CancellationToken stop)
-    {
-        if (dataPlane.FindEndpoint(replica.ServiceId) is not { Sleep: { } sleep, Http.Count: > 0 }
-            || Networks.Find(replica.ReplicaId) is not { } attachment)
-            return Task.CompletedTask;
-        int[] ports = [.. replica.Spec.Http.Select(route => route.ContainerPort()).Where(port => port > 0)];
-        var limit = ProbesOf(replica.Spec.Container) is null ? TimeSpan.MaxValue
-            : TimeSpan.FromMilliseconds(sleep.TimeoutMs) + TimeSpan.FromSeconds(5);
-        return new ListenerWait(attachment.NetnsPath, report, Time).RunAsync(ports, limit, isOver, stop);
-    }
-
     /// <returns>Null unless the replica runs, and its service has <c>x-orc-sleep</c>.</returns>
     public ReplicaCpu? FindCpu(Assignment replica) => dataPlane.FindEndpoint(replica.ServiceId)?.Sleep is not null
         && Engine.Find(replica.ReplicaId) is { State: ContainerState.Running } container
@@ -389,11 +375,13 @@ internal sealed class ReplicaSurroundings(
     public Task<string?> RunHookAsync(string replicaId, Hook hook, CancellationToken cancellation) =>
         HookCommand.RunAsync(Engine, Engine.Find(replicaId)!, hook, Time, cancellation);
 
-    public ProbePlan? ProbesOf(ContainerSpec spec)
+    public ProbePlan? ProbesOf(ContainerSpec spec) => ProbePlan.Of(spec, FindImageConfig(spec)?.Execution);
+
+    public ImageConfig? FindImageConfig(ContainerSpec spec)
     {
         var image = Digest.TryParse(spec.ImageDigest, out var digest) ? images.Find(digest)
             : ImageReference.TryParse(spec.Image, out var reference, out _) ? images.Find(reference) : null;
-        return ProbePlan.Of(spec, image?.Config.Execution);
+        return image?.Config;
     }
 
     public IHealthProbe ProbeOf(Assignment replica, ProbeKind kind, HealthCheck check) => new MeteredProbe(

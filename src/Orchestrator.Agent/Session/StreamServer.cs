@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Doctor;
 using Orchestrator.Agent.Networking;
 using Orchestrator.Agent.Replicas;
+using Orchestrator.Agent.Sleeping;
 using Orchestrator.Agent.Volumes;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Containers;
@@ -24,6 +25,8 @@ internal sealed class StreamServer(
     public required MachineUpgrade Upgrade { get; init; }
 
     public required EngineRelay Relay { get; init; }
+
+    public required ListenerWait Listeners { get; init; }
 
     /// <summary>Serves logs and exec, as it does for the other fronts.</summary>
     public required MachineUseCases Machine { get; init; }
@@ -141,6 +144,7 @@ internal sealed class StreamServer(
     {
         try
         {
+            await Listeners.RunAsync(replicaId, stopping);
             await using var session = FindContainer(replicaId) is not null
                 ? Machine.Commands.StartById(replicaId, ExecRelay.OptionsOf(start))
                 : throw new ContainerException($"replica {replicaId} has no container");

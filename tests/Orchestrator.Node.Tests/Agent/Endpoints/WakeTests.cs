@@ -114,19 +114,13 @@ public sealed class WakeTests : BalancedPair
     }
 
     [Fact]
-    public async Task A_replica_is_awaited_until_it_listens_for_others_on_all_ports()
+    public void Only_the_ports_on_which_a_replica_listens_for_others_are_open()
     {
         using var loopback = Namespaces.InNetwork(One.NetnsPath, () => new TcpListener(IPAddress.Loopback, 81));
         loopback.Start();
         Open.Add(new NamedServer(One.NetnsPath, "one"));
-        var checks = 0;
-        var waiting = new ListenerWait(One.NetnsPath, _ => { }, TimeProvider.System)
-            .RunAsync([80, 81], TimeSpan.FromHours(1), () => Interlocked.Increment(ref checks) < 0, Stop);
-        await Wait.UntilAsync(() => Volatile.Read(ref checks) > 2);
-        loopback.Stop();
-        Assert.False(waiting.IsCompleted);
-        Open.Add(new NamedServer(One.NetnsPath, "one", 81));
-        await waiting.WaitAsync(Wait.Limit, Stop);
+
+        Assert.Equal([80], ListenerWait.ListOpen(One.NetnsPath)!);
     }
 
     private static ServiceEndpoint In(SleepPhase phase, params Attachment[] backends)
