@@ -15,6 +15,18 @@ public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnly
 
     public IReadOnlyList<T> Others { get; init; } = [];
 
+    /// <summary>Tells a client why no replica will come, or is null.</summary>
+    internal string? StopReason => StopCause switch
+    {
+        StopCause.Person => "the service is stopped",
+        StopCause.Cluster => "the cluster has stopped this preview; `orc preview ls` tells why",
+        StopCause.Permit => "a permit of this preview was withdrawn; `orc ps` tells which",
+        StopCause.NoReplicas => "the service is scaled to 0",
+        _ => null,
+    };
+
+    internal StopCause StopCause { private get; init; }
+
     /// <summary>The service for <c>forward_auth</c>; null if its URL names none of the cluster.</summary>
     public Destination<T>? Auth { get; init; }
 

@@ -164,6 +164,7 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     private OwnAnswer ExplainNoReplica() => BackendSelection switch
     {
         { HasTlsFailed: true } => OwnAnswer.Because(502, "the replica has no TLS, or its certificate is refused"),
+        _ when Destination?.StopReason is { } reason => OwnAnswer.Because(503, reason, 1),
         { Backend: null } => OwnAnswer.Because(503, "no replica of the service is ready", 1),
         _ => OwnAnswer.Because(503, "no replica of the service can be connected to", 1),
     };

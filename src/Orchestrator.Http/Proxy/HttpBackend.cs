@@ -20,6 +20,9 @@ internal sealed class HttpBackend(IPEndPoint address) : IDisposable
 
     public IPEndPoint Address => address;
 
+    /// <summary>The tick count at which the routes first led to it.</summary>
+    public long SinceMs { get; } = Environment.TickCount64;
+
     /// <summary>The counters of its version; null if the servers do not tell the version.</summary>
     public RouteRecords? Records { get; set; }
 

@@ -133,6 +133,7 @@ public sealed class RouteTable<T>
         ];
         return new Destination<T>(route, endpoint.ServiceId, Of(all))
         {
+            StopCause = endpoint.StopCause,
             CanaryPercent = endpoint.CanaryPercent, Canaries = Of(all.Where(b => b.Canary)), Others = endpoint.CanaryPercent > 0 ? Of(all.Where(b => !b.Canary)) : [],
         };
     }

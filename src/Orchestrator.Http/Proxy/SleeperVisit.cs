@@ -91,13 +91,21 @@ internal sealed class SleeperVisit : IDisposable
 
     private string? FindObstacle()
     {
+        var destination = _find();
+        if (destination?.StopReason is { } stopped)
+            return stopped;
         if (_sleeper.Phase == SleepPhase.Failed)
             return "the service could not be woken";
+        if (destination is { Backends.Count: > 0 } && (Environment.TickCount64 >= _until || HaveStarted(destination)))
+            return "the service is awake, but accepts no connection on the port of this route";
         if (Environment.TickCount64 >= _until)
             return "the service did not wake in time";
         _isWaiting = _isWaiting || _sleeper.TryBeginWait();
         return _isWaiting ? null : "too many requests wait for the service to wake";
     }
+
+    private bool HaveStarted(Destination<HttpBackend> destination) =>
+        destination.Backends.All(backend => Environment.TickCount64 - backend.SinceMs >= _sleeper.TimeoutMs);
 
     private void EndWait()
     {

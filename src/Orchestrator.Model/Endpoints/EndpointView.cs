@@ -67,6 +67,13 @@ public static class EndpointView
     {
         endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
         endpoint.Http.AddRange(spec.Http.Select(r => (r.Ordered ? WithCertificate(r, service) : r).ForAgents(spec)));
+        endpoint.StopCause = service switch
+        {
+            _ when spec.Http.Count == 0 => StopCause.None,
+            { Stopped: true } => service.StopReason.Length > 0 ? StopCause.Cluster : StopCause.Person,
+            { Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } } => StopCause.NoReplicas,
+            _ => StopCause.None,
+        };
     }
 
     // During a blue-green rollout, clients must still reach the version with the traffic. So ports, routes and aliases

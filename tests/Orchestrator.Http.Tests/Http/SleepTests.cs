@@ -197,6 +197,32 @@ public sealed class SleepTests
         Assert.Empty(stack.Node.Ingress.Look().Used);
     }
 
+    [Theory, InlineData(StopCause.Person, "is stopped"), InlineData(StopCause.NoReplicas, "is scaled to 0")]
+    public async Task A_stop_ends_the_wait_with_its_cause(StopCause cause, string words)
+    {
+        await using var stack = await RoutedStack.StartAsync(File, 1);
+        await SetAsync(stack, SleepPhase.Asleep);
+        var waiting = stack.AskAsync(Web);
+        await AwaitWaitingAsync(stack.Node, true);
+
+        var asleep = With(stack.Services["web"], SleepPhase.Asleep);
+        await stack.Node.SetAsync(new ServiceEndpoint(asleep) { Sleep = null, SleepState = null, StopCause = cause });
+
+        Assert.All([await waiting, await stack.AskAsync(Web)], reply => Assert.Contains(words, reply.Body));
+    }
+
+    [Fact]
+    public async Task A_closed_port_of_an_awake_service_is_named()
+    {
+        await using var stack = await RoutedStack.StartAsync(File, 1);
+        var deaf = With(stack.Services["web"], SleepPhase.Awake, timeoutMs: 1);
+        foreach (var backend in deaf.Networks[0].Backends)
+            backend.Address = "127.0.252.3";
+        await stack.Node.SetAsync(deaf);
+
+        Assert.Contains("accepts no connection", (await stack.AskAsync(Web)).Body);
+    }
+
     private static async Task ServeSocketAsync(HttpContext context)
     {
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
