@@ -142,7 +142,7 @@ internal sealed class SleepWatch(IUseSearch search, Action changed, TimeProvider
         foreach (var id in found.Waiting)
             _ledger.Want(id, nowMs);
         foreach (var id in found.Used)
-            _ledger.Use(id, nowMs);
+            _ledger.Use(id, nowMs, found.Uses.GetValueOrDefault(id));
         foreach (var service in ruled)
             if (service.SleepState.Phase != SleepPhase.Drowsy || !found.Monitored.Contains(service.ServiceId))
                 _ledger.Looked(service.ServiceId, service.SleepState.Revision, nowMs);

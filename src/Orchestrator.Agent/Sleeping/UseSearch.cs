@@ -17,7 +17,13 @@ internal sealed class UseSearch(
 
     public Task NoticeCallsAsync(Action called) => table.NoticeCallsAsync(called);
 
-    public Task<IReadOnlyList<string>> TakeCalledAsync() => table.TakeCalledAsync();
+    // A companion that is stopping may connect again, and would wake its whole group. Other clients repeat their SYN.
+    public async Task<IReadOnlyList<string>> TakeCalledAsync() =>
+    [
+        .. (await table.TakeCalledAsync()).Where(id => !replicas.All.Any(replica =>
+            replica.Observed.State == ReplicaState.Running && IsCompanion(replica.Assignment, id)
+            && dataPlane.FindEndpoint(replica.Assignment.ServiceId)?.SleepState?.Phase == SleepPhase.Asleep)),
+    ];
 
     public async Task<Findings?> LookAsync(IReadOnlyCollection<string> serviceIds)
     {
@@ -27,12 +33,15 @@ internal sealed class UseSearch(
         await EndStartsAsync(own, services);
         if (await http.LookAsync() is not { } requests)
             return null;
-        string[] used =
+        var sleepers = own.Select(r => r.Assignment).Where(r => services.ContainsKey(r.ServiceId)).ToList();
+        (string Id, SleepUse Use)[] found =
         [
-            .. requests.Used, .. await FindConnectedAsync(services.Values),
-            .. FindWorking([.. own.Select(r => r.Assignment).Where(r => services.ContainsKey(r.ServiceId))], services),
+            .. FindWorking(sleepers, services).Select(id => (id, new SleepUse { Kind = SleepUseKind.Cpu })),
+            .. await FindConnectedAsync(services.Values, sleepers),
+            .. requests.Used.Select(id => (id, new SleepUse { Kind = SleepUseKind.Request })),
         ];
-        return new Findings(used, requests.Waiting, requests.Monitored);
+        var uses = found.DistinctBy(each => each.Id).ToDictionary();
+        return new Findings(uses.Keys, requests.Waiting, requests.Monitored) { Uses = uses };
     }
 
     private async Task EndStartsAsync(IEnumerable<ReplicaRunner> own, Dictionary<string, ServiceEndpoint> services)
@@ -44,14 +53,25 @@ internal sealed class UseSearch(
                 await dataPlane.EndStartAsync(replica.Id);
     }
 
-    private async Task<IEnumerable<string>> FindConnectedAsync(IEnumerable<ServiceEndpoint> services)
+    private bool IsCompanion(Assignment client, string serviceId) =>
+        dataPlane.FindEndpoint(serviceId) is { Sleep: { } sleep } service && service.Stack == client.Stack
+        && (sleep.With.Contains(client.Service) || client.Spec.DependsOn.Any(needed => needed.Service == service.Name));
+
+    private async Task<IEnumerable<(string Id, SleepUse Use)>> FindConnectedAsync(
+        IEnumerable<ServiceEndpoint> services, List<Assignment> sleepers)
     {
         var byAddress = ConnectionUse.ServicesByAddress(services);
         if (byAddress.Count == 0)
             return [];
         var connections = await table.ListConnectionsAsync(byAddress.Select(group => group.Key).ToHashSet());
         var containers = dataPlane.Networks.Attachments.SelectMany(a => a.Addresses.Values).ToHashSet();
-        return _connections.FindUsed(connections, byAddress, containers);
+        var clients = (from replica in sleepers
+                       from address in dataPlane.Networks.Find(replica.ReplicaId)?.Addresses.Values.AsEnumerable() ?? []
+                       select (address, replica)).ToLookup(pair => pair.address, pair => pair.replica);
+        var used = _connections.FindUsed(
+            connections, byAddress, containers, (address, id) => clients[address].Any(each => IsCompanion(each, id)));
+        return used.Select(use =>
+            (use.Key, new SleepUse { Kind = SleepUseKind.Connection, Detail = $"{use.First()}" }));
     }
 
     private IEnumerable<string> FindWorking(List<Assignment> own, Dictionary<string, ServiceEndpoint> services)
@@ -59,7 +79,7 @@ internal sealed class UseSearch(
         var times = from replica in own
                     let cpu = around.FindCpu(replica)
                     where cpu is not null
-                    select (replica.ReplicaId, cpu.ReadOwnNs(), services[replica.ServiceId].Sleep.CpuPercent);
+                    select (replica.ReplicaId, cpu.ReadOwnNs(), services[replica.ServiceId].Sleep);
         var busy = _cpu.FindBusy(times, time.NowMs());
         return own.Where(r => busy.Contains(r.ReplicaId)).Select(r => r.ServiceId);
     }

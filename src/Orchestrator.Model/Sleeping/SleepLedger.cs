@@ -52,10 +52,12 @@ public sealed class SleepLedger
 
     /// <summary>Notes a request, a connection or a busy process. The last work of a stopping replica wakes nothing.
     /// </summary>
-    public void Use(string serviceId, long nowMs)
+    public void Use(string serviceId, long nowMs, SleepUse? use = null)
     {
-        if (_entries.GetValueOrDefault(serviceId) is { State.Phase: not SleepPhase.Asleep })
-            Want(serviceId, nowMs);
+        if (_entries.GetValueOrDefault(serviceId) is not { State.Phase: not SleepPhase.Asleep } entry)
+            return;
+        entry.LastUse = use ?? entry.LastUse;
+        Want(serviceId, nowMs);
     }
 
     /// <summary>Notes that the node has searched for use, and has passed on all that it found.</summary>
@@ -76,6 +78,11 @@ public sealed class SleepLedger
     {
         Idle = { _entries.Where(e => e.Value.IsIdle).ToDictionary(e => e.Key, e => e.Value.State.Revision) },
         Wanted = { _entries.Where(e => e.Value.IsWanted).Select(e => e.Key) },
+        Uses =
+        {
+            _entries.Where(e => e.Value is { IsIdle: false, LastUse: not null, State.Phase: SleepPhase.Awake })
+                .ToDictionary(e => e.Key, e => e.Value.LastUse!),
+        },
     };
 
     private sealed class Entry(SleepState state, long idleMs)
@@ -85,6 +92,8 @@ public sealed class SleepLedger
         public long IdleMs => idleMs;
 
         public long UsedMs { get; set; }
+
+        public SleepUse? LastUse { get; set; }
 
         public long? CalledMs { get; set; }
 

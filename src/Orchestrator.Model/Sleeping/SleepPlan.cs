@@ -42,6 +42,8 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
         SleepPhase.Waking => $"{service.Id} is waking, and its requests wait",
         SleepPhase.Failed => $"{service.Id} cannot wake, so its requests fail until a replica serves",
         SleepPhase.Drowsy => $"{service.Id} is falling asleep",
+        _ when UseText.Find(state, facts, service) is { } use && FindObstacle(service) is null =>
+            $"{service.Id} stays awake, because {use}",
         _ when FindGroupReason(service) is { } reason => $"{service.Id} stays awake, because {reason}",
         _ => $"{service.Id} is falling asleep",
     };
@@ -76,7 +78,14 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
         ?? StackOf(service).GroupOf(service).Skip(1).Where(other => FindReason(other) is not null)
             .Select(other => $"it sleeps together with {other.Name}").FirstOrDefault();
 
-    private string? FindReason(Service service)
+    private string? FindReason(Service service) => FindObstacle(service) ?? FindUsingNode(service) switch
+    {
+        null => null,
+        { Status: NodeStatus.NodeDown } node => $"{node.Hostname} is down, and may still have clients",
+        var node => $"{node.Hostname} has not seen it idle for {Amount.Time(service.Spec.Sleep.IdleMs())}",
+    };
+
+    private string? FindObstacle(Service service)
     {
         if (_outdated is not null)
             return $"the agent of {_outdated.Hostname} is too old to wake it; run `orc upgrade`";
@@ -87,14 +96,7 @@ public sealed class SleepPlan(ClusterState state, SleepFacts facts, long nowMs)
             return "some of its replicas start, move or fail";
         if (facts.Held.Contains(service.Id))
             return "a command runs in it";
-        if (StackOf(service).FindEarlierClient(service) is { } client)
-            return $"{client.Name} needs it";
-        return FindUsingNode(service) switch
-        {
-            null => null,
-            { Status: NodeStatus.NodeDown } node => $"{node.Hostname} is down, and may still have clients",
-            var node => $"{node.Hostname} has not seen it idle for {Amount.Time(service.Spec.Sleep.IdleMs())}",
-        };
+        return StackOf(service).FindEarlierClient(service) is { } client ? $"{client.Name} needs it" : null;
     }
 
     private Node? FindUsingNode(Service service) => state.Nodes.Values.FirstOrDefault(node => MayUse(node, service));

@@ -33,6 +33,9 @@ internal sealed class SleepStory
 
     public HashSet<string> Held { get; } = [];
 
+    /// <summary>The use that node a reports for the services in <see cref="Open"/>.</summary>
+    public SleepUse? Use { get; set; }
+
     public SleepPlan Plan => new SleepPlan(
         State, new SleepFacts(_ledgers.ToDictionary(l => l.Key, l => l.Value.Report()), Held), Cluster.NowMs);
 
@@ -114,7 +117,7 @@ internal sealed class SleepStory
     {
         ledger.Follow(service.Id, EndpointView.Compute(State, service), Cluster.NowMs);
         if (node == "a" && Open.Contains(service.Name))
-            ledger.Use(service.Id, Cluster.NowMs);
+            ledger.Use(service.Id, Cluster.NowMs, Use);
         ledger.Looked(service.Id, service.Sleep?.Revision ?? 0, Cluster.NowMs);
     }
 }

@@ -16,11 +16,11 @@ public sealed class UseTests
     [Fact]
     public void A_replica_is_busy_above_its_percentage_since_the_last_look()
     {
-        var use = new CpuUse();
-        Assert.Empty(use.FindBusy([("a", 900 * Ms, 5), ("b", 0, 5)], 1000));
-        Assert.Equal(["b"], use.FindBusy([("a", 950 * Ms, 5), ("b", 51 * Ms, 5)], 2000));
-        Assert.Empty(use.FindBusy([("a", 990 * Ms, 5)], 2050));
-        Assert.Equal(["a"], use.FindBusy([("a", 1010 * Ms, 5)], 3000));
+        var (use, sleep) = (new CpuUse(), new SleepSpec { CpuPercent = 5, AfterMs = 1000 });
+        Assert.Empty(use.FindBusy([("a", 900 * Ms, sleep), ("b", 0, sleep)], 1000));
+        Assert.Equal(["b"], use.FindBusy([("a", 950 * Ms, sleep), ("b", 51 * Ms, sleep)], 2000));
+        Assert.Empty(use.FindBusy([("a", 990 * Ms, sleep)], 2050));
+        Assert.Equal(["a"], use.FindBusy([("a", 1010 * Ms, sleep)], 3000));
     }
 
     [Fact]
@@ -55,6 +55,29 @@ public sealed class UseTests
     {
         var network = SleepingBackends.Remove(Service(phase)).Networks[0];
         Assert.Equal((backends, starting), (network.Backends.Count, network.Starting.Count));
+    }
+
+    [Theory, InlineData(400, false), InlineData(800, true)]
+    public void Work_from_time_to_time_counts_by_its_mean(int msInTenSeconds, bool isBusy)
+    {
+        var (use, sleep) = (new CpuUse(), new SleepSpec { CpuPercent = 5, AfterMs = 900_000 });
+
+        var busy = Enumerable.Range(0, 40)
+            .SelectMany(look => use.FindBusy([("a", look / 2 * msInTenSeconds * Ms, sleep)], look * 5000));
+
+        Assert.Equal(isBusy, busy.Any());
+    }
+
+    [Fact]
+    public void The_connection_of_a_companion_is_no_use_even_after_that_has_ended()
+    {
+        var call = new TrackedConnection(
+            1, IPAddress.Parse("10.0.1.9"), IPAddress.Parse("10.0.0.5"), IPAddress.Parse("10.0.1.2"), IsOpen: true);
+        var (use, services) = (new ConnectionUse(), ConnectionUse.ServicesByAddress([Service(SleepPhase.Awake)]));
+
+        Assert.Empty(use.FindUsed([call], services, new HashSet<IPAddress>(), (_, _) => true));
+        Assert.Empty(use.FindUsed([call with { IsOpen = false }], services, new HashSet<IPAddress>()));
+        Assert.Single(use.FindUsed([call with { Id = 2 }], services, new HashSet<IPAddress>()));
     }
 
     private static ServiceEndpoint Service(SleepPhase phase) => new ServiceEndpoint
