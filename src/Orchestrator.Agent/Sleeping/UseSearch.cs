@@ -4,6 +4,7 @@ using Orchestrator.Agent.Replicas;
 using Orchestrator.Agent.Routes;
 using Orchestrator.Linux;
 using Orchestrator.Model;
+using Orchestrator.Model.Sleeping;
 
 namespace Orchestrator.Agent.Sleeping;
 
@@ -36,6 +37,7 @@ internal sealed class UseSearch(
         var sleepers = own.Select(r => r.Assignment).Where(r => services.ContainsKey(r.ServiceId)).ToList();
         (string Id, SleepUse Use)[] found =
         [
+            .. FindFiles(own.Where(r => services.GetValueOrDefault(r.Assignment.ServiceId)?.KeepsFiles == true)),
             .. FindWorking(sleepers, services).Select(id => (id, new SleepUse { Kind = SleepUseKind.Cpu })),
             .. await FindConnectedAsync(services.Values, sleepers),
             .. requests.Used.Select(id => (id, new SleepUse { Kind = SleepUseKind.Request })),
@@ -52,6 +54,15 @@ internal sealed class UseSearch(
                 || nowMs - replica.Observed.StartedMs > service.Sleep.TimeoutMs)
                 await dataPlane.EndStartAsync(replica.Id);
     }
+
+    private IEnumerable<(string Id, SleepUse Use)> FindFiles(IEnumerable<ReplicaRunner> own) =>
+        from replica in own
+        let container = around.Engine.Find(replica.Id)
+        where container is not null
+        let path = FleetingFiles.FindDataInMemory(replica.Assignment.Spec)
+            ?? WrittenFiles.Find(container.ChangesDirectory, replica.Observed.StartedMs)
+        where path is not null
+        select (replica.Assignment.ServiceId, new SleepUse { Kind = SleepUseKind.File, Detail = path });
 
     private bool IsCompanion(Assignment client, string serviceId) =>
         dataPlane.FindEndpoint(serviceId) is { Sleep: { } sleep } service && service.Stack == client.Stack

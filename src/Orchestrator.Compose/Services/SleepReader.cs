@@ -50,6 +50,8 @@ internal static class SleepReader
         }
         foreach (var name in spec.Sleep.With.Where(name => name == spec.Name || !stack.HasService(name)))
             field.Nearest("with").Refuse($"\"{name}\" is no other service of the stack");
+        if (FleetingFiles.FindWarning(stack.Spec, spec) is { } warning)
+            field.Warn(warning);
         field.Nearest("ignore").WarnIf(
             spec.Sleep.Ignore.Count > 0 && spec.Http.Count == 0, "has no effect without a route in `x-orc-http`");
         field.WarnIf(

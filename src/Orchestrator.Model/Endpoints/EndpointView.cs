@@ -1,3 +1,4 @@
+using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Templating;
@@ -38,6 +39,8 @@ public static class EndpointView
             MarkCanaries(endpoint, percent, running.Where(r => r.SpecRevision == service.SpecRevision).Select(r => r.Id).ToHashSet(StringComparer.Ordinal));
         if (spec.Http.Count > 0)
             MarkVersions(state, endpoint);
+        if (endpoint.Http.Count > 0 && running.Count == 0)
+            endpoint.StopCause = StopCauseOf(state, service);
         if (service.Sleep is not null)
             AddSleep(endpoint, service);
         if (endpoint.Guarded)
@@ -55,25 +58,28 @@ public static class EndpointView
             .SelectMany(id => (state.Services.GetValueOrDefault(id)?.Runs ?? []).Prepend(id)).Distinct(StringComparer.Ordinal);
     }
 
+    private static StopCause StopCauseOf(ClusterState state, Service service) => service switch
+    {
+        { Stopped: true } => service.StopReason.Length > 0 ? StopCause.Cluster : StopCause.Person,
+        { Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } } => StopCause.NoReplicas,
+        _ when state.ReplicasOf(service.Id).All.Any(r => r.IsLive() && r.Reason == ReplicaReason.PreviewBlocked) =>
+            StopCause.Permit,
+        _ => StopCause.None,
+    };
+
     private static void AddSleep(ServiceEndpoint endpoint, Service service)
     {
         endpoint.Sleep = service.Spec.Sleep.WithDefaults();
         endpoint.Sleep.TimeoutMs += service.Sleep.StopMs;
         endpoint.SleepState = new SleepState(service.Sleep) { SinceMs = 0, StopMs = 0 };
         endpoint.SleepHostname = service.Spec.Container.Hostname;
+        endpoint.KeepsFiles = FleetingFiles.AreKept(service);
     }
 
     private static void AddEntries(ServiceEndpoint endpoint, Service service, ServiceSpec spec)
     {
         endpoint.Ports.AddRange(spec.Ports.Where(IsPublished));
         endpoint.Http.AddRange(spec.Http.Select(r => (r.Ordered ? WithCertificate(r, service) : r).ForAgents(spec)));
-        endpoint.StopCause = service switch
-        {
-            _ when spec.Http.Count == 0 => StopCause.None,
-            { Stopped: true } => service.StopReason.Length > 0 ? StopCause.Cluster : StopCause.Person,
-            { Spec: { Mode: ServiceMode.Replicated, Replicas: 0 } } => StopCause.NoReplicas,
-            _ => StopCause.None,
-        };
     }
 
     // During a blue-green rollout, clients must still reach the version with the traffic. So ports, routes and aliases

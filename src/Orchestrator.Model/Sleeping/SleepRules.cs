@@ -49,7 +49,7 @@ public static class SleepRules
     private static bool IsOther(StackSpec stack, ServiceSpec service, string name) =>
         name != service.Name && stack.Services.Any(other => other.Name == name);
 
-    private static bool IsAwaited(StackSpec stack, ServiceSpec service) =>
+    internal static bool IsAwaited(StackSpec stack, ServiceSpec service) =>
         stack.Services.SelectMany(other => other.DependsOn).Any(needed =>
             needed.Service == service.Name && needed.Condition == DependencyCondition.ServiceCompletedSuccessfully);
 }
