@@ -20,8 +20,9 @@ public sealed class ClusterRestoreTests : IDisposable
 
     public void Dispose() => _pair.Dispose();
 
-    [Fact]
-    public async Task A_restore_can_be_repeated_after_each_failure_and_no_service_starts_before_its_data_is_back()
+    [Theory, InlineData(Data), InlineData(Log)]
+    public async Task A_restore_can_be_repeated_after_each_failure_and_no_service_starts_before_its_data_is_back(
+        string volume)
     {
         await using var cluster = await RestoreServerAsync(RestoreKind.Everything);
         Assert.Contains("no node is ready", await RefusalAsync(() => RestoreAsync(cluster)));
@@ -29,8 +30,7 @@ public sealed class ClusterRestoreTests : IDisposable
         using var question = cluster.Api.RestoreCluster(new RestoreClusterRequest(), cancellationToken: Stop);
         var asked = await question.ResponseStream.ReadAllAsync(Stop).SingleAsync(Stop);
         Assert.Contains("the former machine a is removed", Assert.Single(asked.Consequences));
-        foreach (var volume in new[] { Data, Log })
-            await FailInEachWayAsync(cluster, volume);
+        await FailInEachWayAsync(cluster, volume);
         cluster["x"].Calls.Clear();
 
         var result = await RestoreAsync(cluster);

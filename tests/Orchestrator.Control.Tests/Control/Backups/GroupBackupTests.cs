@@ -55,11 +55,10 @@ public sealed class GroupBackupTests : IDisposable
         Assert.Equal(NamesOf(1, 2), _pair.Place.Files);
     }
 
-    [Fact]
-    public async Task Each_failed_call_of_the_place_is_named_and_leaves_a_whole_pair()
+    [Theory, InlineData(1), InlineData(2)]
+    public async Task Each_failed_call_of_the_place_is_named_and_leaves_a_whole_pair(int call)
     {
-        var call = 0;
-        while (await FailsAsync(++call))
+        for (; await FailsAsync(call); call += 2)
             Assert.InRange(call, 1, 20);
 
         Assert.InRange(call, 8, 20);
