@@ -28,7 +28,9 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         }
         catch (Exception e) when (e is ContainerException or IOException or UnauthorizedAccessException)
         {
-            await send(new VolumeData { Error = e.Message });
+            // An error of the file system can name a file that a container has made.
+            var isOwn = e is ContainerException { InnerException: null };
+            await send(new VolumeData { Error = isOwn ? e.Message : new PrivateText(e.Message).ToString() });
         }
     }
 

@@ -48,7 +48,7 @@ public static class TakenPorts
     private static string Names(List<string> nodes) => nodes.Count <= NodesNamed ? string.Join(", ", nodes)
         : string.Create(CultureInfo.InvariantCulture, $"{string.Join(", ", nodes.Take(NodesNamed))} and {nodes.Count - NodesNamed} more nodes");
 
-    // Replaces control characters in the name of a program, because any user of the machine may have chosen that name.
-    private static string Clean(string program) =>
-        program.Length == 0 ? "a program" : string.Concat(program.Take(NameMost).Select(c => char.IsControl(c) ? '?' : c));
+    // Any user of the machine may have chosen the name of a program, and so may a container on the host's network.
+    private static string Clean(string program) => program.Length == 0 ? "a program"
+        : new PrivateText(string.Concat(program.Take(NameMost).Select(c => char.IsControl(c) ? '?' : c))).ToString();
 }

@@ -14,7 +14,8 @@ public static class EgressCheck
         where isThere(each.ServiceId)
         select new EgressRefusals
         {
-            ServiceId = each.ServiceId, Targets = { each.Targets.Take(EgressLists.TargetsMost).Where(IsPlain) },
+            ServiceId = each.ServiceId,
+            Targets = { each.Targets.Take(EgressLists.TargetsMost).Where(IsPlain).Select(Protect) },
             Packets = Math.Min(each.Packets, CountMost), Questions = Math.Min(each.Questions, CountMost),
         };
 
@@ -25,6 +26,8 @@ public static class EgressCheck
             Questions = (ulong)own.Sum(each => (long)each.Questions),
             Targets = { own.SelectMany(each => each.Targets).Distinct().Take(2 * EgressLists.TargetsMost) },
         });
+
+    private static string Protect(string target) => new PrivateText(target).ToString();
 
     // A container chooses these texts, and people read them in terminals.
     private static bool IsPlain(string target) => target.Length is > 0 and <= EgressLists.TargetLengthMost

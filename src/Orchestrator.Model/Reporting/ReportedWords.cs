@@ -12,14 +12,29 @@ public static partial class ReportedWords
     {
         var text = ShortText.Of(PrivateText.Show(observed.Message), ShortText.MessageMost - Marks);
         if (observed.State is < ReplicaState.Starting or ReplicaState.Rejected or ReplicaState.Orphaned)
-            return Command().IsMatch(text) ? Command().Replace(text, Mark, 1) : Device().Replace(text, Mark, 1);
+            return MarkFirst(text, Listener(), ToolOutput(), Command(), Device());
         if (Command().Match(text) is { Success: true } command && text.StartsWith("exec: ", StringComparison.Ordinal))
             return $"{text[..command.Index]}{new PrivateText(command.Value)}{text[(command.Index + command.Length)..]}";
         var head = Head().Match(text).Value;
         return Plain().IsMatch(text[head.Length..]) ? text : $"{head}{new PrivateText(text[head.Length..])}";
     }
 
+    /// <summary>Marks the output of a tool that copies a volume, because it can name the files of a container.
+    /// </summary>
+    public static string ProtectFileNames(string problem) =>
+        MarkFirst(ShortText.Line(PrivateText.Show(problem), ShortText.MessageMost - Marks), ToolOutput());
+
+    private static string MarkFirst(string text, params Regex[] patterns) =>
+        patterns.Where(pattern => pattern.IsMatch(text)).MinBy(pattern => pattern.Match(text).Index)
+            ?.Replace(text, Mark, 1) ?? text;
+
     private static string Mark(Match found) => new PrivateText(found.Value).ToString();
+
+    [GeneratedRegex(@"(?<=does not answer(?: at \S+)?: ).+(?= listens there)")]
+    private static partial Regex Listener();
+
+    [GeneratedRegex(@"(?<=\b(?:cp|rm|btrfs send|btrfs receive) failed: ).+", RegexOptions.Singleline)]
+    private static partial Regex ToolOutput();
 
     [GeneratedRegex(@"(?<=\bmount (?!target )[\w.]+ ).+(?=: )", RegexOptions.Singleline)]
     private static partial Regex Device();

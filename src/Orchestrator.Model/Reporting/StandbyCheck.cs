@@ -18,7 +18,7 @@ public static class StandbyCheck
             report.Volumes.Take(VolumesMost).DistinctBy(volume => volume.Name)
                 .Select(volume => new PooledVolume(volume)
                 {
-                    Problem = ShortText.Line(volume.Problem, ShortText.MessageMost),
+                    Problem = ReportedWords.ProtectFileNames(volume.Problem),
                     FreshMs = Math.Max(0, volume.FreshMs),
                 })
                 .Where(volume => volume.CalculateSize() <= BytesMost

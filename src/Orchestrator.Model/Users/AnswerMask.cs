@@ -48,6 +48,8 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
         // Earlier releases have stored these messages without marks.
         if (message is Observed observed && !rights.SeesWords(stack ?? admitted))
             observed.Message = ReportedWords.Protect(observed);
+        if (message is EgressRefusals refusals && !rights.SeesWords(stack ?? admitted))
+            refusals.Targets.Clear();
         foreach (var field in message.Descriptor.Fields.InDeclarationOrder())
             if (field.FieldType == FieldType.Message)
                 foreach (var inner in MessagesIn(field.Accessor.GetValue(message)))
@@ -86,6 +88,8 @@ public sealed class AnswerMask(ClusterState state, Rights rights, string admitte
         Finding finding => finding.Stack,
         GitRun run => run.Stack,
         ClusterEvent happened => happened.Stack,
+        ClusterVolume volume => volume.Stack,
+        EgressRefusals refusals => ServiceIds.StackOf(refusals.ServiceId),
         FailedStart failure => ServiceIds.StackOf(failure.ServiceId),
         _ => null,
     };

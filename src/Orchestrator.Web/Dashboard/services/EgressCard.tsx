@@ -21,7 +21,7 @@ export function EgressCard({ service: { id, stack } }: { service: Service }) {
               </div>
               <div>
                 <dt>Lately</dt>
-                {(refused?.targets.length ? refused.targets : ["nothing"]).map((target) => (
+                {(refused?.targets.length ? refused.targets : [refused ? "(hidden)" : "nothing"]).map((target) => (
                   <dd key={target}>{target}</dd>
                 ))}
               </div>

@@ -19,7 +19,9 @@ public sealed class MachineReportsTests
         var stack = Specs.Stack("shop", Specs.Service("git").With(s => s.Ports.Add(new PortSpec { Target = 1, Published = 22 })));
         _reports.Put("worker-1", new MachineReport { Programs = new() { Ports = { new ProgramPort { Port = 22, Program = "sshd" } } } }, _ => true);
         _reports.Put("gone", new MachineReport { Programs = new() { Ports = { new ProgramPort { Port = 22, Program = "sshd" } } } }, _ => true);
-        Assert.Equal(["port 22 of shop/git does not answer on worker-1: sshd listens there"], _reports.TakenPortsOf(stack, cluster.State));
+        Assert.Equal(
+            [$"port 22 of shop/git does not answer on worker-1: {new PrivateText("sshd")} listens there"],
+            _reports.TakenPortsOf(stack, cluster.State));
         _reports.Forget("worker-1");
         Assert.Empty(_reports.TakenPortsOf(stack, cluster.State));
     }

@@ -115,12 +115,12 @@ public sealed class DemandCallTests
         Assert.Contains("egress list", refusal.Status.Detail);
     }
 
-    [Fact]
-    public async Task Viewers_see_the_refusals_that_a_node_may_report()
+    [Theory, InlineData("shop=viewer"), InlineData("shop=owner", "b.example")]
+    public async Task Viewers_see_the_counts_of_refusals_and_owners_also_the_targets(string role, params string[] seen)
     {
         await using var cluster = await TeamCluster.StartAsync();
         using var agent = await AddNodeAsync(cluster, "n1");
-        var viewer = await cluster.AsAsync("shop=viewer");
+        var viewer = await cluster.AsAsync(role);
         await cluster.Owner.AskAsync(Apply, cluster.Project(
             "shop", "services: {a: &a {image: $IMAGE, x-orc-egress: []}, b: {<<: *a, scale: 0}}"));
         await agent.UntilAsync(_ => agent.Assigned.Count > 0);
@@ -134,7 +134,7 @@ public sealed class DemandCallTests
 
         await Wait.UntilAsync(async () => (await ListAsync())[0] is not null);
         Assert.Equal(
-            [new EgressRefusals { ServiceId = "shop/a", Packets = 1UL << 40, Targets = { "b.example" } }, null],
+            [new EgressRefusals { ServiceId = "shop/a", Packets = 1UL << 40, Targets = { seen } }, null],
             await ListAsync());
 
         async Task<List<EgressRefusals?>> ListAsync() =>

@@ -36,7 +36,9 @@ public sealed class TakenPortsTests
     {
         var stack = Specs.Stack("shop", Specs.Service("web").With(s => s.Http.Add(new HttpRoute { Host = "*", Path = "/", Port = 80 })));
         ProgramPort[] nginx = [new() { Port = 80, Program = "nginx" }, new() { Port = 443, Program = "nginx" }];
-        Assert.Equal(["port 80 of HTTP routes does not answer on n1: nginx listens there"], TakenPorts.Warnings(stack, [("n1", nginx)]));
+        Assert.Equal(
+            ["port 80 of HTTP routes does not answer on n1: nginx listens there"],
+            TakenPorts.Warnings(stack, [("n1", nginx)]).Select(PrivateText.Show));
     }
 
     [Fact]
@@ -48,5 +50,6 @@ public sealed class TakenPortsTests
         new() { Target = 1, Published = published, Protocol = protocol, HostIp = hostIp };
 
     private static IEnumerable<string> Warnings(PortSpec port, params (string, ProgramPort[])[] nodes) => TakenPorts.Warnings(
-        Specs.Stack("shop", Specs.Service("git").With(s => s.Ports.Add(port))), [.. nodes.Select(n => (n.Item1, (IReadOnlyList<ProgramPort>)n.Item2))]);
+        Specs.Stack("shop", Specs.Service("git").With(s => s.Ports.Add(port))),
+        [.. nodes.Select(n => (n.Item1, (IReadOnlyList<ProgramPort>)n.Item2))]).Select(PrivateText.Show);
 }
