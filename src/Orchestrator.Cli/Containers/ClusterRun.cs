@@ -50,6 +50,9 @@ internal sealed class ClusterRun
         var service = parse.GetValue(_service);
         var local = options.Read(parse, service is null ? words : ["", .. words]);
         Check(parse, options, local);
+        if (service is not null && (local.Network.Length > 0 || local.NetworkAliases.Count > 0))
+            throw new RefusedException(
+                "--network and --network-alias: a run has the networks of its service; leave them out", ExitCode.Usage);
         var request = new StartRunRequest { Service = service ?? "", Spec = Spec(parse, options, local), Remove = local.AutoRemove, RequestId = Session.NewRequestId() };
         try
         {

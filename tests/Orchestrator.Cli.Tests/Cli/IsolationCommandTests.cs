@@ -79,5 +79,16 @@ public sealed class IsolationCommandTests : IDisposable
         Assert.Empty(cluster.Requests);
     }
 
+    [Theory, InlineData("--network host"), InlineData("--network other"), InlineData("--network-alias a")]
+    public async Task A_run_of_a_service_cannot_choose_its_network(string flag)
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+
+        var (_, _, error) = await cluster.OrcAsync(Words($"run --service shop/web {flag} true"));
+
+        Assert.Contains("networks of its service", error);
+        Assert.Empty(cluster.Requests);
+    }
+
     private string[] Words(string line) => line.Replace("DIR", _directory, StringComparison.Ordinal).Split(' ');
 }
