@@ -12,6 +12,7 @@ internal static class EgressRules
     public const string Table = "orchestrator_egress", BaseChain = "leaving", GatePrefix = Table + "_";
 
     private const string Here = "inet " + Table, WithPorts = "meta l4proto { tcp, udp }";
+    private const string ToThisMachine = "fib daddr type { local, broadcast, anycast, multicast }";
 
     /// <summary>The chain comes before those that drop packets silently or replace their destination.</summary>
     public const string Base = $$"""
@@ -68,22 +69,26 @@ internal static class EgressRules
     public static string RemoveNetwork(string id) => RemoveChain(NameOf("network", id));
 
     /// <summary>The gate passes the frames of these links on to the chains, see <c>LinkBlock</c>.</summary>
-    public static string Add(LimitedReplica replica, IEnumerable<string> links, long nowMs) => string.Concat(
-    [
-        $"add counter {Here} {replica.Key}\n",
-        .. s_versions.Select(v => Sets(replica.Key, v.Ip, v.Type)),
-        .. replica.Resolved.Alive(nowMs).Select(known => Element(replica, known.Destination, known.LeftMs)),
-        .. Chains(replica).Select(chain => $"add chain {Here} {chain.Name}\n{Rules(chain.Name, chain.Rules)}"),
-        .. replica.Links.Select(link => $"add element {Here} links {{ \"{link}\" : jump {replica.Key} }}\n"),
-        $"add table netdev {GatePrefix}{replica.Key}\n",
-        .. links.Select(link => Gate(GatePrefix + replica.Key, link)),
-    ]);
+    /// <param name="inner">The public addresses of the cluster.</param>
+    public static string Add(
+        LimitedReplica replica, IEnumerable<string> links, IEnumerable<AddressBlock> inner, long nowMs) =>
+        string.Concat(
+        [
+            $"add counter {Here} {replica.Key}\n",
+            .. s_versions.Select(v => Sets(replica.Key, v.Ip, v.Type)),
+            .. replica.Resolved.Alive(nowMs).Select(known => Element(replica, known.Destination, known.LeftMs)),
+            .. Chains(replica, inner)
+                .Select(chain => $"add chain {Here} {chain.Name}\n{Rules(chain.Name, chain.Rules)}"),
+            .. replica.Links.Select(link => $"add element {Here} links {{ \"{link}\" : jump {replica.Key} }}\n"),
+            $"add table netdev {GatePrefix}{replica.Key}\n",
+            .. links.Select(link => Gate(GatePrefix + replica.Key, link)),
+        ]);
 
     public static string Remove(LimitedReplica replica) => string.Concat(
     [
         RemoveTable("netdev", GatePrefix + replica.Key),
         .. replica.Links.Select(link => $"delete element {Here} links {{ \"{link}\" }}\n"),
-        .. Chains(replica).Reverse().Select(chain => RemoveChain(chain.Name)),
+        .. Chains(replica, []).Reverse().Select(chain => RemoveChain(chain.Name)),
         .. ResolvedSets(replica).Concat(RefusedSets(replica)).Select(set => $"delete set {Here} {set}\n"),
         $"delete counter {Here} {replica.Key}\n",
     ]);
@@ -114,12 +119,14 @@ internal static class EgressRules
     }
 
     // Each chain comes after those that it leads to.
-    private static IEnumerable<(string Name, string[] Rules)> Chains(LimitedReplica replica)
+    private static IEnumerable<(string Name, string[] Rules)> Chains(
+        LimitedReplica replica, IEnumerable<AddressBlock> inner)
     {
         var key = replica.Key;
         yield return ($"{key}_refuse", Refusing(key));
         foreach (var (i, list) in replica.Lists.Index())
-            yield return ($"{key}_list{i}", [.. list.Select(Returning).OfType<string>(), $"goto {key}_refuse"]);
+            yield return ($"{key}_list{i}",
+                [.. list.Select(Returning).OfType<string>(), .. OfInternet(key, list, inner), $"goto {key}_refuse"]);
         yield return ($"{key}_listed",
             [RefusingDns(key), .. replica.Lists.Select((_, i) => $"jump {key}_list{i}"), "accept"]);
         yield return (key, Deciding(replica));
@@ -132,7 +139,7 @@ internal static class EgressRules
         "ip6 saddr { ::, fe80::/10 } drop",
         "ct state established accept",
         "ct state related meta l4proto { 1, 58 } accept",
-        $"fib daddr type {{ local, broadcast, anycast, multicast }} goto {replica.Key}_listed",
+        $"{ToThisMachine} goto {replica.Key}_listed",
         .. replica.NetworkIds.Select(id => $"jump {NameOf("network", id)}"),
         RefusingDns(replica.Key),
         .. s_versions.Select(v => $"{v.Ip} daddr @{replica.Key}_hosts_{v.Ip} accept"),
@@ -156,8 +163,24 @@ internal static class EgressRules
     {
         if (entry.Network is not { } network)
             return null;
-        var port = entry.Port == 0 ? "" : $"{WithPorts} th dport {entry.Port} ";
-        return $"{(network.IsIpv6 ? "ip6" : "ip")} daddr {network} {port}return";
+        return $"{VersionOf(network)} daddr {network} {ReturningAtPort(entry)}";
+    }
+
+    private static string ReturningAtPort(EgressEntry entry) =>
+        entry.Port == 0 ? "return" : $"{WithPorts} th dport {entry.Port} return";
+
+    private static string VersionOf(AddressBlock network) => network.IsIpv6 ? "ip6" : "ip";
+
+    private static IEnumerable<string> OfInternet(
+        string key, IReadOnlyList<EgressEntry> list, IEnumerable<AddressBlock> inner)
+    {
+        if (!list.Any(entry => entry.IsInternet))
+            return [];
+        // The networks of a set must not overlap, and those of one size never do.
+        var closed = PrivateNetworks.All.Union(inner).GroupBy(network => (Ip: VersionOf(network), network.Prefix))
+            .Select(alike => $"{alike.Key.Ip} daddr {{ {string.Join(", ", alike)} }}");
+        return closed.Append(ToThisMachine).Select(match => $"{match} goto {key}_refuse")
+            .Concat(list.Where(entry => entry.IsInternet).Select(ReturningAtPort));
     }
 
     private static string Rules(string chain, IEnumerable<string> rules) =>

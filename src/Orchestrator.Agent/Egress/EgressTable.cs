@@ -3,6 +3,7 @@ using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
+using Orchestrator.Model.Egress;
 
 namespace Orchestrator.Agent.Egress;
 
@@ -13,6 +14,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     private readonly Dictionary<string, LimitedReplica> _replicas = [];
     private Dictionary<string, string> _networks = [];
     private IReadOnlyList<NetworkPlan> _plans = [];
+    private HashSet<AddressBlock> _inner = [];
     private NetlinkSocket? _socket;
 
     // The handle of the table that this object has written: 0 for no table, and null if the content is unknown.
@@ -49,7 +51,7 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
         _replicas[replica.Id] = replica;
         try
         {
-            if (!canChange || !TryChange(EgressRules.Add(replica, replica.Links, time.NowMs())))
+            if (!canChange || !TryChange(EgressRules.Add(replica, replica.Links, _inner, time.NowMs())))
                 Replace();
             replica.CountedPackets = 0;
         }
@@ -83,7 +85,10 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
     /// <summary>Sets the plans that may be in effect. The nodes of all of them count as nodes.</summary>
     public void Follow(IReadOnlyList<NetworkPlan> plans)
     {
-        _plans = plans;
+        var inner = plans.SelectMany(InnerAddresses.PublicOf).ToHashSet();
+        if (!inner.SetEquals(_inner) && _replicas.Values.Any(replica => replica.HasInternet))
+            _handle = null;
+        (_plans, _inner) = (plans, inner);
         if (!TryChange(""))
             Replace();
     }
@@ -163,10 +168,12 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
         foreach (var replica in _replicas.Values.Where(each => each.HasStaleConnections && _plans.Count > 0))
         {
             ForgetConnections(replica, server => !EgressRules.IsMember(replica, _plans[^1], server.Address)
-                && !replica.MayKeep(new Destination(server.Address, server.Port)));
+                && !replica.MayKeep(new Destination(server.Address, server.Port), IsInner(server.Address)));
             replica.HasStaleConnections = false;
         }
     }
+
+    private bool IsInner(IPAddress address) => _plans.Any(plan => InnerAddresses.Contains(plan, address));
 
     private void Count(LimitedReplica replica)
     {
@@ -231,7 +238,8 @@ internal sealed class EgressTable(RefusalCounts refusals, TimeProvider time) : I
             commands.AddRange([EgressRules.Base, .. _networks.Values]);
         using var route = new RouteSocket();
         bool Exists(string link) => route.FindLink(link) is not null;
-        Run([.. commands, .. _replicas.Values.Select(r => EgressRules.Add(r, r.Links.Where(Exists), time.NowMs()))]);
+        var chains = _replicas.Values.Select(r => EgressRules.Add(r, r.Links.Where(Exists), _inner, time.NowMs()));
+        Run([.. commands, .. chains]);
         foreach (var replica in _replicas.Values)
             replica.CountedPackets = 0;
         _handle = FindHandle();

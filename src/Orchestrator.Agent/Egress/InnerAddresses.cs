@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Engine.Networks;
+using Orchestrator.Model.Egress;
 
 namespace Orchestrator.Agent.Egress;
 
@@ -16,8 +17,19 @@ internal static class InnerAddresses
     /// <summary>The rules in the kernel also exclude all addresses that this machine has at the moment.</summary>
     public static bool Contains(NetworkPlan plan, IPAddress address) =>
         address.IsIPv4MappedToIPv6 || s_special.Any(network => network.Contains(address))
-        || plan.Networks.Any(n => n.Subnet.Contains(address) || n.Ipv6?.Contains(address) == true)
-        || plan.UnderlayAddress.Equals(address)
-        || plan.Peers.Any(peer => peer.Address.Equals(address) || peer.OwnAddresses?.Contains(address) == true)
-        || plan.Closed?.Any(server => server.Address.Equals(address)) == true;
+        || NetworksOf(plan).Any(network => network.Contains(address)) || MachinesOf(plan).Contains(address);
+
+    /// <summary>Returns the cluster's own addresses that would otherwise count as the internet.</summary>
+    public static IEnumerable<AddressBlock> PublicOf(NetworkPlan plan) => NetworksOf(plan)
+        .Select(network => BlockOf(network.BaseAddress) with { Prefix = network.PrefixLength })
+        .Concat(MachinesOf(plan).Select(BlockOf)).Where(block => !PrivateNetworks.Contain(block));
+
+    private static AddressBlock BlockOf(IPAddress address) => AddressBlock.Of(address.GetAddressBytes());
+
+    private static IEnumerable<IPNetwork> NetworksOf(NetworkPlan plan) => plan.Networks.Select(each => each.Subnet)
+        .Concat(plan.Networks.Select(each => each.Ipv6).OfType<IPNetwork>());
+
+    private static IEnumerable<IPAddress> MachinesOf(NetworkPlan plan) =>
+        plan.Peers.SelectMany(peer => (peer.OwnAddresses ?? []).Append(peer.Address))
+            .Concat(plan.Closed?.Select(server => server.Address) ?? []).Append(plan.UnderlayAddress);
 }

@@ -33,20 +33,15 @@ internal sealed class LimitedReplica(Assignment replica, Attachment attachment)
     /// <summary>The last value of its counter in the kernel, or null if this agent has not made the counter.</summary>
     public ulong? CountedPackets { get; set; }
 
-    /// <summary>Returns the ports that all lists allow for a name, where 0 stands for all ports.</summary>
-    public IReadOnlyList<int> PortsOf(string name)
-    {
-        var each = Lists.Select(list => list.Where(e => e.Matches(name)).Select(e => e.Port).ToHashSet()).ToList();
-        bool IsInAll(int port) => each.TrueForAll(ports => ports.Contains(0) || ports.Contains(port));
-        return [.. each.SelectMany(ports => ports).Distinct().Where(IsInAll)];
-    }
+    public EgressAccess Access => new EgressAccess(Lists);
 
-    public IReadOnlyList<Destination> DestinationsOf(string name, IEnumerable<IPAddress> addresses)
-    {
-        var ports = PortsOf(name);
-        return [.. addresses.SelectMany(address => ports.Select(port => new Destination(address, port)))
-            .Take(ResolvedAddresses.MostOfOneAnswer)];
-    }
+    public bool HasInternet => Lists.Any(list => list.Any(entry => entry.IsInternet));
+
+    public IReadOnlyList<Destination> DestinationsOf(string name, IEnumerable<IPAddress> addresses) =>
+    [
+        .. addresses.SelectMany(address => PortsOf(name, address).Select(port => new Destination(address, port)))
+            .Take(ResolvedAddresses.MostOfOneAnswer),
+    ];
 
     public bool HasListsOf(ServiceSpec spec) => !HasStaleConnections && AreEqual(Lists, ListsOf(spec));
 
@@ -62,11 +57,11 @@ internal sealed class LimitedReplica(Assignment replica, Attachment attachment)
 
     /// <summary>Returns whether a connection to an outside address may go on. Its name may have expired since.
     /// </summary>
-    public bool MayKeep(Destination destination)
-    {
-        var wanted = new EgressEntry(null, AddressBlock.Of(destination.Address.GetAddressBytes()), destination.Port);
-        return Resolved.HasOpened(destination) || Lists.All(list => list.Any(entry => entry.Covers(wanted)));
-    }
+    public bool MayKeep(Destination destination, bool isInner) => Resolved.HasOpened(destination)
+        || Access.Allows(AddressBlock.Of(destination.Address.GetAddressBytes()), destination.Port, isInner);
+
+    private IReadOnlyList<int> PortsOf(string name, IPAddress address) =>
+        Access.PortsOf(name, AddressBlock.Of(address.GetAddressBytes()));
 
     private static IReadOnlyList<IReadOnlyList<EgressEntry>> ListsOf(ServiceSpec spec) =>
         [.. EgressLists.Of(spec).Select(EgressLists.Entries)];

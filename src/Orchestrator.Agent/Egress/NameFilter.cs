@@ -19,7 +19,7 @@ internal sealed class NameFilter(LimitedReplica replica, RefusalCounts refusals,
     /// <inheritdoc cref="DnsForwarder"/>
     public async Task<byte[]> ForwardAsync(DnsQuery query, Func<byte[], Task<byte[]>> ask)
     {
-        if (replica.PortsOf(query.Name) is [] || Rewrite(query) is not { } plain)
+        if (!replica.Access.Resolves(query.Name) || Rewrite(query) is not { } plain)
         {
             refusals.NoteQuestion(replica.ServiceId, query.Name);
             // After "no such name", all resolvers go on with their next search domain.

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Orchestrator.Agent.Egress;
 
 /// <summary>The destinations that DNS answers have opened for one replica, with the times of their expiry.</summary>
@@ -51,12 +53,12 @@ internal sealed class ResolvedAddresses
         _untilMs.ContainsKey(destination) || _untilMs.ContainsKey(destination with { Port = 0 });
 
     /// <summary>Opens each known address for the ports that its names have now, and for no others.</summary>
-    public void Review(Func<string, IReadOnlyList<int>> portsOf, bool keepsUnnamed)
+    public void Review(Func<string, IPAddress, IReadOnlyList<int>> portsOf, bool keepsUnnamed)
     {
         var reopened = (
             from known in _names
             from name in known.Value
-            from port in portsOf(name)
+            from port in portsOf(name, known.Key.Address)
             select (Destination: known.Key with { Port = port }, Name: name, UntilMs: _untilMs[known.Key])).ToList();
         foreach (var destination in _untilMs.Keys.Where(each => !keepsUnnamed || _names.ContainsKey(each)).ToList())
             Remove(destination);

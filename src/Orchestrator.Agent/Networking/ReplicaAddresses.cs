@@ -18,7 +18,7 @@ internal static class ReplicaAddresses
 
     // A name server decides which addresses a name opens, so a stack must not choose one outside its owner's list.
     private static bool MayAsk(ServiceSpec spec, IPAddress server) =>
-        spec.DemandedEgress is not { } demanded || EgressLists.Covers(demanded, server.ToString());
+        spec.DemandedEgress is not { } demanded || EgressLists.AllowsNameServer(demanded, server.ToString());
 
     /// <summary>
     /// Returns the ports that the replica publishes only on this node (`mode: host`). They lead to

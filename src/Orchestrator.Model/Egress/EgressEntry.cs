@@ -1,6 +1,7 @@
 namespace Orchestrator.Model.Egress;
 
-/// <summary>One entry of an <see cref="EgressList"/>. It has either a name or a network.</summary>
+/// <summary>One entry of an <see cref="EgressList"/>. It has a name, or a network, or neither if it stands for the
+/// internet.</summary>
 /// <param name="Name">In lower case, and without a last dot. It may begin with "*.".</param>
 /// <param name="Port">A port of TCP and UDP, or 0 for all ports and protocols.</param>
 public sealed record EgressEntry(string? Name, AddressBlock? Network, int Port)
@@ -9,8 +10,11 @@ public sealed record EgressEntry(string? Name, AddressBlock? Network, int Port)
 
     private const int NameMost = 253, LabelMost = 63, TextMost = 260;
 
-    private const string Forms = "it must be a name, '*.' and a domain, an address or a network, with an optional "
-        + "port, such as example.com:443, *.example.com, 192.0.2.0/24 or [2001:db8::1]:443";
+    private const string Forms = "it must be a name, '*.' and a domain, an address, a network, or '*' for the "
+        + "internet, with an optional port, such as example.com:443, *.example.com, 192.0.2.0/24 or [2001:db8::1]:443";
+
+    /// <summary>True for "*", which allows all names, and the public addresses outside the cluster.</summary>
+    public bool IsInternet => Name is null && Network is null;
 
     /// <summary>Returns null for an invalid entry.</summary>
     public static EgressEntry? Parse(string text) => Read(text).Entry;
@@ -24,10 +28,21 @@ public sealed record EgressEntry(string? Name, AddressBlock? Network, int Port)
     /// <summary>Returns whether this entry allows all that the other allows, whatever DNS answers.</summary>
     public bool Covers(EgressEntry other)
     {
-        if (Port != 0 && Port != other.Port)
+        if (!HasPort(other.Port))
             return false;
+        if (IsInternet || other.IsInternet)
+            return IsInternet && other.IsInternet;
         return other.Network is { } network ? Network?.Contains(network) == true : Includes(other.Name!);
     }
+
+    /// <summary>Like <see cref="Covers"/>, if the other entry leads to no node and its name is public.</summary>
+    public bool Admits(EgressEntry other) => Covers(other)
+        || (IsInternet && HasPort(other.Port) && !(other.Network is { } network && PrivateNetworks.Overlap(network)));
+
+    /// <summary>Returns whether this entry lets a program ask DNS for the name.</summary>
+    public bool Resolves(string name) => IsInternet ? IsName(name) : Matches(name);
+
+    public bool HasPort(int port) => Port == 0 || Port == port;
 
     private bool Includes(string name) => Name is ['*', ..]
         ? name.AsSpan().EndsWith(Name.AsSpan(1), StringComparison.OrdinalIgnoreCase)
@@ -45,6 +60,8 @@ public sealed record EgressEntry(string? Name, AddressBlock? Network, int Port)
             return (null, "its port must be a number from 1 to 65535");
         if (port == DnsPort)
             return (null, "its port must not be 53, because the node asks DNS for the service; name the server in dns");
+        if (host == "*")
+            return (new EgressEntry(null, null, port), null);
         if (host is ['[', .. var inner, ']'] && inner.Contains(':'))
             host = inner;
         return AddressBlock.Parse(host) is { } network ? OfNetwork(network, port) : OfName(host, port);

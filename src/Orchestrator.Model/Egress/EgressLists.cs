@@ -8,6 +8,18 @@ public static class EgressLists
     /// <summary>The limits of <see cref="EgressRefusals"/> in one report of a node.</summary>
     public const int ReportedServicesMost = 100, TargetsMost = 5, TargetLengthMost = 253;
 
+    /// <summary>The name of the entry for the internet in errors. It needs format level 5.</summary>
+    public const string InternetFeature = "the egress entry '*'";
+
+    public static bool HasInternet(EgressList? list) =>
+        list?.Allowed.Any(text => text is "*" or ['*', ':', ..]) == true;
+
+    /// <summary>A name server chooses the addresses that listed names open. So the entry for the internet allows one
+    /// only in a list without names.</summary>
+    public static bool AllowsNameServer(EgressList list, string server) => Covers(list, server)
+        || (EgressEntry.Parse(server) is { Network: not null } wanted && Entries(list) is var entries
+            && entries.All(entry => entry.Name is null) && entries.Any(entry => entry.Admits(wanted)));
+
     /// <summary>Returns the lists that are set. A destination must be in each of them.</summary>
     public static IReadOnlyList<EgressList> Of(ServiceSpec spec) =>
         [.. new[] { spec.Egress, spec.DemandedEgress }.OfType<EgressList>()];

@@ -101,7 +101,8 @@ public static class IsolationConflicts
         .. OfBoth(spec),
         new Setting("cap_add", spec.IsolationLevel() == Isolation.None && CapabilitiesOf(spec).Any(RulesKernel)),
         new Setting(
-            "dns", spec.DemandedEgress is { } list && !spec.Container.Dns.All(dns => EgressLists.Covers(list, dns)),
+            "dns",
+            spec.DemandedEgress is { } list && !spec.Container.Dns.All(dns => EgressLists.AllowsNameServer(list, dns)),
             "the list lacks that server"),
     ];
 

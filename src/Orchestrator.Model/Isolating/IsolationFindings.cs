@@ -95,7 +95,7 @@ public static class IsolationFindings
         if (spec is not { Egress: { } own, DemandedEgress: { } demanded })
             return null;
         var allowed = EgressLists.Entries(demanded);
-        return own.Allowed.Where(text => EgressEntry.Parse(text) is { } entry && !allowed.Any(a => a.Covers(entry)))
+        return own.Allowed.Where(text => EgressEntry.Parse(text) is { } entry && !allowed.Any(a => a.Admits(entry)))
             .Select(text => $"x-orc-egress has {text}, which the list of the cluster's owner does not cover")
             .FirstOrDefault();
     }

@@ -1,3 +1,4 @@
+using Orchestrator.Model.Egress;
 using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Isolating;
@@ -24,6 +25,9 @@ public static class NodeOffers
     {
         if (FindObstacle(node, spec.IsolationLevel()) is { } obstacle)
             return $"does not offer the isolation {spec.IsolationLevel().Word()} ({obstacle})";
+        if (node.Description?.ChangesEgress != true && spec.HasEgressList()
+            && EgressLists.Of(spec).Any(EgressLists.HasInternet))
+            return $"does not offer {EgressLists.InternetFeature} ({OldAgent})";
         return Obeys(node.Description, spec) ? null : $"does not offer egress lists ({OldAgent})";
     }
 

@@ -81,6 +81,8 @@ public static class StackDemands
             return null;
         var demands = draft.Accounts.DemandsOn(stack);
         var raised = services.Select(demands.Raise).ToList();
+        if (draft.Level < FormatLevel.Fifth && raised.Exists(spec => EgressLists.HasInternet(spec.Egress)))
+            return Refuse.Invalid(LevelErrors.TooEarly(EgressLists.InternetFeature));
         var all = raised.Concat((others ?? []).Select(demands.Raise));
         var errors = raised.SelectMany(spec => IsolationConflicts.Errors(spec, all)).Take(20).ToList();
         return errors.Count == 0 ? null : Refuse.Invalid(string.Join("; ", errors));

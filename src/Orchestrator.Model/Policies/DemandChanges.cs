@@ -12,10 +12,15 @@ internal static class DemandChanges
         && update is { Stack: StackDemands.AllStacks, Demands: { HasIsolation: false, Egress: null }, Allow.Count: 0 }
         && update is { HasReplicas: false, HasNanoCpus: false, HasMemoryBytes: false };
 
-    public static string? FindError(DemandsUpdate update) => update is { RemovesEgress: true, Egress: not null }
-        ? "the egress list cannot be both set and removed"
-        : IsolationConflicts.ValueErrors(update.Isolation, update.Egress)
+    public static string? FindError(DemandsUpdate update, int level)
+    {
+        if (update is { RemovesEgress: true, Egress: not null })
+            return "the egress list cannot be both set and removed";
+        if (level < FormatLevel.Fifth && EgressLists.HasInternet(update.Egress))
+            return LevelErrors.TooEarly(EgressLists.InternetFeature);
+        return IsolationConflicts.ValueErrors(update.Isolation, update.Egress)
             .Concat(IsolationConflicts.ValueErrors(update.Previews, null)).FirstOrDefault();
+    }
 
     public static Demands? Merge(Demands known, DemandsUpdate update, int level)
     {

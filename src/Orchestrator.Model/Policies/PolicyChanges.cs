@@ -11,7 +11,7 @@ internal static class PolicyChanges
         if (FindError(update, known, draft.Level) is { } error)
             return Refuse.Invalid(error);
         var demands = draft.Level >= FormatLevel.Fourth ? update.Demands : null;
-        if (demands is not null && DemandChanges.FindError(demands) is { } malformed)
+        if (demands is not null && DemandChanges.FindError(demands, draft.Level) is { } malformed)
             return Refuse.Invalid(malformed);
         var next = new StackPolicy
         {

@@ -56,7 +56,7 @@ public sealed partial class ComposeExampleTests
             var update = new PutNode { Id = name, Hostname = name, Description = Specs.Node(8, 16384) };
             update.Description.GenericResources["gpu"] = 2;
             (update.Description.Ipv6, update.Description.RunsHooks) = (true, true);
-            update.Description.LimitsEgress = true;
+            update.Description.LimitsEgress = update.Description.ChangesEgress = true;
             update.Description.Isolations.Add(
                 Enum.GetValues<Isolation>().Select(level => new IsolationTrial { Level = level }));
             update.Description.WireguardKey = "key";

@@ -24,7 +24,7 @@ public sealed class EgressEntryTests
 
     [Theory]
     [InlineData("", "must be a name")]
-    [InlineData("*", "must be a name")]
+    [InlineData("**", "must be a name")]
     [InlineData("api.*.com", "must be a name")]
     [InlineData("example.com/path", "must be a name")]
     [InlineData("192.0.2.256", "must be a name")]
@@ -49,6 +49,10 @@ public sealed class EgressEntryTests
     [InlineData("example.com:443", "example.com", false)]
     [InlineData("10.0.0.0/8", "10.1.0.0/16:80", true)]
     [InlineData("10.0.0.0/16", "10.0.0.0/8", false)]
+    [InlineData("*", "*:443", true)]
+    [InlineData("*:443", "*", false)]
+    [InlineData("*", "example.com", false)]
+    [InlineData("0.0.0.0/0", "*", false)]
     [InlineData("::/0", "10.0.0.1", false)]
     [InlineData("0.0.0.0/0", "example.com", false)]
     public void A_list_covers_only_entries_that_allow_no_more(string listed, string entry, bool covers) =>
