@@ -13,6 +13,18 @@ public static partial class RemoteSource
     /// <summary>Recognizes a file on a web server.</summary>
     public static bool IsUrl(string source) => Url().IsMatch(source) && !IsGit(source);
 
+    /// <summary>Returns the server of a git repository, or null if the address is malformed.</summary>
+    public static (string Host, int Port)? FindGitServer(string source)
+    {
+        const int sshPort = 22, gitPort = 9418;
+        var text = source.StartsWith("git+", StringComparison.Ordinal) ? source[4..] : source;
+        var head = text.Split(':')[0];
+        if (!Uri.TryCreate(head.Contains('@') ? $"ssh://{head}" : text, UriKind.Absolute, out var url))
+            return null;
+        var usualPort = url.Scheme == "git" ? gitPort : sshPort;
+        return (url.IdnHost, url.Port > 0 ? url.Port : usualPort);
+    }
+
     /// <summary>Returns a web address for messages. It lacks the login before the host, and the part after "?", which
     /// can have a signature.</summary>
     public static string Shown(string url) => WithoutLogin(url).Split('?')[0];

@@ -32,6 +32,9 @@ internal interface IDataPlane
     /// <summary>Gives a step of a build its name server, and enforces its egress list if it has one.</summary>
     Task ServeStepAsync(Attachment attachment, IReadOnlyList<string>? egress);
 
+    /// <summary>Returns whether only a network in an egress list opens this address, such as that of a node.</summary>
+    bool IsInner(IPAddress address);
+
     Task UnpublishLocalAsync(string id);
 
     Task DetachAsync(string id);

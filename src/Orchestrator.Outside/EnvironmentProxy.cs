@@ -52,6 +52,9 @@ public sealed class EnvironmentProxy : IWebProxy
 
     public bool IsBypassed(Uri host) => GetProxy(host) is null;
 
+    internal bool IsAt(string host, int port) =>
+        new[] { _forHttp, _forHttps }.Any(proxy => proxy?.IdnHost == host && proxy.Port == port);
+
     private static bool TryParse(string text, out Uri address, out NetworkCredential? user)
     {
         (address, user) = (null!, null);

@@ -20,6 +20,12 @@ public static class OutsideClient
         };
         options.Adjust(connections);
         HttpMessageHandler handler = connections;
+        if (options.Destinations is { } destinations)
+        {
+            var limited = new LimitHandler(destinations, options.Proxy) { InnerHandler = connections };
+            connections.ConnectCallback = limited.ConnectAsync;
+            handler = limited;
+        }
         if (options.RateLimitPatience > TimeSpan.Zero)
             handler = new RateLimitHandler(new RateLimitRule(options.RateLimitPatience)) { InnerHandler = handler };
         if (options.Redirects != Redirects.Refuse)

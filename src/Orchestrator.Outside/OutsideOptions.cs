@@ -18,6 +18,9 @@ public sealed record OutsideOptions
 
     public EnvironmentProxy Proxy { get; init; } = EnvironmentProxy.Current;
 
+    /// <summary>Null if the client may call all servers.</summary>
+    public IDestinationLimit? Destinations { get; init; }
+
     /// <summary>Makes further settings for the connections.</summary>
     public Action<SocketsHttpHandler> Adjust { get; init; } = _ => { };
 }

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.NetworkInformation;
 using Orchestrator.Agent.Endpoints;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Linux;
@@ -67,6 +69,13 @@ internal sealed class EgressGuard : IDisposable
             return null;
         return new NameFilter(replica, Refusals, (answer, name) => OpenAsync(replica, answer, name)).ForwardAsync;
     }
+
+    /// <summary>Returns whether only a listed network opens an address. Before the first plan, each may be a node's.
+    /// </summary>
+    public bool IsInner(IPAddress address) => _plans is not { Count: > 0 } plans
+        || plans.Any(plan => InnerAddresses.Contains(plan, address))
+        || NetworkInterface.GetAllNetworkInterfaces().SelectMany(link => link.GetIPProperties().UnicastAddresses)
+            .Any(own => own.Address.Equals(address));
 
     /// <summary>Removes the rules of a replica. A sidecar that still runs then reaches nothing.</summary>
     public async Task ReleaseAsync(string replicaId)

@@ -1,3 +1,4 @@
+using System.Net;
 using Grpc.Core;
 using Orchestrator.Engine;
 using Orchestrator.Engine.Building;
@@ -12,7 +13,7 @@ using Orchestrator.Transport;
 namespace Orchestrator.Agent.LocalApi;
 
 /// <summary>The gRPC service that builds images on this machine.</summary>
-internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
+internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images, Func<IPAddress, bool> isInner)
     : LocalBuilds.LocalBuildsBase, IDisposable
 {
     // Without options, `orc builder prune` keeps the results that a build has used within this time.
@@ -28,7 +29,7 @@ internal sealed class BuildsEndpoint(ImageBuilder builder, MachineImages images)
         var stop = context.CancellationToken;
         if (!await requests.MoveNext(stop) || requests.Current.Options is not { } options)
             throw LocalRefusal.Invalid("the first message of a build must contain its options");
-        var request = new RequestedBuild(options, images.Registries);
+        var request = new RequestedBuild(options, images.Registries) { IsInner = isInner };
         await using var call = new BuildCall(builder, _broken, requests, responses, options, stop);
         var image = await call.RunAsync(c => BuildAsync(request, call, c));
         await responses.WriteAsync(new BuildOutput

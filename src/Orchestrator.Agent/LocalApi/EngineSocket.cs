@@ -24,8 +24,8 @@ internal static class EngineSocket
         var app = Build(
             path, loggers, new ContainersEndpoint(machine, replicas), new VolumesEndpoint(machine.Volumes),
             new ImagesEndpoint(machine.Images, machine.Pushes, machine.Commits, machine.Copies, machine.Disk),
-            new BuildsEndpoint(builder, machine.Images), new CheckpointsEndpoint(machine.Checkpoints), files, history,
-            git);
+            new BuildsEndpoint(builder, machine.Images, machine.IsInner), new CheckpointsEndpoint(machine.Checkpoints),
+            files, history, git);
         return GrpcSocket.StartAsync(app);
     }
 

@@ -236,6 +236,8 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         await _dns.UpdateAsync(new Dictionary<string, ServiceEndpoint?>());
     }
 
+    public bool IsInner(IPAddress address) => Egress.IsInner(address);
+
     public async Task UnpublishLocalAsync(string id)
     {
         _containers.Remove(id);

@@ -3,6 +3,7 @@ using Orchestrator.Engine.Building.Running;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Outside;
 
 namespace Orchestrator.Engine.Building;
 
@@ -50,6 +51,9 @@ public sealed record BuildRequest
 
     /// <summary>The only destinations that RUN steps may reach; null: all.</summary>
     public IReadOnlyList<string>? Egress { get; init; }
+
+    /// <summary>The limit for the sources of ADD; null: none.</summary>
+    public IDestinationLimit? Downloads { get; init; }
 
     /// <summary>The level of all RUN steps.</summary>
     public IsolationLevel Isolation { get; init; }

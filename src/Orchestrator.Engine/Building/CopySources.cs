@@ -71,15 +71,33 @@ internal sealed class CopySources(BuildSession session, StepReporter reporter) :
     private async Task<CopyPart> DownloadAsync(CopyStep step, string url)
     {
         var directory = NewDirectory();
-        await session.Machine.Web.DownloadAsync(url, step.Checksum, directory, session.Stop);
+        using var limited = session.Request.Downloads is { } limit ? new WebFile(limit) : null;
+        await (limited ?? session.Machine.Web).DownloadAsync(url, step.Checksum, directory, session.Stop);
         return Everything(directory, unpacks: step.Unpacks == true);
     }
 
     private async Task<CopyPart> CloneAsync(CopyStep step, string url)
     {
+        await CheckGitServerAsync(url);
         var source = new GitSource(url, step.Checksum ?? "", step.KeepsGitDirectory);
         var tree = (await session.Caller.CloneAsync(source, session.Stop)).Tree;
         return new CopyPart(tree, [new SourceSearch(tree).FindPath("/")]) { FetchAsync = session.FetchAsync };
+    }
+
+    private async Task CheckGitServerAsync(string url)
+    {
+        if (session.Request.Downloads is not { } limit)
+            return;
+        var (host, port) = RemoteSource.FindGitServer(url)
+            ?? throw new BuildException($"{RemoteSource.Shown(url)} has no valid host");
+        try
+        {
+            await limit.CheckRelayedAsync(host, port, session.Stop);
+        }
+        catch (HttpRequestException e)
+        {
+            throw new BuildException($"{RemoteSource.Shown(url)} cannot be cloned: {e.Message}", e);
+        }
     }
 
     private CopyPart Everything(string directory, bool unpacks)

@@ -1,3 +1,4 @@
+using System.Net;
 using Google.Protobuf.Collections;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Building.Running;
@@ -18,6 +19,9 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
 
     /// <summary>The reason why a step was not allowed, or null.</summary>
     public string? Refusal { get; private set; }
+
+    /// <summary>Tells whether only a listed network opens an address.</summary>
+    public Func<IPAddress, bool> IsInner { get; init; } = _ => true;
 
     /// <exception cref="LocalRefusal">A value is invalid.</exception>
     public BuildRequest ToRequest()
@@ -40,6 +44,7 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             SshIds = options.SshIds,
             Network = options.Network,
             Egress = options.Egress?.Allowed,
+            Downloads = Downloads,
             Hosts = options.ExtraHosts,
             Isolation = options.Isolation.ForEngine(),
             Limits = Limits(),
@@ -54,6 +59,8 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
             Branch = Preview is { } preview ? new CacheBranch(preview) : null,
         };
     }
+
+    private BuildDownloads? Downloads => options.Egress is { } list ? new BuildDownloads(list, IsInner) : null;
 
     private string CacheOwner => options.Scope.Parent.Length > 0 ? options.Scope.Parent : options.Scope.Stack;
 
@@ -73,8 +80,8 @@ internal sealed class RequestedBuild(BuildOptions options, RegistryOptions regis
     };
 
     private RegistryClient? FindRegistry(ImageReference image) =>
-        options.Logins.TryGetValue(image.Registry, out var login)
-            ? new RegistryClient(registries.With(image, login)) : null;
+        options.Logins.TryGetValue(image.Registry, out var login) || options.Egress is not null
+            ? new RegistryClient(registries.With(image, login) with { Destinations = Downloads }) : null;
 
     private static TimeSpan TimeOf(long milliseconds) => milliseconds is >= 0 and < uint.MaxValue
         ? TimeSpan.FromMilliseconds(milliseconds)

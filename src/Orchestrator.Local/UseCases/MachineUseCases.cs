@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Engine.Building;
 using Orchestrator.Engine.Images;
 using Orchestrator.Model;
@@ -66,6 +67,9 @@ internal sealed class MachineUseCases(
 
     /// <summary>Cancelled when the agent stops. Containers continue to run.</summary>
     public CancellationToken Stopping { get; } = table.Around.Stopping;
+
+    /// <inheritdoc cref="IDataPlane.IsInner"/>
+    public bool IsInner(IPAddress address) => table.Around.DataPlane.IsInner(address);
 
     private static bool IsKept(KeptImages registry, StoredImage image) =>
         registry.MadeImages().Intersect([image.Digest.ToString(), image.ManifestDigest.ToString()]).Any();

@@ -31,6 +31,7 @@ internal sealed class RegistryConnection : IDisposable
         _http = OutsideClient.Create(new OutsideOptions
         {
             ConnectTimeout = ConnectTimeout, Proxy = options.Proxy, Redirects = Redirects.FollowWithBody,
+            Destinations = options.Destinations,
             Adjust = handler =>
             {
                 handler.SslOptions.RemoteCertificateValidationCallback = new RegistryTrust(options).Accepts;

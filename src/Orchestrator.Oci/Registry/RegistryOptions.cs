@@ -47,6 +47,9 @@ public sealed record RegistryOptions
     /// for the cluster's logins, because a login that a caller brings proves nothing about the registry.</summary>
     public bool LendsLogins { get; init; }
 
+    /// <summary>Limits all servers, including mirrors and token services. Null: there is no limit.</summary>
+    public IDestinationLimit? Destinations { get; init; }
+
     /// <summary>The number of attempts for a request if the network or the registry (5xx) fails.</summary>
     public int AttemptsMax { get; init; } = 4;
 

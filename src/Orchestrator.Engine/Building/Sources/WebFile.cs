@@ -7,7 +7,7 @@ using Orchestrator.Outside;
 namespace Orchestrator.Engine.Building.Sources;
 
 /// <summary>Downloads the files that ADD names by a URL.</summary>
-internal sealed class WebFile : IDisposable
+internal sealed class WebFile(IDestinationLimit? destinations = null) : IDisposable
 {
     private const long BytesMax = 16L << 30;
     private const int PieceBytes = 1 << 17;
@@ -15,7 +15,7 @@ internal sealed class WebFile : IDisposable
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(60);
 
     private readonly HttpClient _client =
-        OutsideClient.Create(new OutsideOptions { RateLimitPatience = s_silence / 2 });
+        OutsideClient.Create(new OutsideOptions { RateLimitPatience = s_silence / 2, Destinations = destinations });
 
     /// <summary>Writes the file into a directory, under the last part of the URL's path.</summary>
     /// <param name="url">The URL.</param>
