@@ -13,10 +13,13 @@ internal static class IsolationSupport
         services.SelectMany(IsolationLevels.KeysOf).FirstOrDefault() is { } key
             ? CheckServersAsync(session, key, cancellation) : Task.CompletedTask;
 
-    public static async Task CheckServersAsync(Session session, string feature, CancellationToken cancellation)
+    public static Task CheckServersAsync(Session session, string feature, CancellationToken cancellation) =>
+        CheckLevelAsync(session, FormatLevel.Fourth, feature, cancellation);
+
+    public static async Task CheckLevelAsync(Session session, int level, string feature, CancellationToken cancellation)
     {
         var info = await session.Api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
-        if (info.FormatLevel < FormatLevel.Fourth)
+        if (info.FormatLevel < level)
             throw new RefusedException(LevelErrors.TooEarly(feature));
     }
 

@@ -14,12 +14,16 @@ internal sealed class DemandCommand
 {
     private readonly Argument<string?> _stack =
         new Argument<string?>("STACK") { Description = "name of the stack", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<bool> _all = Flag.Switch("--all-stacks", "set --previews for all stacks; write no STACK");
+    private readonly Option<bool> _all = Flag.Switch("--all-stacks", "for all stacks, also later ones; write no STACK");
     private readonly Option<Isolation?> _level =
         Flag.Level("--isolation", "the least level of its services, builds and previews");
     private readonly Option<Isolation?> _previews = Flag.Level("--previews", "the least level of its previews");
     private readonly Option<string[]> _egress = Flag.Many(
-        "--egress", "HOST[:PORT]|none|any", "all that it may reach outside; replaces the list, and any removes it");
+        "--egress", "HOST[:PORT]|none|any",
+        "all that it may reach outside; '*' is the internet; replaces the list, and any removes it");
+    private readonly Option<string?> _exempt = Flag.Parsed<string?>(
+        "--exempt", "on|off", "leave it out of the level and the list for all stacks",
+        text => text is "on" or "off" ? text : throw new FormatException("expected on or off"));
     private readonly Option<bool> _dryRun = Flag.Switch("--dry-run", "show the plan, and change nothing");
     private readonly RiskOption _risks = new RiskOption();
     private readonly WaitOptions _waiting = new WaitOptions(waitsByDefault: true);
@@ -29,7 +33,7 @@ internal sealed class DemandCommand
         var own = new DemandCommand();
         var command = new Command("demand", "Demand isolation of a stack, and replace the replicas that lack it")
         {
-            own._stack, own._all, own._level, own._previews, own._egress, own._dryRun, own._risks.Option,
+            own._stack, own._all, own._level, own._previews, own._egress, own._exempt, own._dryRun, own._risks.Option,
         };
         own._waiting.AddTo(command);
         return shell.On(command, own.RunAsync);
@@ -40,6 +44,8 @@ internal sealed class DemandCommand
         var demands = ReadDemands(parse);
         var request = new UpdatePolicyRequest { Stack = ReadStack(parse, demands), Demands = demands };
         await IsolationSupport.CheckServersAsync(session, "orc stack demand", stop);
+        if (StackDemands.NeedsFifthLevel(request))
+            await IsolationSupport.CheckLevelAsync(session, FormatLevel.Fifth, StackDemands.CommonFeature, stop);
         var isDry = parse.GetValue(_dryRun);
         var status = isDry ? await session.Api.PlanDemandAsync(request, cancellationToken: stop)
             : await _risks.CallAsync(
@@ -83,8 +89,8 @@ internal sealed class DemandCommand
     {
         if (!parse.GetValue(_all))
             return parse.GetValue(_stack) ?? throw Usage("name a stack, or add --all-stacks");
-        return parse.GetValue(_stack) is null && demands is { HasIsolation: false, Egress: null, RemovesEgress: false }
-            ? StackDemands.AllStacks : throw Usage("--all-stacks takes only --previews, and no stack");
+        return parse.GetValue(_stack) is null && !demands.HasExempt
+            ? StackDemands.AllStacks : throw Usage("--all-stacks takes neither a stack nor --exempt");
     }
 
     private DemandsUpdate ReadDemands(ParseResult parse)
@@ -98,8 +104,10 @@ internal sealed class DemandCommand
             demands.Isolation = level;
         if (parse.GetValue(_previews) is { } previews)
             demands.Previews = previews;
+        if (parse.GetValue(_exempt) is { } exempt)
+            demands.Exempt = exempt == "on";
         return demands.CalculateSize() > 0 ? demands
-            : throw Usage("add --isolation, --previews or --egress; `orc stack policies` lists the demands");
+            : throw Usage("add --isolation, --previews, --egress or --exempt; `orc stack policies` lists the demands");
     }
 
     private static string Check(string entry)

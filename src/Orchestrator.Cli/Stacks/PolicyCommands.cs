@@ -73,6 +73,8 @@ internal static class PolicyCommands
 
     private static IEnumerable<string> Describe(Demands demands)
     {
+        if (demands.Exempt)
+            yield return "exempt";
         if (demands.Isolation != Isolation.None)
             yield return $"isolation {demands.Isolation.Word()}";
         if (demands.Previews != Isolation.None)

@@ -37,8 +37,10 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
     {
         if (request.Demands is null)
             throw Refusals.Invalid("demands is missing");
+        if (request is { Stack: StackDemands.AllStacks, Demands.HasExempt: true })
+            throw Refusals.Invalid("only a single stack can be exempt");
         await store.ReadBarrierAsync(cancellation);
-        proposals.NeedLevel(FormatLevel.Fourth, "demands");
+        CheckLevel(request);
         var (state, change) = (store.State, ChangeOf(request));
         var (after, result) = state.Apply(change, state.Revision + 1, state.Term);
         if (result.Refusal is not null)
@@ -55,6 +57,13 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
             ChangeOf(request), caller.Actor, new Consent(request.Accept), cancellation);
         status.Revision = result.Refusal is null ? result.Revision : throw Refusals.Of(result.Refusal);
         return status;
+    }
+
+    private void CheckLevel(UpdatePolicyRequest request)
+    {
+        proposals.NeedLevel(FormatLevel.Fourth, "demands");
+        if (StackDemands.NeedsFifthLevel(request))
+            proposals.NeedLevel(FormatLevel.Fifth, StackDemands.CommonFeature);
     }
 
     private static Change ChangeOf(UpdatePolicyRequest request) => new Change

@@ -38,7 +38,10 @@ internal sealed class RelayedBuilds(NodeRelay relay)
         if (!Enum.IsDefined(options.Isolation))
             throw Refusals.Invalid($"isolation is {(int)options.Isolation}; it must be {IsolationLevels.Accepted}");
         var demands = BuildDemands.Of(state, caller.Rights, caller.Stack, options.Tags, ImageReference.Complete);
-        (options.Isolation, options.Egress) = (options.Isolation.AtLeast(demands.Isolation), demands.Egress);
+        options.Isolation = options.Isolation.AtLeast(demands.Isolation);
+        // Before the first apply, only the client knows the stack of an image, and it has asked for that stack's list.
+        var knowsBetter = caller is { Rights.OwnsCluster: true, Stack: Rights.Cluster } && options.Egress is not null;
+        options.Egress = knowsBetter ? options.Egress : demands.Egress;
         if (options is { Isolation: not Isolation.None, Network: "host" })
             throw Refusals.Invalid($"the network host cannot be used with the isolation {options.Isolation.Word()}");
         if (BuildNodes.FindObstacle(node, options.Isolation) is { } obstacle)

@@ -7,8 +7,13 @@ namespace Orchestrator.Model.Isolating;
 /// <summary>Applies the demands of the cluster's owner to the specs of services.</summary>
 public static class StackDemands
 {
-    /// <summary>The name of the policy that has the level for the previews of all stacks.</summary>
+    /// <summary>The name of the policy whose demands hold for all stacks, also for later ones.</summary>
     public const string AllStacks = "*";
+
+    public const string CommonFeature = "a level or a list for all stacks";
+
+    public static bool NeedsFifthLevel(UpdatePolicyRequest request) => request is { Demands.HasExempt: true }
+        or { Stack: AllStacks, Demands: { HasIsolation: true } or { Egress: not null } };
 
     /// <summary>Returns the level and the list that hold for a stack or a preview.</summary>
     public static Demands DemandsOn(this AccountRecords accounts, string stack)
@@ -16,11 +21,16 @@ public static class StackDemands
         Demands Of(string name) => accounts.Policies.GetValueOrDefault(name)?.Demands ?? new Demands();
         var own = Of(PreviewNames.RootOf(stack));
         var previews = PreviewNames.IsPreview(stack) ? own.Previews.AtLeast(Of(AllStacks).Previews) : Isolation.None;
-        return new Demands { Isolation = own.Isolation.AtLeast(previews), Egress = own.Egress };
+        var common = own.Exempt ? own : Of(AllStacks);
+        return new Demands
+        {
+            Isolation = own.Isolation.AtLeast(common.Isolation).AtLeast(previews), Egress = own.Egress ?? common.Egress,
+        };
     }
 
-    public static bool IsUnder(this Service service, string policy) =>
-        policy == AllStacks ? PreviewNames.IsPreview(service.Stack) : PreviewNames.RootOf(service.Stack) == policy;
+    public static bool IsUnder(this Service service, string policy, int level) => policy == AllStacks
+        ? level >= FormatLevel.Fifth || PreviewNames.IsPreview(service.Stack)
+        : PreviewNames.RootOf(service.Stack) == policy;
 
     /// <summary>Returns the stack with the specs that its services get. It may be the given object.</summary>
     public static StackSpec Raise(ClusterState state, StackSpec stack)

@@ -17,8 +17,12 @@ public static class BuildDemands
         var names = images.Select(complete).ToHashSet();
         var users = state.Services.Values
             .Where(s => !PreviewNames.IsPreview(s.Stack) && names.Contains(complete(s.Spec.Container.Image)));
-        var all = names.Select(name => PreviewNames.StackOfImage(name) ?? ImageScope.GuessStack(name))
-            .Concat(users.Select(service => service.Stack)).Append(stack).Where(each => rights.Has(Right.Deploy, each))
+        // A wrong guess must not bring the demands on all stacks to a stack that has others.
+        var guessed = names.Select(name => PreviewNames.StackOfImage(name) ?? ImageScope.GuessStack(name))
+            .Where(each => PreviewNames.IsPreview(each) || state.Stacks.ContainsKey(each)
+                || state.Accounts.Policies.ContainsKey(each));
+        var all = guessed.Concat(users.Select(service => service.Stack)).Append(stack)
+            .Where(each => each.Length > 0 && rights.Has(Right.Deploy, each)).DefaultIfEmpty(StackDemands.AllStacks)
             .Select(state.Accounts.DemandsOn).ToList();
         return new Demands
         {

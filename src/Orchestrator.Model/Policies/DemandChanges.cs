@@ -9,7 +9,8 @@ namespace Orchestrator.Model.Policies;
 internal static class DemandChanges
 {
     public static bool IsForAllStacks(UpdatePolicyRequest update, int level) => level >= FormatLevel.Fourth
-        && update is { Stack: StackDemands.AllStacks, Demands: { HasIsolation: false, Egress: null }, Allow.Count: 0 }
+        && update is { Stack: StackDemands.AllStacks, Demands: not null, Allow.Count: 0 }
+        && (level >= FormatLevel.Fifth || update.Demands is { HasIsolation: false, Egress: null })
         && update is { HasReplicas: false, HasNanoCpus: false, HasMemoryBytes: false };
 
     public static string? FindError(DemandsUpdate update, int level)
@@ -30,23 +31,29 @@ internal static class DemandChanges
             Isolation = update.HasIsolation ? update.Isolation : known.Isolation,
             Previews = update.HasPreviews ? update.Previews : known.Previews,
             Egress = update.RemovesEgress ? null : isSameList ? known.Egress : update.Egress?.Clone() ?? known.Egress,
+            Exempt = level >= FormatLevel.Fifth && update.HasExempt ? update.Exempt : known.Exempt,
         };
         return demands.CalculateSize() > 0 ? demands : null;
     }
 
     public static Refusal? Follow(Draft draft, string policy)
     {
-        var all = draft.Services.Where(s => !s.Removing && !s.IsEndedRun() && s.IsUnder(policy)).ToList();
+        var all = draft.Services.Where(s => !s.Removing && !s.IsEndedRun() && s.IsUnder(policy, draft.Level)).ToList();
         var services = all.FindAll(service => service.Run is null);
         foreach (var stack in services.GroupBy(service => service.Stack))
             if ((StackDemands.Check(draft, stack.Key, stack.Select(service => service.Spec))
                 ?? CheckEarlierVersions(draft, stack)) is { } conflict)
-                return Refuse.Invalid($"stack {stack.Key} must be changed or removed first: {conflict.Message}");
+                return Refuse.Invalid($"stack {stack.Key} must be changed or removed first: {conflict.Message}"
+                    + SuggestExemption(policy, stack.Key));
         if (draft.Level < FormatLevel.Fifth)
             return MakeVersions(draft, services);
         all.ForEach(service => RaiseVersions(draft, service));
         return null;
     }
+
+    private static string SuggestExemption(string policy, string stack) =>
+        policy == StackDemands.AllStacks && !PreviewNames.IsPreview(stack)
+            ? $"; `orc stack demand {stack} --exempt on` leaves this stack out" : "";
 
     private static Refusal? CheckEarlierVersions(Draft draft, IEnumerable<Service> services) => (
         from service in draft.Level >= FormatLevel.Fifth ? services : []

@@ -9,7 +9,7 @@ namespace Orchestrator.Model.Stacks;
 public sealed class DemandPlan(ClusterState before, ClusterState after, string policy)
 {
     private readonly List<Service> _services =
-        [.. after.Services.Values.Where(service => service.IsUnder(policy) && !service.Removing)];
+        [.. after.Services.Values.Where(service => service.IsUnder(policy, after.FormatLevel) && !service.Removing)];
 
     /// <summary>The services whose settings change. Runs are left out, because they go on as they have begun.</summary>
     public IReadOnlyList<Service> Changed =>
@@ -25,7 +25,7 @@ public sealed class DemandPlan(ClusterState before, ClusterState after, string p
         Plan = { Changed.Union(Replaced).OrderBy(service => service.Id, StringComparer.Ordinal).Select(ChangeOf) },
         Warnings =
         {
-            _services.Select(FindWeakerJob).OfType<string>(),
+            FindOwnLists(), _services.Select(FindWeakerJob).OfType<string>(),
             Changed.SelectMany(service => IsolationFindings.Warnings(after, service)),
         },
     };
@@ -43,6 +43,12 @@ public sealed class DemandPlan(ClusterState before, ClusterState after, string p
         return service.SpecRevision == after.Revision && IsolationFindings.FindStrandedOwner(after, service) is { } harm
             ? $"service {service.Id}: with this demand, {harm}; first run `orc stack stop {service.Stack}`" : null;
     }
+
+    private IEnumerable<string> FindOwnLists() =>
+        from own in after.Accounts.Policies.Values
+        where policy == StackDemands.AllStacks && after.Accounts.PolicyOf(policy).Demands?.Egress is not null
+        where own.Stack != policy && own.Demands is { Egress: not null, Exempt: false }
+        select $"stack {own.Stack} keeps its own egress list; `orc stack demand {own.Stack} --egress any` removes it";
 
     private DemandedChange ChangeOf(Service service) => new DemandedChange
     {

@@ -70,13 +70,26 @@ public sealed class IsolationCommandTests : IDisposable
     [InlineData("shop --isolation vm", "expected none, user or sandbox")]
     [InlineData("shop --egress any,a", "the only entry")]
     [InlineData("shop --egress https://a", "must not be a URL")]
-    [InlineData("--all-stacks --isolation user", "takes only --previews")]
+    [InlineData("--all-stacks --exempt on", "neither a stack nor --exempt")]
+    [InlineData("shop --exempt yes", "expected on or off")]
     public async Task A_bad_demand_is_not_sent(string flags, string error)
     {
         await using var cluster = await FakeCluster.StartAsync();
 
         Assert.Contains(error, (await cluster.OrcAsync(Words($"stack demand {flags}"))).Error);
         Assert.Empty(cluster.Requests);
+    }
+
+    [Theory]
+    [InlineData("--all-stacks --isolation user"), InlineData("--all-stacks --egress *"), InlineData("a --exempt on")]
+    public async Task A_demand_on_all_stacks_needs_servers_that_know_it(string flags)
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        cluster.Info.FormatLevel = FormatLevel.Fourth;
+
+        Assert.Contains("earlier release", (await cluster.OrcAsync(Words($"stack demand {flags}"))).Error);
+        cluster.Info.FormatLevel = FormatLevel.Fifth;
+        Assert.Equal(0, (await cluster.OrcAsync(Words($"stack demand {flags}"))).ExitCode);
     }
 
     [Theory, InlineData("--network host"), InlineData("--network other"), InlineData("--network-alias a")]

@@ -108,13 +108,13 @@ function Demand({ stack, demands }: Pick<Row, "stack" | "demands">) {
   return (
     <Action
       label="Demand"
-      title={`Demand isolation of ${isOne ? stack : "all previews"}`}
+      title={`Demand isolation of ${isOne ? stack : "all stacks"}`}
       command={(values) => ["stack", "demand", isOne ? stack : "--all-stacks", ...readDemands(values).flags]}
       run={(values) => callApi("Api/UpdatePolicy", { stack, demands: readDemands(values).change })}
     >
-      {isOne && <ChoiceField label="Services and builds" name="isolation" options={levels} value={shown.isolation} />}
+      <ChoiceField label="Services and builds" name="isolation" options={levels} value={shown.isolation} />
       <ChoiceField label="Previews" name="previews" options={levels} value={shown.previews} />
-      {isOne && <TextField label="Allowed outside hosts, or none" name="egress" value={shown.egress} hint="any" />}
+      <TextField label="Allowed outside hosts, or none" name="egress" value={shown.egress} hint="any" />
       <Notice tone="warn">Another level or a first list replaces the replicas. An edit of a list does not.</Notice>
     </Action>
   );

@@ -4,8 +4,9 @@ import { type Demands, describeDemands, readDemands, showDemands } from "./deman
 
 test("an unchanged form keeps the demands, also a list that allows nothing", () => {
   for (const allowed of [[], ["a.example:443", "192.0.2.0/24"]]) {
-    const demands: Demands = { isolation: "ISOLATION_NONE", previews: "ISOLATION_SANDBOX", egress: { allowed } };
-    assert.deepEqual(readDemands(showDemands(demands)).change, demands);
+    const change = { isolation: "ISOLATION_NONE", previews: "ISOLATION_SANDBOX", egress: { allowed } } as const;
+    const demands: Demands = { ...change, exempt: false };
+    assert.deepEqual(readDemands(showDemands(demands)).change, change);
     assert.deepEqual(describeDemands(demands), ["previews sandbox", `egress ${allowed.join(", ") || "none"}`]);
   }
 });

@@ -4,7 +4,7 @@ import type { Values } from "../ui/Form";
 
 export type Demands = Message<"Demands">;
 
-/** The name of the policy for the previews of all stacks. */
+/** The name of the policy for all stacks. */
 export const allStacks = "*";
 
 export function showDemands(demands?: Demands) {
@@ -15,7 +15,8 @@ export function showDemands(demands?: Demands) {
 export function describeDemands(demands?: Demands): string[] {
   return Object.entries(showDemands(demands))
     .filter(([name, value]) => value !== (name === "egress" ? "" : "none"))
-    .map(([name, value]) => `${name} ${value}`);
+    .map(([name, value]) => `${name} ${value}`)
+    .concat(demands?.exempt ? ["exempt"] : []);
 }
 
 /** Returns the request and the flags for those fields that the form has. */

@@ -115,6 +115,24 @@ public sealed class DemandCallTests
         Assert.Contains("egress list", refusal.Status.Detail);
     }
 
+    [Fact]
+    public async Task A_build_gets_the_list_for_all_stacks_unless_its_stack_has_another()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        using var agent = await AddNodeAsync(cluster, "n1");
+        await cluster.Owner.AskAsync(Update, "'stack':'shop','demands':{'egress':{'allowed':['b.test']}}");
+        await cluster.Owner.AskAsync(Update, "'stack':'tools','demands':{'exempt':true}");
+
+        var status = await cluster.Owner.AskAsync(Update, "'stack':'*','demands':{'egress':{'allowed':['*']}}");
+
+        Assert.Contains("stack shop keeps its own egress list", $"{status}");
+        foreach (var (stack, entry) in new[] { ("", "*"), ("later", "*"), ("shop", "b.test"), ("tools", null) })
+        {
+            var chosen = await cluster.Owner.AskAsync("Builders/Choose", $"'stack':'{stack}','images':['my-app']");
+            Assert.Equal(entry, ChooseBuilderResponse.Parser.ParseJson($"{chosen}").Egress?.Allowed.Single());
+        }
+    }
+
     [Theory, InlineData("shop=viewer"), InlineData("shop=owner", "b.example")]
     public async Task Viewers_see_the_counts_of_refusals_and_owners_also_the_targets(string role, params string[] seen)
     {

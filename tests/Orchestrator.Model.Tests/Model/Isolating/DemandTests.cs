@@ -182,6 +182,50 @@ public sealed class DemandTests
         Assert.Equal(isBlueGreen, IsolationFindings.FindStrandedOwner(_cluster.State, sidecar) is not null);
     }
 
+    [Fact]
+    public void A_demand_on_all_stacks_holds_for_present_and_later_ones()
+    {
+        _cluster.Offer("a", isCurrent: true);
+        Apply(Specs.Service("web"));
+
+        Do(Demand(new DemandsUpdate { Isolation = Isolation.User, Egress = ListOf("*") }, StackDemands.AllStacks));
+        Do(Specs.Put(Specs.Stack("bank", Specs.Service("api"))));
+
+        Assert.Equal(
+            [(Isolation.User, ListOf("*")), (Isolation.User, ListOf("*"))],
+            _cluster.State.Services.Values.Select(each => (each.Spec.Container.Isolation, each.Spec.DemandedEgress)));
+        Do(Demand(new DemandsUpdate { Isolation = Isolation.None, Egress = ListOf("db.test") }));
+        Assert.Equal((Isolation.User, ListOf("db.test")), (Web.Spec.Container.Isolation, Web.Spec.DemandedEgress));
+    }
+
+    [Fact]
+    public void A_stack_with_a_conflict_blocks_a_demand_on_all_until_it_is_exempt()
+    {
+        var all = Demand(new DemandsUpdate { Isolation = Isolation.User }, StackDemands.AllStacks);
+        Apply(Specs.Service("web").With(spec => spec.Container.Privileged = true));
+        Assert.Contains("orc stack demand shop --exempt on", RefusalOf(all));
+
+        Do(Demand(new DemandsUpdate { Exempt = true }), all);
+
+        Assert.Equal(["app None"], Running);
+        Assert.Contains("privileged cannot", RefusalOf(Demand(new DemandsUpdate { Exempt = false })));
+    }
+
+    [Fact]
+    public void At_level_four_the_state_refuses_what_the_earlier_release_refuses()
+    {
+        StayAtLevelFour();
+        var open = Specs.Service("web").With(spec => spec.Egress = ListOf("*:443"));
+
+        Assert.NotNull(RefusalOf(Demand(new DemandsUpdate { Isolation = Isolation.User }, StackDemands.AllStacks)));
+        Assert.Contains("earlier release", RefusalOf(Demand(new DemandsUpdate { Egress = ListOf("*") })));
+        Assert.Contains("earlier release", RefusalOf(Specs.Put(Specs.Stack("shop", open))));
+        Do(Demand(new DemandsUpdate { Exempt = true }));
+        Assert.Empty(_cluster.State.Accounts.Policies);
+    }
+
+    private static EgressList ListOf(string entry) => new EgressList { Allowed = { entry } };
+
     private static Operation Steer(RolloutVerb verb, int version = 0) =>
         new Operation { SteerRollout = new SteerRollout { ServiceId = "shop/web", Verb = verb, ToVersion = version } };
 
