@@ -21,7 +21,7 @@ internal static class Runsc
     public static string[] Run(bool opensSockets) =>
     [
         .. s_command, "--log=" + Log, "--log-format=json", "--host-uds=" + (opensSockets ? "open" : "none"),
-        "run", "--detach", "--bundle=/", "--pid-file=" + PidFile, Id,
+        "--oci-seccomp", "run", "--detach", "--bundle=/", "--pid-file=" + PidFile, Id,
     ];
 
     /// <summary>The command inherits descriptor 3, and descriptor 4 has its settings.</summary>

@@ -53,6 +53,7 @@ internal sealed class SandboxConfig(RuntimeConfig config, string program)
         Root = config.Root! with { Path = IsolationMarks.SandboxRoot },
         Hostname = config.Hostname,
         Domainname = config.Domainname,
+        Linux = new LinuxConfig { Seccomp = OwnerFilter.Create() },
         Mounts =
         [
             .. config.Mounts.Where(mount => !IsOfHost(mount) && mount.Type is not ("cgroup" or "mqueue")),

@@ -1,5 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Oci.Runtime.Seccomp;
 using Orchestrator.Runtime.Planning;
 using Orchestrator.Runtime.Relaying;
 using Orchestrator.Runtime.Sandboxing;
@@ -18,7 +19,8 @@ internal static class GuardVerb
             throw new UsageException("the command is missing");
         using var signals = BlockedSignals.Open();
         FileDescriptors.SetCloseOnExec(Orders, true);
-        var child = InitVerb.Launch(args[1..], out var exitCode);
+        // runsc gives the filter of the sandbox only to its first process.
+        var child = InitVerb.Launch(args[1..], out var exitCode, SeccompCompiler.Compile(OwnerFilter.Create()));
         if (child == 0)
             return exitCode;
         var status = Follow(child, signals);

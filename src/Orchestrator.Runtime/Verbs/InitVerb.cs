@@ -32,7 +32,7 @@ internal static class InitVerb
     }
 
     /// <returns>The pid of the command, or 0 if it cannot run.</returns>
-    public static int Launch(string[] command, out int exitCode)
+    public static int Launch(string[] command, out int exitCode, byte[]? filter = null)
     {
         exitCode = 0;
         using var errorPipe = LaunchPipes.Create();
@@ -40,6 +40,8 @@ internal static class InitVerb
         var tape = new Tape();
         tape.Add("", Syscall.rt_sigprocmask, Argument.Named(SetMask, "SIG_SETMASK"), SignalSet.Empty, Argument.Null, SignalSet.Size);
         tape.Add("", Syscall.rt_sigaction, Argument.Named(Signals.Pipe, "SIGPIPE"), Argument.Of(new byte[32], "SIG_DFL"), Argument.Null, SignalSet.Size);
+        if (filter is not null)
+            AddFilter(tape, filter);
         ProcessSteps.Execute(tape, ProcessSteps.Candidates(command, environment), command, environment);
         // Start the command without clone3, because Docker's seccomp profile refuses this system call.
         using var child = Launcher.Launch(tape, errorPipe.Writer.Number(), new CloneOptions(Plain: true));
@@ -49,6 +51,15 @@ internal static class InitVerb
         FileDescriptors.Write(2, FailureText.Describe(tape, failure, command) + "\n");
         exitCode = failure.Errno == Errno.ENOENT ? NotFound : CannotRun;
         return 0;
+    }
+
+    // A kernel takes a filter only from a process that can gain no rights.
+    private static void AddFilter(Tape tape, byte[] filter)
+    {
+        const int noNewPrivileges = 38, setFilter = 1, instructionSize = 8;
+        tape.Add("", Syscall.prctl, Argument.Named(noNewPrivileges, "PR_SET_NO_NEW_PRIVS"), 1, 0, 0, 0);
+        tape.Add("", Syscall.seccomp, Argument.Named(setFilter, "SET_MODE_FILTER"), 0,
+            Argument.Program(filter, filter.Length / instructionSize, "filter"));
     }
 
     private static int ForwardSignalsUntilExit(int signals, int child)

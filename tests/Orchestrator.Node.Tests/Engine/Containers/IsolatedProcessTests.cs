@@ -56,6 +56,19 @@ public sealed class IsolatedProcessTests
     }
 
     [Theory, InlineData(IsolationLevel.User), InlineData(IsolationLevel.Sandbox)]
+    public async Task An_owner_that_is_too_high_fails_for_the_program_and_for_commands(IsolationLevel level)
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        const string script = "touch /f; echo $(for id in 65535 :65535 65536 :100001 2147483647 4294967294; "
+            + "do busybox chown $id /f 2>/dev/null; echo $?; done)";
+        var container = await lab.StartAsync(lab.At(level, script + "; sleep 1000"));
+        await Wait.UntilAsync(async () => (await EngineLab.LogAsync(container)).Length > 0);
+
+        Assert.Equal("0 0 1 1 1 1\n", await EngineLab.LogAsync(container));
+        Assert.Equal("0 0 1 1 1 1", await lab.AskAsync(container, script));
+    }
+
+    [Theory, InlineData(IsolationLevel.User), InlineData(IsolationLevel.Sandbox)]
     public async Task A_container_outlives_its_engine_and_its_keeper(IsolationLevel level)
     {
         await using var lab = await EngineLab.OpenAsync();
