@@ -4,4 +4,5 @@ namespace Orchestrator.Runtime;
 internal static class OwnVerbs
 {
     public const string Init = "init", Keeper = "keeper", Launch = "launch", Sandbox = "sandbox", Guard = "guard";
+    public const string Signal = "signal";
 }

@@ -11,6 +11,9 @@ internal static class SignalSet
 {
     public const int Size = 8;
 
+    /// <summary>SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV and SIGSYS.</summary>
+    public const ulong FaultMask = 0x4000_04F8;
+
     // The signals that are never blocked or forwarded. These are faults, SIGKILL, SIGSTOP, and those that libc and .NET
     // send between their own threads.
     private static readonly int[] s_own = [4, 5, 6, 7, 8, 9, 11, 19, 31, 32, 33, 34];
@@ -24,6 +27,8 @@ internal static class SignalSet
     public static Argument Forwardable => Argument.Of(Bytes(ForwardableMask), "all but faults");
 
     public static Argument Empty => Argument.Of(Bytes(0), "none");
+
+    public static bool IsFault(int signal) => (FaultMask & (1UL << (signal - 1))) != 0;
 
     private static byte[] Bytes(ulong mask)
     {

@@ -13,9 +13,9 @@ internal static class BlockedSignals
 
     /// <summary>All threads must block the signals. So the program starts again unless its parent has blocked them.
     /// </summary>
-    public static SafeFileHandle Open()
+    public static SafeFileHandle Open(ulong further = 0)
     {
-        var mask = SignalSet.ForwardableMask;
+        var mask = SignalSet.ForwardableMask | further;
         if ((Signals.Block(mask) & mask) != mask)
         {
             using var program = FileSystem.Open(ProcessImage.Path, OpenFlags.ReadOnly);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Containers;
+using Orchestrator.Runtime.Planning;
 
 namespace Orchestrator.Runtime.Sandboxing;
 
@@ -13,6 +14,7 @@ internal static class Runsc
     public const string Helpers = "gvisor-bin";
 
     private const string Id = "sandbox";
+    private const int Urgent = 23, LastStandardSignal = 31;
 
     // With shared files and no overlay, gVisor keeps no writes in its own memory, and sees the files of a copy.
     private static readonly string[] s_command =
@@ -26,6 +28,14 @@ internal static class Runsc
 
     /// <summary>The command inherits descriptor 3, and descriptor 4 has its settings.</summary>
     public static string[] Exec() => [.. s_command, "exec", "--pass-fd=3:3", "--process=/proc/self/fd/4", Id];
+
+    /// <summary>Sends a signal from inside, because `runsc kill` knows no real-time signals.</summary>
+    public static string[] Signal(int signal) =>
+        [.. s_command, "exec", "--cwd=/", "--cap=CAP_KILL", Id, InitSteps.Path, OwnVerbs.Signal, $"{signal}"];
+
+    /// <summary>Returns whether gVisor passes a signal on to the program. It keeps the others for itself.</summary>
+    public static bool PassesOn(int signal) =>
+        signal is not (Signals.Pipe or Urgent or > LastStandardSignal) && !SignalSet.IsFault(signal);
 
     /// <summary>Returns the reason for a failed start from the lines of <see cref="Log"/>.</summary>
     public static string Explain(IEnumerable<string> log, string command)

@@ -79,6 +79,7 @@ public static class Program
             OwnVerbs.Init => InitVerb.Run(rest),
             OwnVerbs.Sandbox => SandboxVerb.Run(),
             OwnVerbs.Guard => GuardVerb.Run(rest),
+            OwnVerbs.Signal => SignalVerb.Run(rest),
             "features" => FeaturesVerb.Run(),
             "help" => VersionVerb.Help(),
             var verb => throw new UsageException($"\"{verb}\" is not a command; accepted: {VersionVerb.Verbs}"),

@@ -16,7 +16,7 @@ internal static class SandboxVerb
 
     public static int Run()
     {
-        using var signals = BlockedSignals.Open();
+        using var signals = BlockedSignals.Open(SignalSet.FaultMask);
         FileDescriptors.SetCloseOnExec(Report, true);
         var config = Container.ReadConfig("/");
         var binds = config.Mounts.Where(MountOptions.Binds);
@@ -50,7 +50,25 @@ internal static class SandboxVerb
                 return status.Code;
             FileDescriptors.Poll(signals.Number(), PollEvents.Readable, -1);
             if (BlockedSignals.Take(signals) is { } signal and not Signals.Child)
-                Processes.SignalChild(kernel, signal);
+                PassOn(kernel, signal);
+        }
+    }
+
+    private static void PassOn(int kernel, int signal)
+    {
+        if (Runsc.PassesOn(signal))
+        {
+            Processes.SignalChild(kernel, signal);
+            return;
+        }
+        try
+        {
+            InitVerb.Launch(Runsc.Signal(signal), out _);
+        }
+        catch (IOException e)
+        {
+            // The limit of processes may be reached, and the end of this process would end the sandbox.
+            FileDescriptors.Write(2, $"orc-runtime: {Signals.Name(signal)} cannot be sent: {e.Message}\n");
         }
     }
 }

@@ -68,6 +68,25 @@ public sealed class IsolatedProcessTests
         Assert.Equal("0 0 1 1 1 1", await lab.AskAsync(container, script));
     }
 
+    [Theory, InlineData("root", false), InlineData("web", true)]
+    public async Task A_sandbox_gets_the_signals_that_gvisor_keeps_for_itself(string user, bool hasTerminal)
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        const string script = "trap 'echo 6' 6; trap 'echo 13' 13; trap 'exit 9' 37; " + Polite;
+        var options = lab.At(IsolationLevel.Sandbox, script) with { User = user, Terminal = hasTerminal };
+        var container = await lab.StartAsync(options with { StopSignal = "RTMIN+3", DropCapabilities = ["ALL"] });
+
+        await HasSaidAsync("up");
+        container.Signal(6);
+        await HasSaidAsync("up 6");
+        container.Signal(Signals.Pipe);
+        await HasSaidAsync("up 6 13");
+
+        Assert.Equal(9, (await container.StopAsync(Wait.Limit, Stop)).ExitCode);
+
+        Task HasSaidAsync(string all) => Wait.UntilAsync(async () => Words(await EngineLab.LogAsync(container)) == all);
+    }
+
     [Theory, InlineData(IsolationLevel.User), InlineData(IsolationLevel.Sandbox)]
     public async Task A_container_outlives_its_engine_and_its_keeper(IsolationLevel level)
     {
