@@ -108,7 +108,7 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
             var exit = await WaitAsync(container, request.Limits, last, cancellation);
             await passing;
             if (exit.ExitCode != 0)
-                throw new BuildException(Explain(exit, request.Limits) + Quote(last));
+                throw new BuildException(Explain(exit, request.Limits) + NameLevel(request.Isolation) + Quote(last));
             return TakeChanges(container);
         }
         finally
@@ -240,6 +240,13 @@ internal sealed class CommandRunner(ContainerEngine engine, ImageStore images, B
                 : "killed, because the machine has no free memory";
         return string.Create(CultureInfo.InvariantCulture, $"ended with exit code {exit.ExitCode}");
     }
+
+    private static string NameLevel(IsolationLevel level) => level switch
+    {
+        IsolationLevel.User => " under the isolation user",
+        IsolationLevel.Sandbox => " under the isolation sandbox",
+        _ => "",
+    };
 
     private static string Quote(LastOutput last) =>
         last.ToString() is { Length: > 0 } text ? $"; its last output:\n{text}" : "";
