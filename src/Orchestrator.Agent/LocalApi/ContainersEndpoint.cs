@@ -4,6 +4,7 @@ using Orchestrator.Engine.Logs;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Agent.LocalApi;
@@ -15,7 +16,8 @@ internal sealed class ContainersEndpoint(MachineUseCases machine, ReplicaList re
     public override async Task<CreateLocalResponse> Create(CreateLocalRequest request, ServerCallContext context)
     {
         var container = await machine.Lifecycle.CreateAsync(request.Name, request.Spec);
-        return new CreateLocalResponse { Id = container.Id, Name = container.Name };
+        var warnings = IsolationConflicts.Warnings(request.Spec.Container);
+        return new CreateLocalResponse { Id = container.Id, Name = container.Name, Warnings = { warnings } };
     }
 
     public override Task<ListIsolationsResponse> ListIsolations(

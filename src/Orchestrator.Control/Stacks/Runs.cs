@@ -58,6 +58,8 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         if (service is not null && start.Spec is not null
             && SandboxVolumes.FindShared(store.State, service.Stack, start.Spec, [service.Spec]) is { } shared)
             warnings = [.. warnings, shared];
+        if (start.Spec is not null && store.State.Accounts.DemandsOn(start.Stack).Raise(start.Spec) is var raised)
+            warnings = [.. warnings, .. IsolationConflicts.Warnings(raised)];
         var result = await proposals.ProposeAsync(change, caller.Actor, cancellation);
         var name = start.Spec is null ? service!.Id : $"{start.Stack}/{start.Spec.Name}";
         return result.Refusal is null

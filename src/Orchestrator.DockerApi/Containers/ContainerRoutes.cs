@@ -5,6 +5,7 @@ using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Isolating;
 using static Orchestrator.DockerApi.Wire.RouteAccess;
 
 namespace Orchestrator.DockerApi.Containers;
@@ -33,7 +34,8 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
         LinkRequest.Resolve(spec, machine.Containers);
         foreach (var volume in MountRequest.ReadVolumes(body).Where(v => v.Labels.Count + v.Options.Count > 0))
             machine.Volumes.Create(volume.Name, volume.Labels, volume.Options);
-        var answer = Json.One("Warnings", Json.List(body.Warnings()));
+        var warnings = body.Warnings().Concat(IsolationConflicts.Warnings(spec.Container));
+        var answer = Json.One("Warnings", Json.List(warnings));
         var made = machine.Lifecycle.CreateAsync(call.Query["name"], spec);
         answer["Id"] = (await ExplainTakenAsync(machine, call, made)).Id;
         await call.AnswerAsync(answer, HttpStatusCode.Created);

@@ -66,7 +66,7 @@ public static class IsolationFindings
 
     private static string?[] FindRisks(ClusterState state, StackSpec stack, ServiceSpec spec) =>
     [
-        FindUncovered(spec), FindWeakStandby(state, stack.Name, spec),
+        .. IsolationConflicts.Warnings(spec), FindUncovered(spec), FindWeakStandby(state, stack.Name, spec),
         SandboxVolumes.FindShared(state, stack.Name, spec, stack.Services.Where(other => other.Name != spec.Name)),
     ];
 
