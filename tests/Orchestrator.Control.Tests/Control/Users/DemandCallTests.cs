@@ -25,6 +25,8 @@ public sealed class DemandCallTests
 
         await user.RefusedAsync(Update, User);
         await user.RefusedAsync(Update, $"{User},'allow':['preview:data']");
+        await user.RefusedAsync(Update, "'stack':'shop','demands':{'exempt':true}");
+        await user.RefusedAsync(Update, "'stack':'*','demands':{'isolation':0}");
         foreach (var request in bad)
             await cluster.Owner.RefusedAsync(Update, request, StatusCode.InvalidArgument);
 
