@@ -10,6 +10,7 @@ marks_in() { grep -rhosE --include='*.cs' 'Slow\(Part\.\w+' "$1" | cut -d. -f2 |
 parts_of() { # FILE
   case ${1/Orchestrator./} in
     docs/tutorial.md | docs/operating/recovery.md) echo release ;;
+    docs/reference/isolation.md | src/Model/Isolating/Level*) echo cluster peers ;;
     README.md | docs/*) echo cluster ;;
     manifests/*) echo shipped cluster ;;
     *.md | site/* | bench/* | tests/Lint/*) ;;
