@@ -65,6 +65,19 @@ public sealed class DemandRolloutTests
     }
 
     [Fact]
+    public void The_doctor_advises_a_promotion_for_weaker_replicas_beside_canaries()
+    {
+        Apply("one", new RolloutPolicy { Canary = 1 });
+        Apply("two", new RolloutPolicy { Canary = 1 });
+
+        _cluster.Do(Demand(Isolation.User));
+
+        Assert.EndsWith(
+            "orc rollout promote shop/web",
+            IsolationFindings.Of(_cluster.State, _cluster.NowMs + 60_000).Single().Remedy);
+    }
+
+    [Fact]
     public void A_failed_update_returns_to_the_earlier_version_with_the_demand()
     {
         Apply("one");
