@@ -15,7 +15,11 @@ internal sealed record NodeReplica(Assignment Assignment, Observed Observed, Con
 
     private string Service => SwarmNames.NameOf(Assignment.Stack, Assignment.Service, Assignment.Spec);
 
-    public Dictionary<string, string> Labels => new(Assignment.Spec.Container.Labels)
+    // The spec of a preview from an earlier release still has the labels of its parent.
+    private Dictionary<string, string> OwnLabels =>
+        PreviewLabels.Of(Assignment.Stack, Assignment.Spec.Container.Labels);
+
+    public Dictionary<string, string> Labels => new(OwnLabels)
     {
         [SwarmNames.StackLabel] = Assignment.Stack,
         [SwarmNames.TaskLabel] = SwarmNames.IdOf("task", Id),

@@ -8,7 +8,10 @@ internal static class ServiceJson
 {
     public static Dictionary<string, string> LabelsOf(string stack, ServiceSpec spec) => SwarmNames.IsAlone(stack, spec)
         ? spec.Labels.Where(label => label.Key != SwarmNames.AloneLabel).ToDictionary()
-        : new(spec.Labels) { [SwarmNames.StackLabel] = stack, [SwarmNames.ImageLabel] = spec.Container.Image };
+        : new(PreviewLabels.Of(stack, spec.Labels))
+        {
+            [SwarmNames.StackLabel] = stack, [SwarmNames.ImageLabel] = spec.Container.Image,
+        };
 
     /// <summary>Changes only with the spec, so that the progress of a rollout does not fail an update.</summary>
     public static ulong VersionOf(Service service) => service.SpecRevision;

@@ -35,7 +35,8 @@ internal static class TemplateJson
     {
         ["Image"] = spec.Image, ["Command"] = Json.List(spec.Entrypoint), ["Args"] = Json.List(spec.Command),
         ["Env"] = Json.List(spec.Environment.Select(variable => $"{variable.Key}={variable.Value}")),
-        ["Labels"] = DockerJson.Map(spec.Labels), ["Hostname"] = spec.Hostname, ["Dir"] = spec.WorkingDir,
+        ["Labels"] = DockerJson.Map(PreviewLabels.Of(stack.Name, spec.Labels)),
+        ["Hostname"] = spec.Hostname, ["Dir"] = spec.WorkingDir,
         ["User"] = spec.User, ["Groups"] = Json.List(spec.GroupAdd), ["Init"] = spec.Init, ["TTY"] = spec.Tty,
         ["OpenStdin"] = spec.StdinOpen, ["ReadOnly"] = spec.ReadOnly, ["StopSignal"] = spec.StopSignal,
         ["StopGracePeriod"] = spec.StopGracePeriodMs > 0 ? Json.Nanoseconds(spec.StopGracePeriodMs) : null,

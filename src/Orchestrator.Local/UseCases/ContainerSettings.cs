@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Google.Protobuf.Collections;
+using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 
@@ -16,6 +17,7 @@ internal static class ContainerSettings
         var spec = local.Container;
         var hasEntrypoint = spec.EntrypointSet || spec.Entrypoint.Count > 0;
         var hasCommand = spec.CommandSet || spec.Command.Count > 0;
+        var imageLabels = PreviewLabels.Of(spec.Labels.GetValueOrDefault(SwarmNames.StackLabel, ""), image.Labels);
         return new ExecutionParameters
         {
             // If the container has its own entrypoint, drop the image's command, because it was meant as arguments of
@@ -26,7 +28,7 @@ internal static class ContainerSettings
             User = spec.User.Length > 0 ? spec.User : image.Execution?.User,
             WorkingDir = spec.WorkingDir.Length > 0 ? spec.WorkingDir : image.Execution?.WorkingDir,
             StopSignal = spec.StopSignal.Length > 0 ? spec.StopSignal : image.StopSignal,
-            Labels = Merge(image.Labels, spec.Labels) is { Count: > 0 } labels ? labels : null,
+            Labels = Merge(imageLabels, spec.Labels) is { Count: > 0 } labels ? labels : null,
             ExposedPorts = Keys(image.ExposedPorts, local.Ports.Select(Port).Concat(local.ExposedPorts)),
             Volumes = Keys(image.Volumes, spec.Mounts.Where(IsAnonymous).Select(m => m.Target)),
             Healthcheck = spec.Healthcheck is { } check ? Check(check) : image.Healthcheck,

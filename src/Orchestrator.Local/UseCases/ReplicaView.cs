@@ -40,6 +40,7 @@ internal static class ReplicaView
     {
         var service = replica.Assignment.Spec;
         var container = service.Container.Clone();
+        container.Labels.Clear();
         container.Labels.MergeFrom(replica.Labels);
         var networks = NetworkNames.IdsOf(replica.Assignment.Stack, service).ToList();
         return new()

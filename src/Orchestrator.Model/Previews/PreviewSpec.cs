@@ -20,6 +20,7 @@ public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
         LeaveOutServices(spec);
         PreviewMounts.Separate(spec, notes);
         SeparateNetworks(spec, notes);
+        RenameLabels(spec);
         foreach (var service in spec.Services)
         {
             EndSchedule(service, notes);
@@ -66,6 +67,20 @@ public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
         }
         foreach (var joined in spec.Services.SelectMany(service => service.Networks))
             (joined.NetworkId, joined.Address) = ("", "");
+    }
+
+    private static void RenameLabels(StackSpec spec)
+    {
+        var all = spec.Services.SelectMany(service => new[] { service.Labels, service.Container.Labels })
+            .Concat(spec.Networks.Select(network => network.Labels))
+            .Concat(spec.Volumes.Select(volume => volume.Labels))
+            .Concat(spec.Secrets.Select(secret => secret.Labels));
+        foreach (var labels in all)
+        {
+            var renamed = PreviewLabels.Of(spec.Name, labels);
+            labels.Clear();
+            labels.Add(renamed);
+        }
     }
 
     // A job without replicas does nothing by itself, but a user can still run it.

@@ -34,7 +34,8 @@ public sealed class TemplateValues(
         ".Task.ID" => replicaId,
         ".Task.Name" => Slot is { } own && replicaId is not null ? $"{FullName}.{own}.{replicaId}" : null,
         ".Task.Slot" => Slot,
-        _ => spec.Labels.TryGetValue(placeholder.Argument, out var label) ? label : "",
+        _ => spec.Labels.TryGetValue(placeholder.Argument, out var label) ? label
+            : spec.Labels.GetValueOrDefault(PreviewLabels.NameIn(stack, placeholder.Argument), ""),
     };
 
     /// <summary>Returns the text with a value in place of each placeholder. Returns null if a value is not known yet.

@@ -7,6 +7,7 @@ using Orchestrator.Model.Policies;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Templating;
 using Orchestrator.Model.Validation;
 using Orchestrator.Tests.Compose;
 using Xunit;
@@ -162,7 +163,19 @@ public sealed class PreviewSpecTests
         Assert.Contains("shares no files with /srv/up;", string.Concat(PreviewSpec.Of(spec).Notes));
     }
 
-    private static ComposeResult Load(string text, string? name = "shop.pr-1")
+    [Fact]
+    public void Tools_find_no_label_of_the_parent_but_placeholders_do()
+    {
+        var file = Load("services: {web: {image: a, labels: {caddy: a}, deploy: {labels: {tier: gold}}}}").Spec!;
+
+        var web = PreviewSpec.Of(file).Spec.Services[0];
+
+        Assert.Equal(["orc.preview.label.caddy"], web.Container.Labels.Keys);
+        Assert.Equal("gold", new TemplateValues(file.Name, "web", web, 1).Fill("{{index .Service.Labels `tier`}}"));
+        Assert.Equal(["tier"], PreviewLabels.Of("shop", file.Services[0].Labels).Keys);
+    }
+
+    internal static ComposeResult Load(string text, string? name = "shop.pr-1")
     {
         Stream? Open(string path) => path == "c.yaml" ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
         var loaded = ComposeLoader.Load(new ComposeRequest("/p", Open, new Dictionary<string, string>())
