@@ -74,7 +74,7 @@ measure_copy() { # STACK STANDBY
   client pgbench -iq -s "${SCALE:-340}" 2>/dev/null
   sql checkpoint
   [ "$2" = false ] || patience=600 await_copy "$1_data"
-  orc stack allow "$1" preview:data >/dev/null
+  orc stack allow "$1" preview:data preview:ports >/dev/null
   began=$(now_ms)
   apply_again --preview copy
   port=$(orc preview ls "$1" -o json | jq -r '.[0].addresses[0]')

@@ -24,6 +24,8 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
     {
         caller.Actor.Call?.Stack = request.Stack;
+        if (request.Allow.Contains(DataPermits.Ports) && store.State.FormatLevel < FormatLevel.Fifth)
+            throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {DataPermits.Ports}"));
         var early = request.Allow.FirstOrDefault(permit => Permits.PreviewKinds.ContainsKey(permit.Split(':')[0]));
         if (early is not null && store.State.FormatLevel < FormatLevel.Fourth)
             throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {early}"));

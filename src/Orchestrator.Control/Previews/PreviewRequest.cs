@@ -45,7 +45,9 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         CheckHosts(preview.Spec);
         var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
         _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
-        _warnings.AddRange([.. preview.Notes, .. grant.Warnings]);
+        if (state.FormatLevel >= FormatLevel.Fifth)
+            _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data);
+        _warnings.AddRange([.. preview.Notes, .. grant.Warnings, .. DataPorts.Warnings(preview.Spec, _data)]);
         return preview.Spec;
     }
 

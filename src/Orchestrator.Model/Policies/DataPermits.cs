@@ -7,6 +7,9 @@ public static class DataPermits
 {
     public const string Data = "preview:data", Outside = "preview:outside", SecretKind = "preview-secret";
 
+    /// <summary>Opens the published ports of previews with data. It needs format level 5.</summary>
+    public const string Ports = "preview:ports";
+
     /// <summary>Returns whether the change gives away only what the stack has, so that its own owner may make it.
     /// </summary>
     public static bool AreAllOf(UpdatePolicyRequest update) =>
@@ -14,7 +17,7 @@ public static class DataPermits
         && update.Allow.Concat(update.Deny).ToList() is [_, ..] permits
         && permits.TrueForAll(permit => permit.Split(':')[0] is "preview" or SecretKind);
 
-    /// <summary>Returns whether the preview's parent has <see cref="Data"/> or <see cref="Outside"/>.</summary>
+    /// <summary>Returns whether the preview's parent has a permit such as <see cref="Data"/>.</summary>
     public static bool Allow(AccountRecords accounts, string preview, string permit) =>
         accounts.PolicyOf(PreviewNames.RootOf(preview)).Permits.Contains(permit);
 

@@ -18,13 +18,13 @@ public static class Permits
     /// <summary>The kinds that need format level 4.</summary>
     public static IReadOnlyDictionary<string, string> PreviewKinds { get; } = new Dictionary<string, string>
     {
-        ["preview"] = "data|outside", [DataPermits.SecretKind] = "NAME", ["previews"] = "NUMBER",
+        ["preview"] = "data|outside|ports", [DataPermits.SecretKind] = "NAME", ["previews"] = "NUMBER",
     };
 
-    /// <summary>The error is part of the state, so below level 4 it must be that of earlier servers.</summary>
-    public static string? FindError(string permit, int level = FormatLevel.Fourth)
+    /// <summary>The error is part of the state, so at each level it must be that of its servers.</summary>
+    public static string? FindError(string permit, int level = FormatLevel.Newest)
     {
-        var kinds = Kinds.Concat(PreviewKinds.Where(_ => level >= FormatLevel.Fourth)).ToList();
+        var kinds = Kinds.Concat(PreviewKindsAt(level)).ToList();
         return permit.Split(':', 2) is [var kind, .. var value] && !permit.Any(char.IsControl)
             && kinds.Exists(known => known.Key == kind && Accepts(kind, known.Value, value)) ? null
                 : $"permit is '{permit}'; expected one of: "
@@ -42,6 +42,13 @@ public static class Permits
             ['*', .. var end] => value.EndsWith(end, StringComparison.Ordinal),
             _ => false,
         });
+
+    private static Dictionary<string, string> PreviewKindsAt(int level) => level switch
+    {
+        < FormatLevel.Fourth => [],
+        FormatLevel.Fourth => new Dictionary<string, string>(PreviewKinds) { ["preview"] = "data|outside" },
+        _ => new Dictionary<string, string>(PreviewKinds),
+    };
 
     private static bool Accepts(string kind, string word, string[] value) => value switch
     {

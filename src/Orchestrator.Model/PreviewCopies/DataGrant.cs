@@ -35,8 +35,8 @@ public sealed record DataGrant(IReadOnlyList<PreviewVolume> Volumes, IReadOnlyLi
         if (Volumes.Count == 0)
             CleaningJobs.Drop(spec);
         var job = CleaningJobs.Find(spec)?.Name ?? "";
-        // A port in host mode opens with its replica, and the database must run while its data is cleaned.
-        foreach (var port in spec.Services.SelectMany(service => service.Ports).Where(_ => job.Length > 0))
+        // A port in host mode opens with its replica, so it could wait neither for the job nor for a permit.
+        foreach (var port in spec.Services.SelectMany(service => service.Ports).Where(_ => Volumes.Count > 0))
             port.Mode = PortMode.Ingress;
         return new PreviewData { Volumes = { Volumes }, Clean = job };
     }

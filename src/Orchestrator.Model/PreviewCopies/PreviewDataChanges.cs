@@ -14,7 +14,11 @@ internal static class PreviewDataChanges
             Put(draft, put, before.Stacks.GetValueOrDefault(put.Spec.Name)?.PreviewData);
         if (operation.ChangeAccounts?.UpdatePolicy is { } update)
             foreach (var preview in draft.Stacks.Where(s => PreviewNames.ParentOf(s.Name) == update.Stack).ToList())
+            {
                 Enforce(draft, preview);
+                if (preview.PreviewData is { HasPortsClosed: true } known)
+                    Save(draft, preview, WithPorts(draft, preview.Name, known), known);
+            }
         return null;
     }
 
@@ -27,7 +31,7 @@ internal static class PreviewDataChanges
             return Refuse.Conflict($"preview {note.Stack}: its data has reached another phase");
         if (note.Phase == PreviewDataPhase.Cleaning && PutVolumes(draft, stack, note.Arrivals) is { } refusal)
             return refusal;
-        Save(draft, stack, new PreviewData(known) { Phase = note.Phase, Problem = note.Problem }, known.Phase);
+        Save(draft, stack, new PreviewData(known) { Phase = note.Phase, Problem = note.Problem }, known);
         return null;
     }
 
@@ -37,7 +41,9 @@ internal static class PreviewDataChanges
         foreach (var (version, name) in (known?.SharedSecrets ?? []).Concat(put.PreviewData?.SharedSecrets ?? []))
             if (draft.Secrets.Find(version) is not null)
                 next.SharedSecrets[version] = name;
-        Save(draft, draft.Stack(put.Spec.Name)!, next, known?.Phase ?? next.Phase);
+        if (draft.Level >= FormatLevel.Fifth)
+            next = WithPorts(draft, put.Spec.Name, next);
+        Save(draft, draft.Stack(put.Spec.Name)!, next, known ?? next);
         Enforce(draft, draft.Stack(put.Spec.Name)!);
     }
 
@@ -58,13 +64,17 @@ internal static class PreviewDataChanges
     private static bool GoesOn(PreviewData known, PreviewData sent) =>
         known.Phase == PreviewDataPhase.Copying && known.Volumes.Equals(sent.Volumes);
 
-    private static void Save(Draft draft, Stack stack, PreviewData next, PreviewDataPhase phaseBefore)
+    private static PreviewData WithPorts(Draft draft, string preview, PreviewData data) =>
+        new PreviewData(data) { PortsClosed = DataPorts.AreClosed(draft.Accounts, preview, data) };
+
+    private static void Save(Draft draft, Stack stack, PreviewData next, PreviewData before)
     {
         if (next is { Phase: PreviewDataPhase.Cleaning, Clean: "" })
             next.Phase = PreviewDataPhase.Open;
         draft.Amend(new Stack(stack) { PreviewData = next });
         // Nodes get an endpoint anew only if its service or its replicas have changed.
-        if (next.Phase == PreviewDataPhase.Open && phaseBefore != PreviewDataPhase.Open)
+        var opens = next.Phase == PreviewDataPhase.Open && before.Phase != PreviewDataPhase.Open;
+        if (opens || next.PortsClosed != before.PortsClosed)
             foreach (var service in draft.Services.Where(service => service.Stack == stack.Name).ToList())
                 draft.Put(service.Clone());
     }

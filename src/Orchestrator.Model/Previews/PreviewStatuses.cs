@@ -17,7 +17,8 @@ public static class PreviewStatuses
     public static PreviewStatus Of(ClusterState state, Stack stack) => new PreviewStatus
     {
         Stack = stack.Name, Parent = stack.Preview.Parent, Name = stack.Preview.Name, State = StateOf(state, stack),
-        CreatedMs = stack.CreatedMs, EndsMs = stack.Preview.EndsMs, Addresses = { PreviewAddresses.Of(stack.Spec) },
+        CreatedMs = stack.CreatedMs, EndsMs = stack.Preview.EndsMs,
+        Addresses = { PreviewAddresses.Of(stack.Spec, stack.PreviewData) },
         HasData = stack.PreviewData?.Volumes.Count > 0, DataProblem = stack.PreviewData?.Problem ?? "",
         StopReason = FindStopReason(state, stack) ?? "",
     };

@@ -14,6 +14,7 @@ public sealed class PreviewGateTests
     [Fact]
     public void No_replica_starts_before_the_copy_and_the_database_then_needs_exactly_that_copy()
     {
+        _story.Allow("preview:ports");
         var original = _story.Cluster.State.Volumes[DataCluster.Data];
         _story.Apply(CopyStory.File());
         Assert.Equal((0, 0), (_story.Placed.Length, _story.Entries));
@@ -32,6 +33,7 @@ public sealed class PreviewGateTests
     [Fact]
     public void A_failed_job_keeps_all_closed_until_a_corrected_one_has_succeeded()
     {
+        _story.Allow("preview:ports");
         _story.Apply(CopyStory.File(job: "bad"));
         _story.EndCopy();
         Assert.Equal(["db"], _story.Placed);
