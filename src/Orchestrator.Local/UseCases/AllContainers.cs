@@ -53,7 +53,9 @@ internal sealed class AllContainers(LocalTable table, ContainerNames names)
         .. names.Replicas.Where(r => r.Container is not null && (stack is null || r.Assignment.Stack == stack))
             .Select(r => new Entry(r.Id, r.Name, () => ReplicaView.Of(r, table.Around))
             {
-                RunsAs = r.Running is null ? "" : r.Assignment.Spec.Container.Hostname,
+                // A slot of a preview can have the host name of its parent's slot.
+                RunsAs = r.Running is null || PreviewNames.IsPreview(r.Assignment.Stack)
+                    ? "" : r.Assignment.Spec.Container.Hostname,
             }),
     ];
 

@@ -31,7 +31,10 @@ internal static class PreviewDataChanges
             return Refuse.Conflict($"preview {note.Stack}: its data has reached another phase");
         if (note.Phase == PreviewDataPhase.Cleaning && PutVolumes(draft, stack, note.Arrivals) is { } refusal)
             return refusal;
-        Save(draft, stack, new PreviewData(known) { Phase = note.Phase, Problem = note.Problem }, known);
+        var next = new PreviewData(known) { Phase = note.Phase, Problem = note.Problem };
+        if (note.Phase == PreviewDataPhase.Cleaning && draft.Level >= FormatLevel.Fifth)
+            next.Hostnames.Add(HostnameChanges.OfCopies(draft, stack));
+        Save(draft, stack, next, known);
         return null;
     }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orchestrator.Model.Sleeping;
 using Orchestrator.Model.Specs;
 
@@ -6,7 +7,7 @@ namespace Orchestrator.Model.Previews;
 /// <summary>Turns the spec of a stack into that of its preview. <see cref="PreviewRules"/> finds the settings that have
 /// no harmless form. A second pass changes nothing, so the export of a preview can be applied again.</summary>
 /// <param name="Notes">Tell the user of changes that may surprise.</param>
-public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
+public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
 {
     internal const int Priority = -PlacementLimits.PriorityMax;
 
@@ -23,6 +24,7 @@ public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
         RenameLabels(spec);
         foreach (var service in spec.Services)
         {
+            KeepHostname(spec.Name, service, present);
             EndSchedule(service, notes);
             MovePorts(service, notes);
             GiveWay(service);
@@ -82,6 +84,18 @@ public sealed record PreviewSpec(StackSpec Spec, IReadOnlyList<string> Notes)
             labels.Add(renamed);
         }
     }
+
+    // Programs find their files by the host name, so a preview that runs with the placeholder keeps it.
+    private static void KeepHostname(string stack, ServiceSpec service, StackSpec? present)
+    {
+        var container = service.Container;
+        if (present?.Services.FirstOrDefault(own => own.Name == service.Name)?.Container.Hostname != container.Hostname)
+            container.Hostname =
+                ServiceName().Replace(container.Hostname, _ => $"{PreviewNames.RootOf(stack)}_{service.Name}");
+    }
+
+    [GeneratedRegex(@"\{\{\s*\.Service\.Name\s*\}\}")]
+    private static partial Regex ServiceName();
 
     // A job without replicas does nothing by itself, but a user can still run it.
     private static void EndSchedule(ServiceSpec service, List<string> notes)

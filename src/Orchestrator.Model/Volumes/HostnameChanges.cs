@@ -63,8 +63,35 @@ internal static class HostnameChanges
             Record(draft, service.Id, replica.Slot, given);
     }
 
+    /// <summary>Returns the names under which the parent has written the data of a preview's slots.</summary>
+    public static Dictionary<string, string> OfCopies(Draft draft, Stack preview)
+    {
+        var names = new Dictionary<string, string>();
+        foreach (var spec in preview.Spec.Services.Where(spec => SlotHostnames.IsNeededBy(spec.Name, spec)))
+            foreach (var slot in Enumerable.Range(1, Math.Clamp(spec.Replicas, 1, InheritingSlotsMost)))
+                if (FindSource(draft, preview, spec, slot) is { } source)
+                    names[SlotHostnames.KeyOf(ServiceIds.Of(preview.Name, spec.Name), slot)] =
+                        NameOf(draft, source, slot);
+        return names;
+    }
+
+    // Several services may share a volume, so a new service takes a name only if it replaces the owner of that name.
+    private static string? FindSource(Draft draft, Stack preview, ServiceSpec spec, int slot)
+    {
+        string InParent(ServiceSpec service) => ServiceIds.Of(PreviewNames.RootOf(preview.Name), service.Name);
+        var mounted = MountedData.Of(preview.Name, spec, slot).Select(mount => mount.Volume).ToHashSet();
+        if (preview.PreviewData.Volumes.FirstOrDefault(volume => mounted.Contains(volume.Name)) is not { } copy)
+            return null;
+        if (draft.Service(InParent(spec)) is { } namesake)
+            return namesake.Id;
+        return preview.Spec.Services.Select(InParent).Contains(copy.SourceServiceId) ? null : copy.SourceServiceId;
+    }
+
+    private static string StackOf(string id) => id.Split('/')[0];
+
     private static string NameOf(Draft draft, string serviceId, int slot) =>
-        draft.KeptHostnames.GetValueOrDefault(SlotHostnames.KeyOf(serviceId, slot))
+        draft.Stack(StackOf(serviceId))?.PreviewData?.Hostnames.GetValueOrDefault(SlotHostnames.KeyOf(serviceId, slot))
+        ?? draft.KeptHostnames.GetValueOrDefault(SlotHostnames.KeyOf(serviceId, slot))
         ?? SlotHostnames.Computed(serviceId, slot);
 
     // A service that has had this data under its own name keeps that name, because several may share the data.
@@ -78,7 +105,11 @@ internal static class HostnameChanges
             user.ServiceId.EndsWith($"/{spec.Name}", StringComparison.Ordinal), user.UsedRevision));
 
     private static bool CanBeOfSlot(Draft draft, string key, string name) =>
-        SlotHostnames.HasForm(name) && draft.KeptHostnames.All(kept => kept.Value != name || kept.Key == key);
+        SlotHostnames.HasForm(name) && draft.KeptHostnames.All(kept => kept.Value != name || kept.Key == key
+            || (draft.Level >= FormatLevel.Fifth && IsOfCopy(kept.Key, key)));
+
+    private static bool IsOfCopy(string key, string other) => StackOf(key) != StackOf(other)
+        && PreviewNames.RootOf(StackOf(key)) == PreviewNames.RootOf(StackOf(other));
 
     private static bool MayNeedName(Draft draft, VolumeUser user) => user.ReplicaId.Length > 0
         && (draft.Service(user.ServiceId) is not { } service || SlotHostnames.IsNeededBy(service.Name, service.Spec));
