@@ -33,6 +33,8 @@ internal static class PlanCommand
             plan.Files = null;
             session.Warn(plan.Warnings);
             session.Out.Write(session.Json ? JsonOutput.Text(JsonOutput.Of(plan)) : Describe(spec.Name, plan.Actions));
+            if (!session.Json && plan.Preview is { Addresses.Count: > 0 } or { Rewrites.Count: > 0 })
+                session.Out.Write($"preview {spec.Name}:\n{PreviewCommands.DescribeHosts(plan.Preview)}");
             return ExitCode.Done;
         });
     }

@@ -26,7 +26,8 @@ public static class PreviewProject
             .ToDictionary(build => build.Image, build => PreviewNames.ImageOf(stack, build.Service));
         foreach (var container in spec.Services.Select(service => service.Container))
             container.Image = names.GetValueOrDefault(container.Image, container.Image);
-        FindBuiltHosts(spec, builds).ForEach(warn);
+        var hosts = new HostText(PreviewSpec.HostsOf(parent.Spec).ToHashSet(), new Dictionary<string, string>());
+        FindBuiltHosts(hosts, builds).ForEach(warn);
         return parent with
         {
             Spec = spec,
@@ -44,12 +45,11 @@ public static class PreviewProject
     }
 
     // The servers choose the hosts of a preview, which happens after its builds.
-    private static List<string> FindBuiltHosts(StackSpec spec, IEnumerable<ServiceBuild> builds) =>
+    private static List<string> FindBuiltHosts(HostText hosts, IEnumerable<ServiceBuild> builds) =>
     [
         .. from build in builds
            from argument in build.Arguments
-           from host in spec.Services.SelectMany(service => service.Http).Select(route => route.Host).Distinct()
-           where host.Contains('.') && argument.Value.Contains(host, StringComparison.Ordinal)
+           from host in hosts.Find(argument.Value)
            select $"service {build.Service}: build.args.{argument.Key} still names {host}, so the preview may call "
                + "production; give it another value for previews",
     ];

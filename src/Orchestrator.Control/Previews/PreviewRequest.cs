@@ -14,7 +14,7 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
 {
     private readonly List<string> _warnings = [];
     private PreviewData _data = new PreviewData();
-    private IReadOnlyList<string> _shared = [];
+    private IReadOnlyList<string> _shared = [], _rewrites = [];
 
     public IReadOnlyList<string> Warnings => _warnings;
 
@@ -30,7 +30,7 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
     }
 
     /// <param name="built">The digests of the images that the client has built.</param>
-    public StackSpec Rewrite(StackSpec sent, IReadOnlyCollection<string> built, bool isPart)
+    public StackSpec Rewrite(StackSpec sent, IReadOnlyCollection<string> built, bool isPart, ProjectOffer? offer)
     {
         if (state.FormatLevel < FormatLevel.Fourth)
             throw Refusals.Precondition(LevelErrors.TooEarly("a preview"));
@@ -39,7 +39,9 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
                 + "`orc apply --preview`");
         if (sent.Services.Count > SpecRules.ServicesMax || sent.Services.Any(service => service.Container is null))
             throw Refusals.Invalid($"preview {stack}: expected up to {SpecRules.ServicesMax} services with images");
-        var preview = PreviewSpec.Of(sent, state.Stacks.GetValueOrDefault(stack)?.Spec);
+        var parent = state.Stacks.GetValueOrDefault(PreviewNames.RootOf(stack))?.Spec;
+        var preview = PreviewSpec.Of(sent, state.Stacks.GetValueOrDefault(stack)?.Spec, parent, offer);
+        _rewrites = preview.Rewrites;
         foreach (var service in preview.Spec.Services)
             LimitDigest(service, built);
         CheckHosts(preview.Spec);
@@ -66,6 +68,13 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
             spec.Secrets.Where(secret => secret.Kind == SecretKind.Secret && _shared.Contains(secret.Name))
                 .ToDictionary(secret => secret.Version, secret => secret.Name),
         },
+    };
+
+    /// <summary>Describes the preview for a plan. The ports must have their numbers.</summary>
+    public PreviewStatus Describe(StackSpec spec) => new PreviewStatus
+    {
+        Stack = stack, Parent = PreviewNames.RootOf(stack), HasData = _data.Volumes.Count > 0,
+        Addresses = { PreviewAddresses.Of(spec, _data) }, Rewrites = { _rewrites },
     };
 
     // A route of production would get the preview's requests before its routes open, and after its end.

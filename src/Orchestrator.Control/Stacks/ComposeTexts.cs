@@ -36,6 +36,7 @@ internal sealed class ComposeTexts(ReplicatedStore store, StackCalls stacks, Wat
         var plan = await stacks.PlanAsync(request, caller, cancellation);
         return new PlanStackResponse
         {
+            Preview = plan.Preview,
             Actions = { plan.Actions }, Warnings = { WarningsOf(loaded), plan.Warnings }, Revision = plan.Revision,
             Images = { plan.Images }, Risks = { plan.Risks },
         };

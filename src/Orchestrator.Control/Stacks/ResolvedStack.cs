@@ -30,6 +30,8 @@ internal sealed record ResolvedStack(
 
     public PreviewData? PreviewData { get; init; }
 
+    public PreviewStatus? PlannedPreview { get; init; }
+
     public ApplyWay Way { get; init; }
 
     /// <summary>True if the spec comes from an exported file.</summary>

@@ -37,6 +37,7 @@ internal sealed class StackCalls(
         return new()
         {
             Resolved = stack.Spec, Actions = { actions }, Files = stack.Files, Risks = { risks },
+            Preview = stack.PlannedPreview,
             Warnings =
             {
                 stack.Warnings.Where(warning => risks.All(risk => risk.Problem != warning)),
@@ -164,7 +165,11 @@ internal sealed class StackCalls(
             Resolved = StackDemands.Raise(
                 store.State, UpdateRecords.Refresh(stack.Spec, store.State.Services.GetValueOrDefault, stack.Reverts)),
             Preview = store.State.Stacks.GetValueOrDefault(stack.Spec.Name) is { Preview: not null } preview
-                ? PreviewStatuses.Of(store.State, preview) : null,
+                ? new PreviewStatus(PreviewStatuses.Of(store.State, preview))
+                {
+                    Rewrites = { stack.PlannedPreview?.Rewrites ?? [] },
+                }
+                : null,
         };
     }
 

@@ -40,7 +40,8 @@ internal sealed class StackResolver(
         // Without an offer, the mounts have their files during all checks.
         offer = hints.KeepsStored && offer is { Paths.Count: 0 } ? null : offer;
         offer = preview is null ? offer : PreviewMounts.Reduce(offer);
-        var spec = Accept(preview?.Rewrite(sent, hints.Built, isPart) ?? sent, offer, hints, stored, caller, preview);
+        var rewritten = preview?.Rewrite(sent, hints.Built, isPart, offer);
+        var spec = Accept(rewritten ?? sent, offer, hints, stored, caller, preview);
         List<string> warnings = [.. preview?.Warnings ?? [], .. FreePorts.Choose(spec, store.State)];
         Validate(preview is null ? spec : PreviewMounts.WithoutOffered(spec, offer), store.State);
         hints = hints with { Kept = stored.FindImages(spec) };
@@ -74,6 +75,7 @@ internal sealed class StackResolver(
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
+            PlannedPreview = preview?.Describe(spec),
             Facts = new RiskFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,

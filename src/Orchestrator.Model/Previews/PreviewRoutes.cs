@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using Google.Protobuf.Collections;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Routes;
 
@@ -8,32 +6,32 @@ namespace Orchestrator.Model.Previews;
 /// <summary>Gives the routes of a preview their hosts and their password, and tells the services their address.
 /// </summary>
 /// <param name="present">The spec that the preview has now. Its hosts need no second change.</param>
-public sealed partial class PreviewRoutes(StackSpec spec, StackSpec? present)
+public sealed class PreviewRoutes(StackSpec spec, StackSpec? present)
 {
     /// <summary>The secret with the password of all routes.</summary>
     public const string Secret = "orc-preview-users";
 
     public const string User = "preview", NameVariable = "ORC_PREVIEW";
 
-    private Dictionary<string, string> _hosts = [];
-
-    internal void Rewrite(List<string> notes)
+    /// <returns>The preview's hosts by those of the file.</returns>
+    internal Dictionary<string, string> Rewrite(List<string> notes)
     {
         var routes = spec.Services.SelectMany(service => service.Http).ToList();
         var own = (present?.Services ?? []).SelectMany(service => service.Http).Select(route => route.Host);
-        _hosts = PreviewHosts.Of(spec.Name, spec.Preview?.Domain ?? "", [.. routes.Select(r => r.Host).Except(own)]);
+        var hosts = PreviewHosts.Of(
+            spec.Name, spec.Preview?.Domain ?? "", [.. routes.Select(r => r.Host).Except(own)]);
         foreach (var route in routes)
         {
-            route.Host = _hosts.GetValueOrDefault(route.Host, route.Host);
+            route.Host = hosts.GetValueOrDefault(route.Host, route.Host);
             ChooseTls(route);
             Protect(route, notes);
-            ReplaceHosts(route.Options);
         }
         PreviewSpec.RemoveAll(spec.Secrets, secret => secret is { Kind: SecretKind.Secret, Name: Secret });
         if (routes.Count > 0)
             spec.Secrets.Add(new SecretSpec { Name = Secret });
         foreach (var service in spec.Services)
             TellAddress(service.Container, service.Http.FirstOrDefault() ?? routes.FirstOrDefault());
+        return hosts;
     }
 
     private void ChooseTls(HttpRoute route)
@@ -59,45 +57,10 @@ public sealed partial class PreviewRoutes(StackSpec spec, StackSpec? present)
 
     private void TellAddress(ContainerSpec container, HttpRoute? route)
     {
-        ReplaceHosts(container.Environment);
-        ReplaceHosts(container.Entrypoint);
-        ReplaceHosts(container.Command);
-        foreach (var hook in container.PostStart.Concat(container.PreStop))
-            ReplaceHosts(hook.Command);
         container.Environment[NameVariable] = PreviewNames.LabelOf(spec.Name);
         if (route is null)
             return;
         container.Environment[$"{NameVariable}_HOST"] = route.Host;
         container.Environment[$"{NameVariable}_URL"] = PreviewAddresses.OriginOf(route);
     }
-
-    private void ReplaceHosts(RouteOptions options)
-    {
-        if (options.Redirect?.Url is { } url)
-            (url.Pattern, url.To) = (ReplaceHosts(url.Pattern), ReplaceHosts(url.To));
-        ReplaceHosts(options.Cors?.Origins ?? []);
-        ReplaceHosts(options.RequestHeaders);
-        ReplaceHosts(options.ResponseHeaders);
-    }
-
-    private void ReplaceHosts(MapField<string, string> values)
-    {
-        foreach (var (key, value) in values.ToList())
-            values[key] = ReplaceHosts(value);
-    }
-
-    private void ReplaceHosts(RepeatedField<string> values)
-    {
-        for (var i = 0; i < values.Count; i++)
-            values[i] = ReplaceHosts(values[i]);
-    }
-
-    // A preview that kept the parent's address would send its users and its own calls to production.
-    private string ReplaceHosts(string text) => _hosts.Count == 0 ? text
-        : Word().Replace(text, word => word.Value.Contains('.') && !word.Value.Contains('*')
-            ? _hosts.GetValueOrDefault(word.Value, word.Value) : word.Value);
-
-    // A mail address is one word, and so keeps its domain. The host after a login in a URL is a word of its own.
-    [GeneratedRegex(@"://[^/@\s]{1,256}@|[\w.@*-]+")]
-    private static partial Regex Word();
 }

@@ -13,9 +13,18 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
 
     private const int OomScore = 500, CpuShares = 256;
 
+    /// <summary>The preview's hosts by those of the file.</summary>
+    public required IReadOnlyDictionary<string, string> Hosts { get; init; }
+
+    /// <summary>A line for each value in which a host was replaced.</summary>
+    public required IReadOnlyList<string> Rewrites { get; init; }
+
     /// <param name="sent">The spec of the parent's file, with the name of the preview's stack.</param>
     /// <param name="present">The spec that the preview has now, or null.</param>
-    public static PreviewSpec Of(StackSpec sent, StackSpec? present = null)
+    /// <param name="parent">The spec that the parent has now. It also has the hosts that the preview lacks.</param>
+    /// <param name="offer">The files of the project, which may name hosts of production.</param>
+    public static PreviewSpec Of(
+        StackSpec sent, StackSpec? present = null, StackSpec? parent = null, ProjectOffer? offer = null)
     {
         var (spec, notes) = (sent.Clone(), new List<string>());
         LeaveOutServices(spec);
@@ -30,10 +39,15 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
             GiveWay(service);
             Simplify(service);
         }
-        new PreviewRoutes(spec, present).Rewrite(notes);
+        var hosts = new PreviewRoutes(spec, present).Rewrite(notes);
+        var texts = new PreviewTexts(HostsOf(sent).Concat(HostsOf(parent)).Except(HostsOf(spec)).ToHashSet(), hosts);
+        texts.Rewrite(spec, offer);
         SleepDefaults.AddTo(spec, new SleepSpec());
-        return new PreviewSpec(spec, notes);
+        return new PreviewSpec(spec, [.. notes, .. texts.Mentions]) { Hosts = hosts, Rewrites = texts.Rewrites };
     }
+
+    public static IEnumerable<string> HostsOf(StackSpec? spec) =>
+        (spec?.Services ?? []).SelectMany(service => service.Http).Select(route => route.Host).Distinct();
 
     /// <summary>Removes the services that <c>without</c> names, and all mentions of them.</summary>
     public static void LeaveOutServices(StackSpec spec)

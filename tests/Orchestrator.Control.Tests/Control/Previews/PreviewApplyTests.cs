@@ -37,6 +37,21 @@ public sealed class PreviewApplyTests
     }
 
     [Fact]
+    public async Task A_plan_has_the_addresses_the_rewritten_values_and_the_hosts_that_stay()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop("x-orc-http: {host: api.test, port: 80}"));
+
+        var plan = await cluster.Owner.AskAsync(
+            "Api/PlanCompose", Preview(cluster, $"{Route}, command: [shop.test, api.test]"));
+
+        Assert.Equal("http://pr-1--shop.shop.test", (string?)plan["preview"]!["addresses"]![0]);
+        Assert.Equal(
+            "service web: command: shop.test -> pr-1--shop.shop.test", (string?)plan["preview"]!["rewrites"]![0]);
+        Assert.Contains("command still names api.test", $"{plan["warnings"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_role_on_a_preview_reaches_nothing_else_and_other_users_do_not_see_it()
     {
         await using var cluster = await TeamCluster.StartAsync();
