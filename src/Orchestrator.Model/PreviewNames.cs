@@ -26,6 +26,10 @@ public static partial class PreviewNames
     /// <summary>Returns the parent of a preview, and any other stack itself.</summary>
     public static string RootOf(string stack) => ParentOf(stack) ?? stack;
 
+    /// <summary>Returns the names by which containers know their stack. A preview also has that of its parent.
+    /// </summary>
+    public static string[] InnerNamesOf(string stack) => ParentOf(stack) is { } parent ? [stack, parent] : [stack];
+
     public static string LabelOf(string stack) => stack[(stack.IndexOf('.') + 1)..];
 
     /// <summary>Returns the label for a name, unless the name of the parent leaves too little room.</summary>

@@ -66,7 +66,7 @@ public static class DnsResolver
             return query.Type is DnsMessage.TypeSrv or DnsMessage.TypeAny ? Places(query, places, limit) : DnsMessage.Refusal(query, DnsCode.NoError);
         var wanted = asker.Links?.GetValueOrDefault(query.Name) ?? query.Name;
         if (zone.Find(wanted, asker.Networks, out var lasting, asker.Stack, asker.Replica) is not { } found)
-            return null;
+            return OwnRoute(zone, asker, query, limit);
         // The name exists, but it has no records of this type. Answer "no such data", because clients would take "no
         // such name" to mean that the name has no address either.
         if (query.Type is not (DnsMessage.TypeA or DnsMessage.TypeAaaa or DnsMessage.TypeAny))
@@ -74,6 +74,16 @@ public static class DnsResolver
         var addresses = query.Type == DnsMessage.TypeAaaa ? [.. found.Select(asker.Ipv6.ToIpv6).OfType<IPAddress>()] : found.ToArray();
         RandomNumberGenerator.Shuffle<IPAddress>(addresses);
         return DnsMessage.Answer(query, DnsCode.NoError, addresses, lasting ? VirtualIpTtlSeconds : ReplicaTtlSeconds, limit);
+    }
+
+    // Other records of a public host, such as those for mail, come from outside.
+    private static byte[]? OwnRoute(DnsZone zone, DnsAsker asker, DnsQuery query, int limit)
+    {
+        if (query.Type is not (DnsMessage.TypeA or DnsMessage.TypeAaaa or DnsMessage.TypeAny)
+            || !zone.Hosts.LeadsInside(asker.Stack, query.Name))
+            return null;
+        IPAddress[] addresses = query.Type == DnsMessage.TypeAaaa ? [] : [RouteHosts.InnerAddress];
+        return DnsMessage.Answer(query, DnsCode.NoError, addresses, VirtualIpTtlSeconds, limit);
     }
 
     private static byte[] Places(DnsQuery query, IEnumerable<ServicePlace> places, int limit)

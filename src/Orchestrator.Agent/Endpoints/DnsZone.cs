@@ -21,6 +21,8 @@ public sealed class DnsZone
             Put(endpoint.ServiceId, endpoint);
     }
 
+    public RouteHosts Hosts { get; } = new RouteHosts();
+
     public IReadOnlyCollection<string> Services => _services.Keys;
 
     /// <summary>Adds, replaces or removes the names of a service.</summary>
@@ -29,7 +31,8 @@ public sealed class DnsZone
     public void Put(string id, ServiceEndpoint? endpoint)
     {
         var before = _services.GetValueOrDefault(id);
-        Replace(_answers, id, AnswersOf(before), AnswersOf(endpoint));
+        Replace(_answers, id, AllAnswersOf(before), AllAnswersOf(endpoint));
+        Hosts.Put(id, endpoint);
         Replace(_names, id, NamesOf(before), NamesOf(endpoint));
         if (endpoint is null)
             _services.Remove(id);
@@ -108,19 +111,19 @@ public sealed class DnsZone
     // service of its own stack.
     private List<Answer> Find(string name, IEnumerable<string> networks, string stack)
     {
-        List<Answer> found = [.. networks.SelectMany(network => FindOn(network, name))];
+        List<Answer> found = [.. networks.SelectMany(network => FindOn(network, name, stack))];
         if (found.Exists(a => !a.IsSecondary))
             found.RemoveAll(a => a.IsSecondary);
         return found.FindAll(a => a.Endpoint.Stack == stack) is { Count: > 0 } own ? own : found;
     }
 
     // Docker's names of single containers are not stored, because each change of a large service would renew them all.
-    private IEnumerable<Answer> FindOn(string network, string name)
+    private IEnumerable<Answer> FindOn(string network, string name, string stack)
     {
         if (_answers.GetValueOrDefault((network, name)) is { } answers)
             return answers;
-        if (DockerNames.WithoutNetwork(name, network) is { } bare)
-            return FindOn(network, bare).Select(a => a with { IsSecondary = true });
+        if (DockerNames.WithoutNetwork(name, network, stack) is { } bare)
+            return FindOn(network, bare, stack).Select(a => a with { IsSecondary = true });
         return DockerNames.ParseContainer(name) is not var (key, slot) ? []
             : from answer in _answers.GetValueOrDefault((network, key)) ?? []
               let addresses = Parse(Running(answer.Network).Where(b => b.Slot == slot))
@@ -151,6 +154,16 @@ public sealed class DnsZone
 
     private static Answer[] Others<T>(ConcurrentDictionary<(string, T), Answer[]> all, (string, T) key, string owner) where T : notnull =>
         all.TryGetValue(key, out var answers) ? Array.FindAll(answers, a => a.Owner != owner) : [];
+
+    // The service of a preview also has all names that it has in the parent. The two share no network.
+    private static Dictionary<(string, string), Answer> AllAnswersOf(ServiceEndpoint? endpoint)
+    {
+        var all = AnswersOf(endpoint);
+        if (endpoint is not null && PreviewNames.ParentOf(endpoint.Stack) is { } parent)
+            foreach (var (key, answer) in AnswersOf(new ServiceEndpoint(endpoint) { Stack = parent }))
+                all.TryAdd(key, answer with { Endpoint = endpoint });
+        return all;
+    }
 
     private static Dictionary<(string, string), Answer> AnswersOf(ServiceEndpoint? endpoint)
     {

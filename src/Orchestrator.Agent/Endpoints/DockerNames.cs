@@ -26,7 +26,12 @@ internal static partial class DockerNames
             ? ($"{parts["service"].Value}.", int.Parse(parts["slot"].ValueSpan, CultureInfo.InvariantCulture)) : null;
 
     /// <summary>Returns "web" for web.shop_default in this network, and null for names with another end.</summary>
-    public static string? WithoutNetwork(string name, string network) =>
+    /// <remarks>A preview also knows its networks by their names in the parent.</remarks>
+    public static string? WithoutNetwork(string name, string network, string stack) => WithoutNetwork(name, network)
+        ?? (PreviewNames.ParentOf(stack) is { } parent && network.StartsWith(stack, StringComparison.Ordinal)
+            ? WithoutNetwork(name, parent + network[stack.Length..]) : null);
+
+    private static string? WithoutNetwork(string name, string network) =>
         name.EndsWith($".{network}", StringComparison.OrdinalIgnoreCase) ? name[..^(network.Length + 1)] : null;
 
     [GeneratedRegex(@"^(?<service>.+)(?:[-_](?<slot>[0-9]{1,5})|\.(?<slot>[0-9]{1,5})\.[a-z0-9]{16})\z")]

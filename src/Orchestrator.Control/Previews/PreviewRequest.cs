@@ -48,7 +48,11 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
         _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
         if (state.FormatLevel >= FormatLevel.Fifth)
+        {
             _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data);
+            foreach (var (written, own) in preview.Hosts)
+                _data.ParentHosts[own] = written;
+        }
         _warnings.AddRange([.. preview.Notes, .. grant.Warnings, .. DataPorts.Warnings(preview.Spec, _data)]);
         return preview.Spec;
     }

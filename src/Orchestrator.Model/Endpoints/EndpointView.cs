@@ -34,7 +34,7 @@ public static class EndpointView
         if (state.Stacks.GetValueOrDefault(service.Stack)?.PreviewData is null or { Phase: PreviewDataPhase.Open })
             AddEntries(endpoint, service, spec);
         endpoint.InnerPorts.AddRange(spec.Ports.Where(p => !IsPublished(p)));
-        PreviewEndpoints.Adapt(state, endpoint);
+        PreviewEndpoints.Adapt(state, endpoint, spec);
         (endpoint.DnsRoundRobin, endpoint.PreferLocal, endpoint.Sticky, endpoint.Guarded) = (spec.DnsRoundRobin, spec.PreferLocal, spec.Sticky, spec.Allow is not null);
         if (CanaryPercentOf(service) is > 0 and var percent)
             MarkCanaries(endpoint, percent, running.Where(r => r.SpecRevision == service.SpecRevision).Select(r => r.Id).ToHashSet(StringComparer.Ordinal));

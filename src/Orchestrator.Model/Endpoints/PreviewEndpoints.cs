@@ -5,12 +5,17 @@ namespace Orchestrator.Model.Endpoints;
 /// <summary>Adds to an endpoint what follows from the record of its preview.</summary>
 internal static class PreviewEndpoints
 {
-    public static void Adapt(ClusterState state, ServiceEndpoint endpoint)
+    public static void Adapt(ClusterState state, ServiceEndpoint endpoint, ServiceSpec spec)
     {
         if (state.Stacks.GetValueOrDefault(endpoint.Stack)?.PreviewData is not { } data)
             return;
         if (data.PortsClosed)
             ClosePorts(endpoint);
+        // The preview of an earlier release has no record of its hosts, but has its routes in the parent's order.
+        var parent = state.Services.GetValueOrDefault(ServiceIds.Of(PreviewNames.RootOf(endpoint.Stack), spec.Name));
+        foreach (var (index, route) in spec.Http.Index())
+            endpoint.ParentHosts[route.Host] = data.ParentHosts.GetValueOrDefault(route.Host)
+                ?? (parent?.Spec.Http.ElementAtOrDefault(index) ?? route).Host;
     }
 
     private static void ClosePorts(ServiceEndpoint endpoint)

@@ -45,7 +45,10 @@ internal static class PreviewDataChanges
             if (draft.Secrets.Find(version) is not null)
                 next.SharedSecrets[version] = name;
         if (draft.Level >= FormatLevel.Fifth)
+        {
             next = WithPorts(draft, put.Spec.Name, next);
+            RecordHosts(next, put, known);
+        }
         Save(draft, draft.Stack(put.Spec.Name)!, next, known ?? next);
         Enforce(draft, draft.Stack(put.Spec.Name)!);
     }
@@ -67,6 +70,16 @@ internal static class PreviewDataChanges
     private static bool GoesOn(PreviewData known, PreviewData sent) =>
         known.Phase == PreviewDataPhase.Copying && known.Volumes.Equals(sent.Volumes);
 
+    // An exported file and a rollback have only the preview's own hosts, so the earlier record still counts.
+    private static void RecordHosts(PreviewData next, PutStack put, PreviewData? known)
+    {
+        next.ParentHosts.Clear();
+        foreach (var host in put.Spec.Services.SelectMany(service => service.Http).Select(route => route.Host))
+            if ((put.PreviewData?.ParentHosts.GetValueOrDefault(host) ?? known?.ParentHosts.GetValueOrDefault(host))
+                is { } written)
+                next.ParentHosts[host] = written;
+    }
+
     private static PreviewData WithPorts(Draft draft, string preview, PreviewData data) =>
         new PreviewData(data) { PortsClosed = DataPorts.AreClosed(draft.Accounts, preview, data) };
 
@@ -77,7 +90,7 @@ internal static class PreviewDataChanges
         draft.Amend(new Stack(stack) { PreviewData = next });
         // Nodes get an endpoint anew only if its service or its replicas have changed.
         var opens = next.Phase == PreviewDataPhase.Open && before.Phase != PreviewDataPhase.Open;
-        if (opens || next.PortsClosed != before.PortsClosed)
+        if (opens || next.PortsClosed != before.PortsClosed || !next.ParentHosts.Equals(before.ParentHosts))
             foreach (var service in draft.Services.Where(service => service.Stack == stack.Name).ToList())
                 draft.Put(service.Clone());
     }

@@ -46,5 +46,6 @@ public static class AuthServices
         NamesOf(service.Stack, service.Name, service.Networks.SelectMany(n => n.Aliases));
 
     private static IEnumerable<string> NamesOf(string stack, string name, IEnumerable<string> aliases) =>
-        [name, $"{name}.{stack}", $"{stack}_{name}", .. aliases];
+        PreviewNames.InnerNamesOf(stack).SelectMany(own => new[] { $"{name}.{own}", $"{own}_{name}" })
+            .Prepend(name).Concat(aliases);
 }

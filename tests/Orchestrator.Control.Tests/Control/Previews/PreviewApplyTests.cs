@@ -29,6 +29,7 @@ public sealed class PreviewApplyTests
         await user.AskAsync("Api/RevertStack", $"{Login},'number':1");
 
         Assert.Equal("http://pr-1--shop.shop.test", (string?)applied["preview"]!["addresses"]![0]);
+        Assert.Equal("shop.test", cluster.State.Stacks[Name].PreviewData.ParentHosts["pr-1--shop.shop.test"]);
         Assert.Equal(spec.Services, cluster.State.Stacks[Name].Spec.Services);
         Assert.Equal($"{login}", $"{await user.AskAsync("Api/GetPreviewLogin", Login)}");
         Assert.DoesNotContain((string)login["password"]!, $"{applied}{export}", StringComparison.Ordinal);
