@@ -36,6 +36,12 @@ public sealed class LoopSocket : LoopSource, IValueTaskSource<int>, IDisposable
         Loop = SocketLoop.Watch(this, _descriptor, _isAccepted);
     }
 
+    /// <summary>Takes over a non-blocking connection that another process has accepted.</summary>
+    /// <param name="handle">The connection.</param>
+    /// <param name="accepted">Gets the socket on the thread that waits for it, and must dispose it.</param>
+    public static void Adopt(SafeHandle handle, Action<LoopSocket> accepted) =>
+        _ = new LoopSocket(handle, handle, accepted);
+
     /// <summary>The number of threads that wait for sockets.</summary>
     public static int Loops => SocketLoop.Count;
 

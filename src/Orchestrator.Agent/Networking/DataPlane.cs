@@ -20,6 +20,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     private readonly IPAddress _underlay;
     private readonly EndpointTable _table;
     private readonly DnsServer _dns;
+    private readonly InnerRoutes _innerRoutes;
     private readonly AssignedNetworks _assigned = new();
     private readonly NodeContainers _containers = new();
     private readonly GuestList _guests = new();
@@ -33,6 +34,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         Ipv6Ports ipv6)
     {
         (_underlay, _table, _dns, _kept, Networks) = (underlay, table, dns, new(path), networks);
+        _innerRoutes = http.Inner;
         Publisher = new(_assigned, _containers, _guests, networks, table, dns, http, ipv6);
         Drainer = new(networks, table);
         Egress = new EgressGuard(dns.Host, TimeProvider.System);
@@ -104,6 +106,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
         {
             await Egress.AdoptAsync(replica, attachment);
             Put(replica, attachment, isStarting: false);
+            await _innerRoutes.ServeAsync(replica.Stack, attachment);
         }
         (NodeNumber, var kept) = _kept.Load();
         foreach (var assignments in kept)
@@ -258,6 +261,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
     /// so that callers which are not allowed never reach it, and its egress lists apply to its first packet.</summary>
     public async Task PublishOnNodeAsync(Assignment replica, Attachment attachment)
     {
+        await _innerRoutes.ServeAsync(replica.Stack, attachment);
         await Egress.LimitAsync(replica, attachment);
         Put(replica, attachment, isStarting: FindEndpoint(replica.ServiceId)?.Sleep is not null);
         await Publisher.PublishAsync(whole: false, [], [replica.ReplicaId]);
@@ -286,6 +290,7 @@ internal sealed class DataPlane : IDataPlane, IDisposable
             _dns.Forget(address);
         if (_containers.Remove(id))
             await Publisher.PublishAsync(whole: false, [], [id]);
+        _innerRoutes.Leave(id);
         await _dns.LeaveAsync(id);
         await Egress.ReleaseAsync(id);
         await Networks.DetachAsync(id);

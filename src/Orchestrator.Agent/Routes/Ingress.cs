@@ -53,10 +53,13 @@ internal sealed class Ingress : IAsyncDisposable
     {
         (_directory, _launcher, _challenge, _ports, _logger) = (directory, launcher, challenge, ports, logger);
         _certificates = new RouteCertificates(certificates, Hand, logger, _stop.Token);
+        Inner = new InnerRoutes(() => Current, logger);
         Directory.CreateDirectory(directory);
         Adopt();
         _running = Task.Run(() => RunAsync(_stop.Token));
     }
+
+    public InnerRoutes Inner { get; }
 
     /// <summary>Messages about the routes and ports that do not work on this node.</summary>
     public IReadOnlyList<string> Troubles =>
@@ -170,6 +173,7 @@ internal sealed class Ingress : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _running;
+        Inner.Dispose();
         foreach (var process in _processes)
             process.Dispose();
         _ports.Dispose();

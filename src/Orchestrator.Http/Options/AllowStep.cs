@@ -13,6 +13,9 @@ internal sealed class AllowStep(IEnumerable<string> allowed) : RouteStep
 
     public override ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
     {
+        // A file cannot list the addresses that the containers of its previews get.
+        if (edits.Forwarding.Preview is not null)
+            return default;
         foreach (var network in _networks)
             if (edits.Client is { } client && network.Contains(client))
                 return default;

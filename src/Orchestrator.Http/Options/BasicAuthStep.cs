@@ -23,6 +23,8 @@ internal sealed class BasicAuthStep(BasicAuth auth, Func<string, Task<byte[]?>> 
 
     public override async ValueTask<OwnAnswer?> RunAsync(Request request, RouteEdits edits)
     {
+        if (edits.Forwarding.Preview is not null)
+            return AdmitAs(PreviewRoutes.User, edits);
         if (_users is null && await secrets(auth.Users.Version) is { } content)
         {
             _cookie = auth.Users.Name == PreviewRoutes.Secret ? new LoginCookie(content) : null;

@@ -30,6 +30,9 @@ public sealed record Destination<T>(HttpRoute Route, string ServiceId, IReadOnly
     /// <summary>The service for <c>forward_auth</c>; null if its URL names none of the cluster.</summary>
     public Destination<T>? Auth { get; init; }
 
+    /// <summary>Null unless the service belongs to a preview.</summary>
+    internal PreviewSite? Preview { get; init; }
+
     /// <summary>The steps that a request passes. They are set before the table is used.</summary>
     internal RouteStep[] Steps { get; set; } = [];
 

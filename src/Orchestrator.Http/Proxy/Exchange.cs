@@ -54,7 +54,10 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
     public ValueTask<OwnAnswer?> AdmitAsync(bool isTls)
     {
         (_routes, Status, Sent) = (gateway.Routes, 0, 0);
-        Destination = _routes.Find(Request.Host, Request.Path);
+        if (forwarding.Preview is { } preview
+            && _routes.Previews.GetValueOrDefault(preview)?.Translate(Request.Host) is { } host)
+            Request.ReplaceHost(host);
+        Destination = FindIn(_routes);
         isTls |= forwarding.SaysTls(Request.Head);
         return Destination is { Steps.Length: > 0 } destination
             ? RunStepsAsync(destination, isTls) : gateway.AnswerAsync(Request, Destination, isTls);
@@ -155,9 +158,13 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
         return own;
     }
 
+    private Destination<HttpBackend>? FindIn(RouteTable<HttpBackend> routes) =>
+        routes.Find(Request.Host, Request.Path) is { } found
+        && (forwarding.Preview is null || forwarding.Preview == found.Preview?.Stack) ? found : null;
+
     // The routes may change while a request waits. Steps of one service must neither be skipped nor reach another.
     private Destination<HttpBackend>? FindAgain() => gateway.Routes == _routes ? Destination
-        : gateway.Routes.Find(Request.Host, Request.Path) is { } now
+        : FindIn(gateway.Routes) is { } now
             && (now.ServiceId == Destination?.ServiceId || (now.Steps.Length == 0 && Request.Edits is null)) ? now
                 : null;
 

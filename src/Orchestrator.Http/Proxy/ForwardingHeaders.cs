@@ -13,15 +13,18 @@ internal sealed class ForwardingHeaders
     private readonly IPAddress? _peer;
     private readonly HttpSettings _settings;
 
-    public ForwardingHeaders(IPAddress? address, bool isTls, HttpSettings settings)
+    public ForwardingHeaders(IPAddress? address, bool isTls, HttpSettings settings, string? preview = null)
     {
-        (_peer, _settings) = (Plain(address), settings);
+        (_peer, _settings, Preview) = (Plain(address), settings, preview);
         var writer = new ByteWriter();
         AccessLine.WriteAddress(writer, address);
         (_address, _scheme, IsTrusted) = (writer.Written.ToArray(), isTls ? "https"u8.ToArray() : "http"u8.ToArray(),
-            settings.IsTrusted(address));
+            preview is null && settings.IsTrusted(address));
         writer.Release();
     }
+
+    /// <summary>The preview whose container is the client, or null. Such a client reaches no other routes.</summary>
+    public string? Preview { get; }
 
     /// <summary>True if the client is a trusted proxy, whose X-Forwarded headers are kept.</summary>
     public bool IsTrusted { get; }

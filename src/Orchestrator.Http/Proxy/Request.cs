@@ -14,6 +14,7 @@ internal sealed class Request
 
     private char[] _host = new char[64], _path = new char[256];
     private int _hostLength, _pathLength;
+    private byte[]? _replacedHost;
 
     public MessageHead Head { get; } = new();
 
@@ -30,7 +31,7 @@ internal sealed class Request
 
     public ReadOnlySpan<byte> Target => Head.Buffer.AsSpan(TargetAt);
 
-    public ReadOnlySpan<byte> Authority => Head.Buffer.AsSpan(AuthorityAt);
+    public ReadOnlySpan<byte> Authority => _replacedHost ?? Head.Buffer.AsSpan(AuthorityAt);
 
     /// <summary>The host without its port.</summary>
     public ReadOnlySpan<char> Host => _host.AsSpan(0, _hostLength);
@@ -42,6 +43,9 @@ internal sealed class Request
 
     /// <summary>True if the target is a whole URL. The host in it then replaces the Host header.</summary>
     public bool HasWholeUrl { get; private set; }
+
+    /// <summary>True if the replica gets <see cref="Authority"/> in place of the client's Host header.</summary>
+    public bool ReplacesHost => HasWholeUrl || _replacedHost is not null;
 
     public bool IsHead { get; private set; }
 
@@ -91,12 +95,20 @@ internal sealed class Request
         return ReadTarget() ? ReadHost() : Refuse(400, "the address must begin with / or be a whole URL");
     }
 
+    /// <summary>Treats the request from now on as one for another host.</summary>
+    public void ReplaceHost(string host)
+    {
+        _replacedHost = Encoding.Latin1.GetBytes(host);
+        Reserve(ref _host, host.Length);
+        _hostLength = Encoding.Latin1.GetChars(_replacedHost, _host);
+    }
+
     /// <summary>Resets the state for the next request.</summary>
     public void Clear()
     {
         (TargetAt, AuthorityAt, HasWholeUrl, _hostLength, _pathLength) = (default, default, false, 0, 0);
         (IsHead, IsSafe, IsUpgrade, ExpectsContinue, KeepAlive) = (false, false, false, false, false);
-        Edits = null;
+        (Edits, _replacedHost) = (null, null);
     }
 
     private void ReadMethod()

@@ -13,7 +13,7 @@ internal static class RequestWriter
         writer.Write(request.Target.IsEmpty || request.Target[0] == '?' ? "/"u8 : default);
         writer.Write(request.Target);
         writer.Write(" HTTP/1.1\r\n"u8);
-        if (request.HasWholeUrl || head.CountOf(HeaderKind.Host) == 0)
+        if (request.ReplacesHost || head.CountOf(HeaderKind.Host) == 0)
             WriteHost(writer, request.Authority);
         foreach (ref readonly var line in head.Lines)
             if (Passes(request, line, forwarding))
@@ -37,7 +37,7 @@ internal static class RequestWriter
     private static bool Passes(Request request, in HeaderLine line, ForwardingHeaders forwarding) => line.Kind switch
     {
         HeaderKind.Other => !request.HasNamedHeaders || !Tokens.IsNamed(request.Head, request.Head.Name(line)),
-        HeaderKind.Host => !request.HasWholeUrl,
+        HeaderKind.Host => !request.ReplacesHost,
         HeaderKind.Connection or HeaderKind.HopByHop => false,
         HeaderKind.Upgrade => request.IsUpgrade,
         HeaderKind.Forwarding => forwarding.Passes(request.Head.Name(line)),

@@ -23,18 +23,23 @@ public sealed class RouteTable<T>
     /// <param name="backend">Makes the object for the replica at an address.</param>
     public RouteTable(IEnumerable<ServiceEndpoint> endpoints, IReadOnlyList<string> networks, Func<IPEndPoint, T> backend)
     {
+        Previews = endpoints.Where(e => PreviewNames.IsPreview(e.Stack)).GroupBy(e => e.Stack)
+            .ToDictionary(stack => stack.Key, stack => new PreviewSite(stack.Key, stack));
         // If two services have the same host and path, the one with the lower id gets the requests. This is rare,
         // because the control plane refuses such routes.
         _hosts = endpoints.Where(e => e.Http.Count > 0).OrderBy(e => e.ServiceId, StringComparer.Ordinal)
             .SelectMany(e => e.Http.Select(r => Lead(e, r, networks, backend) with
             {
                 Auth = LeadToAuth(AuthServices.Named(endpoints, e, r), r, networks, backend),
+                Preview = Previews.GetValueOrDefault(e.Stack),
             }))
             .GroupBy(d => d.Route.Host, StringComparer.OrdinalIgnoreCase)
             .ToDictionary(
                 g => g.Key, g => g.OrderByDescending(d => d.Route.Rank()).ToArray(), StringComparer.OrdinalIgnoreCase);
         _byText = _hosts.GetAlternateLookup<ReadOnlySpan<char>>();
     }
+
+    internal IReadOnlyDictionary<string, PreviewSite> Previews { get; }
 
     public bool IsEmpty => _hosts.Count == 0;
 

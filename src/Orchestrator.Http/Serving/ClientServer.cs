@@ -1,12 +1,14 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Orchestrator.Execution;
 using Orchestrator.Http.Http1;
 using Orchestrator.Http.Http2;
 using Orchestrator.Http.Messages;
 using Orchestrator.Http.Proxy;
 using Orchestrator.Linux;
+using Orchestrator.Model;
 
 namespace Orchestrator.Http.Serving;
 
@@ -32,14 +34,17 @@ internal sealed class ClientServer : IDisposable
     /// <summary>Closes the port. Clients that are connected remain connected.</summary>
     public void Dispose() => _listener.Dispose();
 
-    private async Task ServeAsync(LoopSocket connection, IPAddress? address)
+    public void Adopt(SafeHandle connection, InnerClient client) => LoopSocket.Adopt(
+        connection, socket => ServeAsync(socket, IPAddress.Parse(client.Address), client.Stack).Detach());
+
+    private async Task ServeAsync(LoopSocket connection, IPAddress? address, string? preview = null)
     {
         using var client = new Client(connection, address);
         if (!_clients.TryAdd(client))
             return;
         try
         {
-            await ServeAsync(client);
+            await ServeAsync(client, preview);
         }
         catch (Exception e) when (ConnectionEnds.IsEnd(e))
         {
@@ -51,17 +56,17 @@ internal sealed class ClientServer : IDisposable
         }
     }
 
-    private async Task ServeAsync(Client client)
+    private async Task ServeAsync(Client client, string? preview)
     {
         client.Expect(_gateway.Settings.HeadTimeout);
-        if (_gateway.Settings.ProxyProtocol && _gateway.Settings.IsTrusted(client.Address)
+        if (preview is null && _gateway.Settings.ProxyProtocol && _gateway.Settings.IsTrusted(client.Address)
             && !await ProxyProtocol.TryReadAsync(client))
             return;
         if (_tls is not null && !await _tls.TryAsync(client))
             return;
         var isHttp2 = client.Stream is SslStream secure
             && secure.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
-        var forwarding = new ForwardingHeaders(client.Address, client.IsTls, _gateway.Settings);
+        var forwarding = new ForwardingHeaders(client.Address, client.IsTls, _gateway.Settings, preview);
         if (isHttp2 || await new Http1Connection(client, _gateway, forwarding).RunAsync())
             await new Http2Connection(client, _gateway, forwarding).RunAsync();
         if (client.Stream is SslStream ended)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Quic;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Security.Authentication;
 using System.Text;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -99,6 +100,10 @@ public sealed class HttpIngress : IAsyncDisposable
 
     /// <summary>Returns the services with <c>x-orc-sleep</c> that have had requests since the last call.</summary>
     public IngressUse Look() => _sleepers.Look();
+
+    /// <summary>Serves and closes a connection that the agent has accepted in a container of a preview.</summary>
+    public void Adopt(SafeHandle connection, InnerClient client) =>
+        (client.Tls ? _tls : _plain).Adopt(connection, client);
 
     /// <summary>True if this node serves HTTP routes on this port.</summary>
     public bool IsOpen(bool udp, int port) => udp ? port == _http3.Bound : port == _plain.Bound || port == _tls.Bound;

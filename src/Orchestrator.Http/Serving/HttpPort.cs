@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Orchestrator.Http.Proxy;
+using Orchestrator.Model;
 
 namespace Orchestrator.Http.Serving;
 
@@ -27,6 +29,14 @@ internal sealed class HttpPort(Func<int> port, Func<int, Socket> listen, int cli
 
     /// <summary>Explains why the port could not be opened; null if there is no problem.</summary>
     public string? Trouble { get; private set; }
+
+    public void Adopt(SafeHandle connection, InnerClient client)
+    {
+        if (_server is { } server)
+            server.Adopt(connection, client);
+        else
+            connection.Dispose();
+    }
 
     /// <summary>Opens or closes the port. Only one call may run at a time.</summary>
     public async Task SetAsync(bool isWanted)

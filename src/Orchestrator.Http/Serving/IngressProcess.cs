@@ -159,6 +159,9 @@ public sealed class IngressProcess : IAsyncDisposable
                 use.Number = message.Look;
                 link.Send(new IngressMessage { Use = use });
                 break;
+            case IngressMessage.KindOneofCase.InnerClient when descriptors is [var connection]:
+                _ingress.Adopt(connection, message.InnerClient);
+                break;
             case IngressMessage.KindOneofCase.Retire:
                 _retired.Cancel();
                 break;
