@@ -15,7 +15,7 @@ internal static class AuthQuestion
         foreach (ref readonly var line in head.Lines)
             if (line.Kind is HeaderKind.Other or HeaderKind.Referer or HeaderKind.UserAgent
                 && !DescribesRequest(head.Name(line)))
-                headers.TryAddWithoutValidation(Text(head.Name(line)), Text(head.Value(line)));
+                headers.TryAddWithoutValidation(Text(head.Name(line)), ValueOf(head, line));
         // Even a trusted proxy may pass on a client's forged values, so these are always the node's own.
         headers.TryAddWithoutValidation("X-Forwarded-Method", Text(head.Method));
         headers.TryAddWithoutValidation("X-Forwarded-Proto", edits.IsTls ? "https" : "http");
@@ -24,6 +24,10 @@ internal static class AuthQuestion
         headers.TryAddWithoutValidation("X-Forwarded-For", edits.Client?.ToString() ?? "unknown");
         return question;
     }
+
+    private static string ValueOf(MessageHead head, in HeaderLine line) =>
+        SharedLogins.AreIn(head.Name(line), head.Value(line))
+            ? SharedLogins.RemoveFrom(head.Value(line)) : Text(head.Value(line));
 
     // A service with rules for each host must see the name by which the route was found.
     private static string RoutedHost(Request request)

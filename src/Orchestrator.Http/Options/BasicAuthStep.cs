@@ -35,11 +35,11 @@ internal sealed class BasicAuthStep(BasicAuth auth, Func<string, Task<byte[]?>> 
         try
         {
             var header = Encoding.Latin1.GetString(request.Head.Value("authorization"u8));
-            var hasCookie = _cookie?.IsIn(request) == true;
+            var hasCookie = _cookie?.IsIn(request, edits.Destination.Preview) == true;
             if (await _check.FindUserAsync(_users, header, default) is not { } user)
-                return hasCookie ? AdmitAs(PreviewRoutes.User, edits) : _prompt;
-            if (_cookie is not null && !hasCookie)
-                edits.ResponseHeaders.Add(_cookie.ToHeader(edits.IsTls));
+                return hasCookie ? AdmitAs(PreviewRoutes.User, edits)
+                    : PreviewPreflight.Answer(request, edits.Destination.Preview) ?? _prompt;
+            _cookie?.Give(request, edits);
             return Admit(user, header, edits);
         }
         catch (TimeoutException e)

@@ -17,14 +17,22 @@ internal static class RequestWriter
             WriteHost(writer, request.Authority);
         foreach (ref readonly var line in head.Lines)
             if (Passes(request, line, forwarding))
-            {
-                writer.Write(head.Buffer.AsSpan(line.Start, line.End - line.Start));
-                writer.Write("\r\n"u8);
-            }
+                WriteLine(writer, head, line);
         if (request.IsUpgrade)
             writer.Write("Connection: Upgrade\r\n"u8);
         forwarding.Write(writer, head, request.Authority);
         writer.Write("\r\n"u8);
+    }
+
+    private static void WriteLine(ByteWriter writer, MessageHead head, in HeaderLine line)
+    {
+        if (!SharedLogins.AreIn(head.Name(line), head.Value(line)))
+        {
+            writer.Write(head.Buffer.AsSpan(line.Start, line.End - line.Start));
+            writer.Write("\r\n"u8);
+        }
+        else if (SharedLogins.RemoveFrom(head.Value(line)) is { Length: > 0 } others)
+            writer.WriteLatin1($"Cookie: {others}\r\n");
     }
 
     private static void WriteHost(ByteWriter writer, ReadOnlySpan<byte> host)

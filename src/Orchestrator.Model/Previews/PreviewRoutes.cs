@@ -31,6 +31,7 @@ public sealed class PreviewRoutes(StackSpec spec, StackSpec? present)
             spec.Secrets.Add(new SecretSpec { Name = Secret });
         foreach (var service in spec.Services)
             TellAddress(service.Container, service.Http.FirstOrDefault() ?? routes.FirstOrDefault());
+        notes.AddRange(LoginDomains.Warnings(spec));
         return hosts;
     }
 
