@@ -12,8 +12,8 @@ internal static class SubnetChoice
         if (!Subnet.TryParse(text, out var subnet))
             return $"is not {Subnet.Accepted}";
         if (draft.Networks.FirstOrDefault(n => Subnet.Of(n).Overlaps(subnet)) is { } holder)
-            return holder.Subnet == text ? $"is that of network {holder.Id}"
-                : $"overlaps {holder.Subnet} of network {holder.Id}";
+            return (holder.Subnet == text ? $"is that of network {holder.Id}"
+                : $"overlaps {holder.Subnet} of network {holder.Id}") + RemedyFor(draft, holder);
         return Needed(draft).FirstOrDefault(n => subnet.Contains(n.Address)).Obstacle;
     }
 
@@ -29,6 +29,11 @@ internal static class SubnetChoice
         int Harm(Subnet subnet) => routes.Where(subnet.Overlaps).Select(r => r.PrefixLength).DefaultIfEmpty().Max();
         return free.Where(s => Harm(s) == 0).Concat(free.OrderBy(Harm)).Select(s => s.ToString()).FirstOrDefault();
     }
+
+    // A refusal is part of the state, so below level 5 it must be that of earlier servers.
+    private static string RemedyFor(Draft draft, Network holder) =>
+        draft.Level >= FormatLevel.Fifth && PreviewNames.IsPreview(holder.Stack)
+            ? $", which `orc preview rm {holder.Stack}` frees" : "";
 
     private static IEnumerable<(string Address, string? Obstacle)> Needed(Draft draft)
     {

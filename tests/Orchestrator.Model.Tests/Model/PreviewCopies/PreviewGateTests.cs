@@ -173,4 +173,14 @@ public sealed class PreviewGateTests
         Assert.Equal(["db", "web"], _story.Placed);
         Assert.Equal("own", _story.Newest("web").Spec.Container.Secrets[0].Version);
     }
+
+    [Fact]
+    public void A_stack_that_asks_for_the_subnet_of_a_preview_learns_how_to_free_it()
+    {
+        _story.Apply(CopyStory.File());
+        var bank = Specs.Stack("bank", Specs.Service("web"));
+        bank.Networks[0].Subnet = _story.Cluster.State.Networks[$"{CopyStory.Name}_default"].Subnet;
+
+        Assert.Contains("`orc preview rm shop.pr` frees", _story.Cluster.Propose(Specs.Put(bank)).Refusal!.Message);
+    }
 }
