@@ -35,9 +35,9 @@ export function computeCode(key: string, laterSeconds = 0): string {
   return `${execFileSync("oathtool", ["--totp", "--base32", `--now=+${laterSeconds} seconds`, key])}`.trim();
 }
 
-export async function withBrowser(use: (page: Page) => Promise<void>): Promise<void> {
+export async function withBrowser(use: (page: Page) => Promise<void>, ...flags: string[]): Promise<void> {
   const executablePath = `${execFileSync("which", ["chromium-headless-shell"])}`.trim();
-  const browser = await chromium.launch({ executablePath, args: ["--no-proxy-server"] });
+  const browser = await chromium.launch({ executablePath, args: ["--no-proxy-server", ...flags] });
   const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1440, height: 900 } });
   const page = await context.newPage();
   page.setDefaultTimeout(60_000);
