@@ -200,7 +200,7 @@ internal static class MountReader
                 mount.TmpfsMode = ReadMode(item, value);
             else if (option is "ro" or "rw")
                 mount.ReadOnly = option == "ro";
-            else if (!TmpfsOptions.IsKnown(option))
+            else if (!TmpfsOptions.IsKnown(option) && !TmpfsOptions.IsDefault(option))
                 item.Refuse($"got the option \"{option}\"; expected {TmpfsOptions.Accepted}");
             else if (!TmpfsOptions.IsDefault(option))
                 mount.TmpfsOptions.Add(option);

@@ -12,7 +12,7 @@ public static partial class TmpfsOptions
     public static bool IsKnown(string option) => Known().IsMatch(option);
 
     /// <summary>Returns whether each tmpfs has this option anyway.</summary>
-    public static bool IsDefault(string option) => option is "nosuid" or "nodev" or "exec";
+    public static bool IsDefault(string option) => option is "nosuid" or "nodev" or "exec" or "async";
 
     [GeneratedRegex(
         @"^(?:(?:no)?(?:exec|suid|dev|atime|diratime|relatime|strictatime)|[ug]id=[0-9]{1,9}"

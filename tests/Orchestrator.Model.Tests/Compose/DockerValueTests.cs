@@ -16,6 +16,7 @@ public sealed class DockerValueTests
     [InlineData("hostname: wiki_db", "container.hostname", "\"wiki_db\"")]
     [InlineData("!!merge <<: { tty: true }", "container.tty", "true")]
     [InlineData("tmpfs: '/t:noexec,nodev,uid=7'", "container.mounts[0].tmpfsOptions", """["noexec","uid=7"]""")]
+    [InlineData("tmpfs: '/t:async,noatime'", "container.mounts[0].tmpfsOptions", """["noatime"]""")]
     [InlineData("environment: { T: 'a/{{ .Id }}' }", "container.environment.T", "\"a/{{ .Id }}\"")]
     [InlineData("mem_limit: 0, cpus: 0", "limits", "")]
     [InlineData(
