@@ -1,6 +1,6 @@
 namespace Orchestrator.Model.Egress;
 
-/// <summary>One entry of an <see cref="EgressList"/>. It has a name, or a network, or neither if it stands for the
+/// <summary>An entry of an <see cref="EgressList"/> allows a name or a network. An entry without either allows the
 /// internet.</summary>
 /// <param name="Name">In lower case, and without a last dot. It may begin with "*.".</param>
 /// <param name="Port">A port of TCP and UDP, or 0 for all ports and protocols.</param>

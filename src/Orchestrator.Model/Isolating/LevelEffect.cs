@@ -1,6 +1,6 @@
 namespace Orchestrator.Model.Isolating;
 
-/// <summary>What a level of isolation does with a setting.</summary>
+/// <summary>At each level of isolation, a setting works, gives a warning, or is refused.</summary>
 public enum LevelEffect
 {
     Works,

@@ -14,7 +14,7 @@ internal static class OwnerFilter
         Syscalls = [Refuse(["chown", "fchown", "lchown"], userIndex: 1), Refuse(["fchownat"], userIndex: 2)],
     };
 
-    // One of the conditions is enough, because several of them have the same argument.
+    // The rule refuses a call if any condition matches, because a profile uses OR when conditions repeat an argument.
     private static SeccompRule Refuse(string[] calls, uint userIndex) => new SeccompRule
     {
         Names = calls, Action = "SCMP_ACT_ERRNO", Args = [.. HighIds(userIndex), .. HighIds(userIndex + 1)],
