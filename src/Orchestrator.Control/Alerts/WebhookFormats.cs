@@ -112,7 +112,7 @@ internal static partial class WebhookFormats
     {
         var text = message.Text;
         while (Encoding.UTF8.GetByteCount(text) > NtfyBytesMost)
-            text = AlertMessage.Cut(text, text.Length * 3 / 4);
+            text = AlertMessage.Shorten(text, text.Length * 3 / 4);
         var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new StringContent(text) };
         request.Headers.Add("X-Title", Ascii.IsValid(message.Title) ? message.Title
             : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(message.Title))}?=");
@@ -123,7 +123,7 @@ internal static partial class WebhookFormats
     }
 
     // Chats read markup, links and mentions, and a deployer can choose some of these words.
-    private static string ForChat(AlertMessage message, int most) => AlertMessage.Cut(
+    private static string ForChat(AlertMessage message, int most) => AlertMessage.Shorten(
         Mention().Replace($"{message.Title}\n\n{message.Text}", "@\u200b").Replace('<', '‹').Replace('>', '›')
             .Replace("```", "'''", StringComparison.Ordinal).Replace("](", "] (", StringComparison.Ordinal),
         most);

@@ -7,6 +7,7 @@ namespace Orchestrator.Model.Alerts;
 public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IReadOnlyList<AlertItem> Items)
 {
     private const int PartsMost = 20, EffectsShown = 5, NamesShown = 40, TitleMost = 120;
+    private const string Others = "`orc alert ls` lists the others.";
 
     public static AlertMessage Test(ClusterState state) =>
         Create(state.Cluster!, "Test message", "", "The cluster can reach you here. Nothing is wrong.", []);
@@ -36,7 +37,7 @@ public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IR
             : Enumerable.Empty<Alert>();
         string[] all =
         [
-            CountOf(items), .. parts.Take(PartsMost), parts.Count > PartsMost ? "`orc alert ls` lists the others." : "",
+            CountOf(items), .. parts.Take(PartsMost), parts.Count > PartsMost ? Others : "",
             Join(List("Still open", [.. remaining.Select(alert => AlertItem.Of(state, alert))])),
         ];
         var summary = Cut(items[0].Summary) + (items.Count > 1 ? $" (and {items.Count - 1} more)" : "");
@@ -47,6 +48,18 @@ public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IR
     /// <summary>Keeps the beginning of a text, where its subject and its cause stand.</summary>
     public static string Cut(string text, int most = TitleMost) =>
         text.Length <= most ? text : $"{text[..(char.IsHighSurrogate(text[most - 4]) ? most - 4 : most - 3)]}...";
+
+    /// <summary>Cuts a message between two problems, so that no link is broken. A single long problem loses lines.
+    /// </summary>
+    public static string Shorten(string message, int most)
+    {
+        if (message.Length <= most)
+            return message;
+        var start = message[..(most - Others.Length - 2)];
+        int[] ends = [start.LastIndexOf("\n\n", StringComparison.Ordinal), start.LastIndexOf('\n')];
+        var end = ends.FirstOrDefault(at => at > 2 * TitleMost);
+        return end > 0 ? $"{start[..end]}\n\n{Others}" : Cut(message, most);
+    }
 
     private static AlertMessage Create(
         Cluster cluster, string label, string summary, string text, IReadOnlyList<AlertItem> items)
@@ -93,10 +106,14 @@ public sealed record AlertMessage(Cluster Cluster, string Title, string Text, IR
         items.Count > EffectsShown ? $"{label}: problems of {NamesOf([.. items.Skip(EffectsShown)])}" : "",
     ];
 
-    private static string NamesOf(IReadOnlyList<AlertItem> items) =>
-        string.Join(", ", items.Take(NamesShown).Select(item => item.Alert.Finding)
-            .Select(finding => new[] { finding.About, finding.Machine, finding.Subject }.First(n => n.Length > 0)))
-        + (items.Count > NamesShown ? $" and {items.Count - NamesShown} more" : "");
+    private static string NamesOf(IReadOnlyList<AlertItem> items)
+    {
+        var names = items.Select(item => item.Alert.Finding)
+            .Select(finding => new[] { finding.About, finding.Machine, finding.Subject }.First(n => n.Length > 0))
+            .Distinct().ToList();
+        return string.Join(", ", names.Take(NamesShown))
+            + (names.Count > NamesShown ? $" and {names.Count - NamesShown} more" : "");
+    }
 
     private static string Join(IEnumerable<string> lines) => string.Join('\n', lines.Where(line => line.Length > 0));
 

@@ -43,6 +43,33 @@ public sealed class FormatTests
     }
 
     [Fact]
+    public async Task A_long_message_is_cut_between_problems()
+    {
+        await using var server = await LoopbackServer.StartAsync(_receiver.AnswerAsync);
+        var flood = Enumerable.Range(0, 15).Select(number => new Alert
+        {
+            Finding = new Finding { Subject = "node", Problem = $"disk{number} {new string('x', 300)}", Remedy = "go" },
+        });
+
+        await SendAsync(server, "discord", "discord", AlertMessage.Of(s_state, [.. flood], []));
+
+        var content = $"{JsonNode.Parse(_receiver.Accepted.Single().Body)!["content"]}";
+        Assert.EndsWith("Remedy: go\n\n`orc alert ls` lists the others.", content, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_service_with_two_problems_is_named_once()
+    {
+        var ended = "a/w a/w a/x".Split(' ').Select((service, number) => new Alert
+        {
+            Id = $"{number}", EndedMs = 1,
+            Finding = new Finding { Subject = "services", About = service, Stack = "a", Problem = "it fails" },
+        });
+
+        Assert.Contains(" for a/w, a/x: ", AlertMessage.Of(s_state, [.. ended], []).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_end_of_an_alert_resolves_its_incident()
     {
         await using var server = await LoopbackServer.StartAsync(_receiver.AnswerAsync);
