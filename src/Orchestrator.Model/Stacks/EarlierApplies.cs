@@ -19,6 +19,11 @@ public static class EarlierApplies
             },
         ];
 
+    /// <summary>Returns the apply to which a plain rollback returns. An edit that has changed only the text, such as a
+    /// comment, leaves nothing to roll back.</summary>
+    public static StackApply? FindPrevious(IReadOnlyList<StackApply> applies) => applies.SkipLast(1)
+        .LastOrDefault(apply => apply.TextVersion.Length == 0 || !apply.Spec.Equals(applies[^1].Spec));
+
     /// <summary>Returns the applies with their differences in place of their specs.</summary>
     public static IEnumerable<StackApply> Describe(IReadOnlyList<StackApply> applies) => applies.Select((apply, i) =>
         new StackApply(apply)

@@ -31,7 +31,7 @@ internal static class StackHistories
             Stack = name, Number = last.Number + 1, Revision = draft.Revision - 1, AtMs = draft.NowMs,
             User = RunningUser, Spec = PresentStacks.WithVersions(draft.Before, name),
         };
-        draft.Put(name, new StackHistory { Applies = { draft.Histories[name].Applies, entry } });
+        draft.Put(name, new StackHistory(draft.Histories[name]) { Applies = { entry } });
     }
 
     public static void Add(Draft draft, Stack? before, Stack stack, PutStack put)
@@ -41,7 +41,9 @@ internal static class StackHistories
         if (applies is [.., var same] && !same.Spec.Equals(stack.Spec) && draft.Level >= FormatLevel.Fourth
             && RecordedPlatforms.AreAlike(same.Spec, stack.Spec))
             applies[^1] = new StackApply(same) { Spec = stack.Spec };
-        if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec) || last.User == RunningUser)
+        var text = TextOf(draft, put);
+        if (applies is not [.., var last] || !last.Spec.Equals(stack.Spec) || last.User == RunningUser
+            || (text is not null && last.TextVersion.Length > 0 && last.TextVersion != text.Version))
         {
             if (stack.Series is { HasApply: true })
                 applies[^1] = ApplyOf(stack, applies[^1].Number, put);
@@ -49,8 +51,15 @@ internal static class StackHistories
                 applies.Add(ApplyOf(stack, (applies.LastOrDefault()?.Number ?? 0) + 1, put));
             stack.Series?.HasApply = true;
         }
-        draft.Put(stack.Name, new StackHistory { Applies = { applies.TakeLast(AppliesMost) } });
+        if (text is not null)
+            applies[^1] = new StackApply(applies[^1]) { TextVersion = text.Version };
+        text ??= draft.Histories.GetValueOrDefault(stack.Name)?.Text;
+        draft.Put(stack.Name, new StackHistory { Applies = { applies.TakeLast(AppliesMost) }, Text = text });
     }
+
+    private static KeptText? TextOf(Draft draft, PutStack put) =>
+        draft.Level >= FormatLevel.Fifth && draft.Secrets.Find(put.TextVersion) is not null
+            ? new KeptText { Version = put.TextVersion, Revision = draft.Revision } : null;
 
     private static bool RunsAsListed(Draft draft, string stack, ServiceSpec listed) =>
         draft.Service(ServiceIds.Of(stack, listed.Name)) is { Removing: false } service

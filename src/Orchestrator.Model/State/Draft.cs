@@ -139,7 +139,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     public void Put(string stack, StackHistory? history)
     {
         static IEnumerable<string> VersionsIn(StackHistory? history) =>
-            history?.Applies.SelectMany(apply => apply.Spec.Services).SelectMany(SecretUsers.VersionsIn) ?? [];
+            history?.Applies.SelectMany(apply => apply.Spec.Services).SelectMany(SecretUsers.VersionsIn)
+                .Concat(SecretUsers.TextsIn(history)) ?? [];
         Secrets.Follow(VersionsIn(Histories.GetValueOrDefault(stack)), VersionsIn(history));
         Histories = history is null ? Histories.Remove(stack) : Histories.SetItem(stack, history);
     }

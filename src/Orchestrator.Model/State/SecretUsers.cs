@@ -18,6 +18,10 @@ public static class SecretUsers
         return services.Where(s => Names(s.Spec, versions) || s.Certificates.Values.Any(versions.Contains) || replicasOf(s.Id).All.Any(r => r.IsLive() && Names(r.Spec, versions))).Select(s => s.Id);
     }
 
+    /// <summary>Returns the versions of the texts from which a stack was applied.</summary>
+    public static IEnumerable<string> TextsIn(StackHistory? history) => (history?.Applies ?? [])
+        .Select(apply => apply.TextVersion).Append(history?.Text?.Version ?? "").Where(version => version.Length > 0);
+
     /// <summary>Returns the versions of the secrets and configs that a spec uses, as files in its containers or
     /// for its routes.</summary>
     internal static IEnumerable<string> VersionsIn(ServiceSpec? spec)
