@@ -95,7 +95,7 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
             SetVersion(path, record, sources, "");
             var update = new DirectoryUpdate(tree, record, () => Save(path, record))
             {
-                InheritsOwner = DataPaths.IsInRepository(path),
+                InheritsOwner = DataPaths.IsChosenByCluster(path),
             };
             if (edits.Count == 0 || Edit(update, plan, edits, archive))
                 SetVersion(path, record, sources, version);

@@ -56,8 +56,8 @@ public static class ContainerSetup
         MountType.Bind => new BindMount(mount.Source, mount.Target, mount.ReadOnly, mount.CreateHostPath)
         {
             Propagation = mount.Propagation,
-            // Git stores no owners.
-            IsGivenToUser = !mount.ReadOnly && DataPaths.IsInRepository(mount.Source),
+            // Git and the dashboard store no owners.
+            IsGivenToUser = !mount.ReadOnly && DataPaths.IsChosenByCluster(mount.Source),
         },
         MountType.Tmpfs => SpecMeaning.Tmpfs(mount),
         _ => Volume(VolumeNames.Of(replica.Stack, mount) ?? UnnamedVolume(replica, mount.Target), replica, mount),

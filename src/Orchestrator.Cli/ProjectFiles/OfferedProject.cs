@@ -6,6 +6,7 @@ using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Cli.ProjectFiles;
 
@@ -131,7 +132,8 @@ internal sealed class OfferedProject
     }
 
     private void AddListing(OfferedPath offered, byte[] archive) => DirectoryListing.Add(
-        offered, archive, FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0));
+        offered, [.. ArchiveListing.Of(new MemoryStream(archive))],
+        FileLimits.ListingBytesMost - Offer.Paths.Sum(other => other.Listing?.CalculateSize() ?? 0));
 
     private async Task UploadAsync(Session session, string path, CancellationToken cancellation)
     {

@@ -59,6 +59,7 @@ public static class ChangeApplication
                 ?? SourceApplies.Note(draft, change, operation)
                 ?? PreviewChanges.Check(draft, operation)
                 ?? Apply(draft, ClockChanges.Correct(operation, missedMs))
+                ?? HomePermits.Give(draft, operation)
                 ?? PreviewDataChanges.Follow(state, draft, operation)
                 ?? PreviewPorts.GiveWay(draft, operation)
                 ?? PolicyChanges.CheckQuota(state, draft, change, operation)) is { } refusal)

@@ -41,13 +41,13 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
 
     private bool IsOnAllNodes => _findings.Count > 0 && _findings.TrueForAll(path => path == NodePath.PathOwn);
 
-    // No machine has files of its own below the root of Git sources, so containers have written them.
-    private bool IsFromGit => DataPaths.IsWithin(offer.Path, DataPaths.GitRoot);
+    // No machine has files of its own at a path that the cluster has chosen, so containers have written them.
+    private bool IsChosen => DataPaths.IsChosenByCluster(offer.Path);
 
     private bool HasArrived => state.Volumes.GetValueOrDefault(offer.Path)?.Copies
         .Any(copy => copy.Arrival.Length > 0) == true;
 
-    private bool IsLeftToNodes => IsOnAllNodes && Current is null && !(IsFromGit && IsMountedOnDisk);
+    private bool IsLeftToNodes => IsOnAllNodes && Current is null && !(IsChosen && IsMountedOnDisk);
 
     public SendingDecision Decide() => IsLeftToNodes ? With(null)
         : IsDirectory ? DecideDirectory() : DecideVersion();
@@ -67,7 +67,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     {
         var follows = state.FormatLevel >= FormatLevel.Fourth;
         if (IsFilled && Seed is null && IsMountedOnDisk)
-            return version is null || (IsOnSomeNode && !IsFromGit) ? With(null) : WithoutArrival();
+            return version is null || (IsOnSomeNode && !IsChosen) ? With(null) : WithoutArrival();
         if (IsFilled && Seed is not null && !follows)
             return With(Seed, version is null || version == Seed.Version || IsOnSomeNode ? null : TooEarly);
         if (follows && Following.Holders(state, offer).Any())
@@ -92,7 +92,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
         var hasFiles = offer.Listing?.Files.Any(entry => entry.Value.Content != DirectoryPlan.Directory
             && entry.Key.Split('/')[^1] is not (".gitkeep" or ".gitignore" or ".keep")) != false;
         // A move or a restore may have brought the very files that this machine has.
-        return decision with { Stuck = hasFiles && (IsFromGit || !HasArrived) ? [decision.Warnings[^1]] : [] };
+        return decision with { Stuck = hasFiles && (IsChosen || !HasArrived) ? [decision.Warnings[^1]] : [] };
     }
 
     private string? FindOverlap() => state.Nodes.Values
@@ -132,7 +132,7 @@ public sealed class Sending(ClusterState state, string stack, OfferedPath offer,
     {
         string?[] warnings =
         [
-            IsFilled && (IsFromGit || (version is null && IsMountedOnDisk)) ? null : OwnPath,
+            IsFilled && (IsChosen || (version is null && IsMountedOnDisk)) ? null : OwnPath,
             Rewritten,
             warning,
         ];

@@ -1,12 +1,12 @@
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
-using Orchestrator.Model.Templating;
+using static Orchestrator.Model.Policies.CheckoutPaths;
 
 namespace Orchestrator.Model.Sources;
 
 /// <summary>Gives a stack the permits for writable mounts in its repository, if the cluster's owner has added the
-/// source. A container can put a link into a writable directory, so no such path may lie inside another one.</summary>
+/// source.</summary>
 public static class OwnPaths
 {
     /// <summary>Returns the permits that the spec of this caller gets when it is applied.</summary>
@@ -42,32 +42,4 @@ public static class OwnPaths
         .. source.Settings.Adopted.Contains(name) && source.FindStack(name)?.Deployed is null
             ? stacks(name)?.Spec.Services.SelectMany(service => DataPaths.Written(name, service, 1)) ?? [] : [],
     ];
-
-    private static IEnumerable<Need> NeedsOf(StackSpec spec, string kind) =>
-        spec.Services.SelectMany(service => NodeNeeds.Of(spec.Name, service))
-            .Where(need => need.Kind == kind).DistinctBy(need => need.Value);
-
-    /// <param name="all">Has the permits of each stack whose containers could put a link into the checkout.</param>
-    private static List<string> FindWritable(StackPolicy policy, StackPolicy all, StackSpec spec, List<string> roots)
-    {
-        var written = NeedsOf(spec, "path").ToList();
-        var (writable, readable) = (ValuesOf(all, "path:"), ValuesOf(all, "read-path:"));
-        return
-        [
-            .. from need in written
-               where IsInCheckout(roots, need.Value) && !Permits.Allow(policy.Permits, need)
-               where !writable.Concat(written.Select(other => other.Value))
-                   .Any(other => other != need.Value && DataPaths.Overlap(other, need.Value))
-               where !readable.Exists(other => other != need.Value && DataPaths.IsWithin(other, need.Value))
-               select need.Permit,
-        ];
-    }
-
-    private static List<string> ValuesOf(StackPolicy policy, string kind) =>
-        [.. policy.Permits.Where(p => p.StartsWith(kind, StringComparison.Ordinal)).Select(p => p[kind.Length..])];
-
-    private static bool IsInCheckout(List<string> roots, string path) =>
-        roots.Exists(root => DataPaths.IsWithin(path, root))
-        && path == DataPaths.Normalize(path) && !path.Split('/').Contains("..") && !path.Contains('*')
-        && !TextTemplate.IsTemplate(path);
 }

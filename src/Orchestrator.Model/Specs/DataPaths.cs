@@ -9,6 +9,9 @@ public static class DataPaths
     /// <summary>The directory of the nodes below which the stacks of Git sources have their relative paths.</summary>
     public const string GitRoot = "/srv/orc-git";
 
+    /// <summary>The same for stacks that are applied as text, as in the dashboard.</summary>
+    public const string TextRoot = "/srv/orc-stacks";
+
     // Every machine has its own content below these directories, and no service keeps data there.
     private static readonly string[] s_systemTrees =
     [
@@ -43,6 +46,11 @@ public static class DataPaths
     /// <summary>Returns whether a path of the nodes is that of a Git source's repository, or lies within it.</summary>
     public static bool IsInRepository(string path) =>
         IsWithin(Normalize(path), $"{GitRoot}/") && !path.Split('/').Contains("..");
+
+    /// <summary>Returns whether the cluster has chosen a path. Its files come from Git or from a text, which know no
+    /// owners.</summary>
+    public static bool IsChosenByCluster(string path) =>
+        IsInRepository(path) || (IsWithin(Normalize(path), $"{TextRoot}/") && !path.Split('/').Contains(".."));
 
     public static bool Overlap(string one, string other) => IsWithin(one, other) || IsWithin(other, one);
 

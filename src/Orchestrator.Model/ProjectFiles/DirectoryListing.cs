@@ -1,20 +1,18 @@
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
-using Orchestrator.Model;
 using Orchestrator.Model.Specs;
-using Orchestrator.Oci.Archives;
 
-namespace Orchestrator.Cli.ProjectFiles;
+namespace Orchestrator.Model.ProjectFiles;
 
 /// <summary>Describes the files of a writable directory, so that the cluster can tell which of them differ.</summary>
-internal static class DirectoryListing
+public static class DirectoryListing
 {
     /// <param name="bytesLeft">The room that the request has left for a list of files.</param>
-    public static void Add(OfferedPath offered, byte[] archive, int bytesLeft)
+    public static void Add(
+        OfferedPath offered, IReadOnlyList<(string Name, string Content, uint Mode)> entries, int bytesLeft)
     {
-        using var tar = new MemoryStream(archive);
-        var (entries, listing) = (ArchiveListing.Of(tar).ToList(), new FileListing());
+        var listing = new FileListing();
         foreach (var (name, content, mode) in entries)
             listing.Files[name] = new ListedFile { Content = content, Mode = mode };
         if (listing.CalculateSize() <= bytesLeft)
