@@ -4,6 +4,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Sources;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Oci;
 
@@ -16,8 +17,14 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
 
     public bool IsOn => !caller.Rights.OwnsCluster;
 
+    /// <summary>The permits that the stack gets with this apply.</summary>
+    public IReadOnlyList<string> Given { get; init; } = [];
+
     public StackScope Scope =>
         field ??= ImageScope.Create(state, caller.Stack, NodeImages, ImageReference.Complete, caller.Login);
+
+    // A source must be able to make its whole stack again, and a preview can lose the trust of its first apply.
+    private bool KeepsNeeds => IsOn && caller.Login?.Run is null && !PreviewNames.IsPreview(caller.Stack);
 
     private IEnumerable<NodeImage> NodeImages => nodes?.Values.SelectMany(node => node.Images) ?? [];
 
@@ -39,7 +46,8 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
 
     /// <summary>Checks a spec before anything is looked up for it, because the answers would tell about other stacks.
     /// Paths whose files the client offers, or the stack keeps, are left to <see cref="Check"/>.</summary>
-    public void CheckEarly(StackSpec spec, ProjectOffer? offer) => Demand(() => NeedsOf(spec)
+    public void CheckEarly(StackSpec spec, ProjectOffer? offer) => Demand(() =>
+        (KeepsNeeds ? StandingOf(spec).FindNew() : NeedsOf(spec))
         .Where(need => need.Kind != "read-path" || (offer?.Paths.Any(path => path.Path == need.Value) != true
             && !spec.Services.SelectMany(SentMounts.Of).Any(files => files.Path == need.Value))));
 
@@ -54,7 +62,10 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
                 container.ImageDigest = "";
     }
 
-    public void Check(StackSpec spec) => Demand(() => NeedsOf(spec));
+    public void Check(StackSpec spec) => Demand(() => KeepsNeeds ? StandingOf(spec).FindOpen() : NeedsOf(spec));
+
+    /// <summary>Returns the names of the services that need no permit, because the apply leaves them alone.</summary>
+    public HashSet<string> FindUntouched(StackSpec spec) => KeepsNeeds ? StandingOf(spec).FindUntouched() : [];
 
     public void CheckImageOf(ServiceSpec spec) => Demand(() => [OfImage(spec)]);
 
@@ -110,7 +121,10 @@ internal sealed class Confinement(Caller caller, ClusterState state, IReadOnlyDi
             ? RunNeeds.Explain(caller.Login!.Run.Source, open)
             : string.Join('\n', lacks.Select(need => need.Explain(caller.Stack)));
 
-    private bool Allows(Need need) => Permits.Allow(PreviewPermits.Of(state, caller.Stack, caller.Login), need);
+    private bool Allows(Need need) =>
+        Permits.Allow(PreviewPermits.Of(state, caller.Stack, caller.Login).Concat(Given), need);
+
+    private StandingNeeds StandingOf(StackSpec spec) => new StandingNeeds(state, spec, each => FindLacking(each, []));
 
     private StackSpec Alone(ServiceSpec service) => new() { Name = caller.Stack, Services = { service } };
 

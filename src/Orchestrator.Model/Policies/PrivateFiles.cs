@@ -8,9 +8,11 @@ public static class PrivateFiles
 
     public static bool IsReadOnly(Delivery delivery) => delivery is Delivery.ReadOnlyFile or Delivery.ReadOnlyDirectory;
 
-    public static void Move(StackSpec stack, Func<string, bool> mayReadOnNodes)
+    /// <param name="untouched">The services that keep their paths, because a move would replace them.</param>
+    public static void Move(StackSpec stack, Func<string, bool> mayReadOnNodes, IEnumerable<string>? untouched = null)
     {
-        foreach (var mount in stack.Services.SelectMany(service => service.Container.Mounts))
+        var moved = stack.Services.ExceptBy(untouched ?? [], service => service.Name);
+        foreach (var mount in moved.SelectMany(service => service.Container.Mounts))
             if (IsCopy(mount) && !IsPrivate(stack.Name, mount) && !mayReadOnNodes(mount.Files.Path))
                 mount.Source = mount.Files.Path = $"{Root}/{stack.Name}{mount.Files.Path}";
     }

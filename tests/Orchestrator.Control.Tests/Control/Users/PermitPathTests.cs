@@ -104,7 +104,11 @@ public sealed class PermitPathTests
         await cluster.Owner.AskAsync("Api/ApplyCompose", project);
         await ReportAsync(
             cluster, agent, ReplicaState.Running, web => web.Rollout?.State != RolloutState.RolloutRunning);
-        var spec = $"'spec':{cluster.State.Stacks["shop"].Spec}";
+        // An apply that leaves the service as it is needs no permit, so each one changes it.
+        var changed = cluster.State.Stacks["shop"].Spec.Clone();
+        changed.Services[0].Container.User = "other";
+        project = cluster.Shop($"{keys}, user: other", rest);
+        var spec = $"'spec':{changed}";
         // A shell cannot use the node's resolver for more than the program does.
         var open = await TryAsync(user, keys.StartsWith("dns", StringComparison.Ordinal) ? s_entries[^1..] : s_entries);
         open.AddRange(await TryAsync(user, s_applies.Select(m => (m, m == s_applies[0] ? $"{project}"[1..^1] : spec))));
