@@ -13,7 +13,11 @@ internal sealed class ProjectVariables(ComposeRequest request, Report report)
 
     private readonly Dictionary<string, string> _ofFiles = new(StringComparer.Ordinal);
 
-    public string? Find(string name) => request.Environment.GetValueOrDefault(name) ?? _ofFiles.GetValueOrDefault(name);
+    public string? Find(string name)
+    {
+        report.Notes.UsedVariables.Add(name);
+        return request.Environment.GetValueOrDefault(name) ?? _ofFiles.GetValueOrDefault(name);
+    }
 
     /// <summary>Reads the .env files that the user named, or else <c>.env</c> in the project's directory.</summary>
     public void Read()

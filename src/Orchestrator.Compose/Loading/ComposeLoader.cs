@@ -23,7 +23,7 @@ public static class ComposeLoader
     public static ComposeResult Load(ComposeRequest request)
     {
         var report = new Report(Path.Combine(request.Directory, UsualFiles.First)) { OwnKeys = OwnKeyPlaces.Known };
-        return Load(request, report) with { Missing = report.Notes.Missing };
+        return Load(request, report) with { Missing = report.Notes.Missing, Notes = report.Notes };
     }
 
     private static ComposeResult Load(ComposeRequest request, Report report)

@@ -1,3 +1,4 @@
+using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Loading;
@@ -32,4 +33,6 @@ public sealed record ComposeResult(StackSpec? Spec, IReadOnlyList<Diagnostic> Er
 
     /// <summary>The merged files; null if there are errors.</summary>
     public ComposeDocument? Document { get; init; }
+
+    internal LoadNotes Notes { get; init; } = new LoadNotes();
 }

@@ -8,8 +8,7 @@ namespace Orchestrator.Compose.Loading;
 /// directory of the compose file.</summary>
 public static class ProjectHome
 {
-    /// <param name="onlyKnown">True if the caller has no files, so that only the paths of the stack are of use.</param>
-    public static ComposeResult Move(ComposeResult project, StackHome known, bool onlyKnown = false)
+    public static ComposeResult Move(ComposeResult project, StackHome known)
     {
         var mounts = HomePaths.MountsOf(project.Spec?.Services ?? [])
             .Where(mount => project.RelativePaths.Contains(mount.Source)).ToList();
@@ -19,7 +18,7 @@ public static class ProjectHome
         var repository = new RepositoryMounts(project, known, home, mounts);
         var moved = (from source in mounts.Select(mount => mount.Source).Distinct()
                      let path = repository.PlaceOf(source)
-                     where path is not null && (!onlyKnown || known.Mounts.Any(mount => mount.Source == path))
+                     where path is not null
                      select (source, path)).ToDictionary(StringComparer.Ordinal);
         return project with
         {

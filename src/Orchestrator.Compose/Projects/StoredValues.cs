@@ -25,7 +25,7 @@ internal sealed class StoredValues(Func<string?>? export, Report report)
                 secret.RefuseIf(
                     export is not null && Child(Child(_stored.Value, kind.Key), secret.Key) is var stored
                         && (stored is null || Child(stored, "external") is not null),
-                    $"has {StoredParts.Key}, but the stack has no stored content of this name; write `file:` instead");
+                    $"has {StoredParts.Key}, but the stack has no stored content of this name; {StoredParts.Remedy}");
         return HasPlaceholder(root) ? (YamlMapping)Fill(whole, _stored.Value) : root;
     }
 

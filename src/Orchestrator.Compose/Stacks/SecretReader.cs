@@ -54,13 +54,15 @@ internal static class SecretReader
             if (draft is { Keeps: true, External: false })
                 draft.Sources.Add(StoredParts.Key);
             Finish(field, draft);
+            if (kind == SecretKind.Secret && !draft.Spec.Content.IsEmpty)
+                field.Report.Notes.SecretContents.Add(draft.Spec.Content.ToStringUtf8());
             if (draft.Keeps)
                 MarkAsKept(draft.Spec);
             stack.Spec.Secrets.Add(draft.Spec);
         }
     }
 
-    private static void MarkAsKept(SecretSpec spec) =>
+    internal static void MarkAsKept(SecretSpec spec) =>
         (spec.Version, spec.ExternalName) =
             (StoredParts.Mark, spec.ExternalName.Length > 0 ? spec.ExternalName : StoredParts.Mark);
 

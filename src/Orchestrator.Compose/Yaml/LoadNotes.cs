@@ -15,6 +15,11 @@ internal sealed class LoadNotes
     /// <summary>The absolute forms of the paths that depend on the place of the project.</summary>
     public HashSet<string> RelativePaths { get; } = new HashSet<string>(StringComparer.Ordinal);
 
+    public HashSet<string> UsedVariables { get; } = new HashSet<string>(StringComparer.Ordinal);
+
+    /// <summary>The contents of all secrets, also of those that only builds use.</summary>
+    public HashSet<string> SecretContents { get; } = new HashSet<string>(StringComparer.Ordinal);
+
     /// <summary>The values in which the variable PWD was expanded.</summary>
     public List<string> TextsWithDirectory { get; } = [];
 

@@ -15,7 +15,12 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
     /// So a server of an earlier release refuses the secret, and does not empty it.</summary>
     public const string Mark = "(stored)";
 
+    public const string Remedy = "give it with `file:`, `environment:` or, for a config, `content:`";
+
     private readonly HashSet<(SecretKind Kind, string Name)> _secrets = [];
+
+    /// <summary>True if the mounts whose paths are not offered keep their files, also without that key.</summary>
+    public bool KeepsFiles { get; init; }
 
     private StackSpec Present => field ??= PresentStacks.Of(state, stack);
 
@@ -102,7 +107,7 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
     /// <summary>Gives the mounts whose paths are not offered the files that they have now.</summary>
     public void KeepFiles(StackSpec spec, ProjectOffer? offer)
     {
-        if (!keepsAll)
+        if (!keepsAll && !KeepsFiles)
             return;
         var offered = (offer?.Paths ?? []).SelectMany(path => path.Sources).ToHashSet(StringComparer.Ordinal);
         // A new name is probably that of a service which the spec lacks. Others may have older files after a rollback.
@@ -135,7 +140,7 @@ public sealed class StoredParts(ClusterState state, string stack, bool keepsAll)
             && (known.Kind, known.Name, known.ExternalName) == (secret.Kind, secret.Name, secret.ExternalName));
         var name = $"{SecretRules.Name(secret.Kind)} {secret.Name}";
         if (stored is null)
-            return IsOwn(secret) ? $"{name}: stack {stack} has no stored content of this name; write `file:`" : null;
+            return IsOwn(secret) ? $"{name}: stack {stack} has no stored content of this name; {Remedy}" : null;
         if (stored.Template != secret.Template)
             return $"{name}: template_driver can change only with the content; write `file:` in place of {Key}";
         secret.Version = stored.Version;
