@@ -18,6 +18,9 @@ internal sealed record ImageHints(
     /// <summary>True if the file keeps what the cluster has stored (<c>x-orc-keep</c>).</summary>
     public bool KeepsStored { get; init; }
 
+    /// <summary>True if the spec comes from a text, whose relative paths are in the stack's own directory.</summary>
+    public bool IsText { get; init; }
+
     /// <summary>The stored specs whose images stay without a question to a registry, by service.</summary>
     public IReadOnlyDictionary<string, ServiceSpec> Kept { get; init; } = new Dictionary<string, ServiceSpec>();
 

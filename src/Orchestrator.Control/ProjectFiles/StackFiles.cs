@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Relaying;
 using Orchestrator.Model;
-using Orchestrator.Model.Policies;
 using Orchestrator.Model.ProjectFiles;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -34,8 +33,6 @@ internal sealed class StackFiles(NodeRelay relay, Func<DataKey> key, TimeProvide
         if (state.FormatLevel >= FormatLevel.Fourth)
             resolved.Add(ExistingData.Of(state, spec, answers, paths.ContainsKey));
         resolved.Warnings.AddRange(FleetingPaths.Warnings(state, spec, answers).Distinct(StringComparer.Ordinal));
-        if (offered.Paths.Count > 0)
-            PrivateFiles.Move(spec, mayReadOnNodes);
         return resolved;
     }
 

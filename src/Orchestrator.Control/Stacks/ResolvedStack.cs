@@ -34,11 +34,16 @@ internal sealed record ResolvedStack(
 
     public ApplyWay Way { get; init; }
 
-    /// <summary>True if the spec comes from an exported file.</summary>
+    /// <summary>True if the spec comes from an exported file, or from the text that the cluster keeps.</summary>
     public bool IsEdit { get; init; }
 
     /// <summary>The revision that the client expects, or null if it accepts any.</summary>
     public ulong? ExpectedEdit { get; init; }
+
+    /// <summary>The version of the text that the cluster keeps for this apply; empty if there is none.</summary>
+    public string TextVersion { get; init; } = "";
+
+    public IReadOnlyList<string> HomePermits { get; init; } = [];
 
     public Consent Consent { get; init; } = Consent.None;
 
@@ -58,9 +63,15 @@ internal sealed record ResolvedStack(
         {
             Unset = { unset.Select(each => each.Name).Distinct() }, Home = StackHomes.After(State, Spec, project.Home),
         };
-        var isRecorded = !IsEdit && State.FormatLevel >= FormatLevel.Fifth;
+        var isRecorded = (!IsEdit || TextVersion.Length > 0) && State.FormatLevel >= FormatLevel.Fifth;
         return this with { Facts = Facts with { Unset = unset }, Project = isRecorded ? record : null };
     }
+
+    public ResolvedStack Keep(Secret? text) => text is null ? this : this with
+    {
+        TextVersion = text.Version,
+        Contents = State.Secrets.ContainsKey(text.Version) ? Contents : [.. Contents, text],
+    };
 
     /// <summary>Returns the changes that an apply makes.</summary>
     public IReadOnlyList<PlannedAction> Plan() =>

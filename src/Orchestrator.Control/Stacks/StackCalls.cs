@@ -18,12 +18,16 @@ internal sealed class StackCalls(
 {
     private readonly ExpectedApplies _expected = new(store);
 
+    public Task<PlanStackResponse> PlanAsync(PlanStackRequest request, Caller caller, CancellationToken cancellation) =>
+        PlanAsync(request, ApplyWay.Cli, caller, cancellation);
+
     public async Task<PlanStackResponse> PlanAsync(
-        PlanStackRequest request, Caller caller, CancellationToken cancellation)
+        PlanStackRequest request, ApplyWay way, Caller caller, CancellationToken cancellation)
     {
         var hints = FollowedStacks.Hold(
             new ImageHints([], request.FromRegistry, request.Unbuilt) { KeepsStored = request.KeepsStored },
             request.Spec, store.State, caller);
+        hints = hints with { IsText = way == ApplyWay.Text };
         var stack = await resolver.ResolveAsync(
             request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
         stack = (stack with { IsEdit = request.KeepsStored }).With(request.Project);
@@ -54,16 +58,18 @@ internal sealed class StackCalls(
 
     public Task<ApplyStackResponse> ApplyAsync(
         ApplyStackRequest request, Caller caller, CancellationToken cancellation) =>
-        ApplyAsync(request, ApplyWay.Cli, caller, cancellation);
+        ApplyAsync(request, ApplyWay.Cli, null, caller, cancellation);
 
+    /// <param name="text">The encrypted text that the cluster keeps, if the spec comes from one.</param>
     public async Task<ApplyStackResponse> ApplyAsync(
-        ApplyStackRequest request, ApplyWay way, Caller caller, CancellationToken cancellation)
+        ApplyStackRequest request, ApplyWay way, Secret? text, Caller caller, CancellationToken cancellation)
     {
         await _expected.CheckAsync(request, caller, cancellation);
         await images.WaitForReportsAsync(request.BuiltImages, cancellation);
         var hints = FollowedStacks.Hold(
             new ImageHints(request.BuiltImages, request.FromRegistry, []) { KeepsStored = request.KeepsStored },
             request.Spec, store.State, caller);
+        hints = hints with { IsText = way == ApplyWay.Text };
         var stack = await resolver.ResolveAsync(
             request.Spec, request.Files, hints, caller, cancellation, options: request.Preview);
         stack = stack with
@@ -73,7 +79,7 @@ internal sealed class StackCalls(
             IsEdit = request.KeepsStored,
             ExpectedEdit = request.HasExpectedRevision ? request.ExpectedRevision : null,
         };
-        stack = stack.With(request.Project);
+        stack = stack.Keep(text).With(request.Project);
         if (stack.Files.Needed.Count == 0)
             return await _expected.CommitAsync(
                 request, stack, caller,
@@ -93,8 +99,8 @@ internal sealed class StackCalls(
     {
         await store.ReadBarrierAsync(cancellation);
         var (state, applies) = (store.State, AppliesOf(store.State, request.Stack));
-        var apply = (request.Number == 0 ? applies.SkipLast(1) : applies.Where(a => a.Number == request.Number))
-            .LastOrDefault() ?? throw Refusals.NotFound(
+        var apply = (request.Number == 0 ? EarlierApplies.FindPrevious(applies)
+            : applies.LastOrDefault(a => a.Number == request.Number)) ?? throw Refusals.NotFound(
                 $"stack {request.Stack} has no {(request.Number == 0 ? "earlier apply" : $"apply {request.Number}")}; "
                 + $"`orc stack history {request.Stack}` lists those that are kept");
         caller.Actor.Call?.Action += $" to apply {apply.Number}";
@@ -103,7 +109,7 @@ internal sealed class StackCalls(
         StackResolver.Validate(spec, state);
         var stack = new ResolvedStack(spec, state, [], [.. EarlierApplies.FindRolledBack(state, apply)], new())
         {
-            Reverts = true, EarlierOrigin = apply.Origin, Consent = consent,
+            Reverts = true, EarlierOrigin = apply.Origin, Consent = consent, TextVersion = apply.TextVersion,
         };
         return await CommitAsync(stack, request.RequestId, caller, cancellation);
     }
@@ -182,6 +188,7 @@ internal sealed class StackCalls(
             Parts = { stack.Parts }, Reverts = stack.Reverts, FoundPaths = { stack.Files.Found },
             DockerSpecs = { stack.DockerSpecs }, Origin = stack.Reverts ? stack.EarlierOrigin : caller.Login?.Run,
             Preview = stack.Preview, PreviewData = stack.PreviewData, Project = stack.Project,
+            TextVersion = stack.TextVersion, HomePermits = { stack.HomePermits },
         };
         if (stack.State.FormatLevel >= FormatLevel.Fourth)
             (put.Way, put.IsEdit) = (stack.Way, stack.IsEdit);

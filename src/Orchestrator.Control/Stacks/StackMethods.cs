@@ -36,7 +36,7 @@ internal static class StackMethods
     private static void BindStacks(MethodBinder api, ServerParts parts, StackCalls stacks)
     {
         var watches = new Watches(parts.Store, parts.Leader, parts.Time);
-        var texts = new ComposeTexts(parts.Store, stacks, watches);
+        var texts = new ComposeTexts(parts.Store, stacks, watches, new KeptTexts(parts.Key));
         var policies = new StackPolicies(parts.Store, parts.Proposals);
         api.Read<ListStacksRequest, ListStacksResponse>(
             "Api/ListStacks", (state, _) => new() { Stacks = { state.Stacks.Values } });

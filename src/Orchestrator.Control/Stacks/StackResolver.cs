@@ -36,7 +36,7 @@ internal sealed class StackResolver(
             throw Refusals.Invalid("stack: spec is missing");
         await store.ReadBarrierAsync(cancellation);
         var preview = PreviewRequest.Of(store.State, sent.Name, caller, options);
-        var stored = new StoredParts(store.State, sent.Name, hints.KeepsStored);
+        var stored = new StoredParts(store.State, sent.Name, hints.KeepsStored) { KeepsFiles = hints.IsText };
         // Without an offer, the mounts have their files during all checks.
         offer = hints.KeepsStored && offer is { Paths.Count: 0 } ? null : offer;
         offer = preview is null ? offer : PreviewMounts.Reduce(offer);
@@ -58,24 +58,24 @@ internal sealed class StackResolver(
         if (hints.KeepsStored && state.Services.Values.Any(service => service.Stack == spec.Name && service.Stopped))
             warnings.Add($"stopped services stay stopped until you run `orc stack start {spec.Name}`");
         warnings.AddRange([.. StandbyRules.Warnings(spec, state), .. IsolationFindings.Warnings(state, spec)]);
-        var confinement = Confine(caller, state);
-        var shared = confinement.FindSharedPaths(spec);
+        var confinement = Confine(caller, state, spec, hints);
+        var (shared, copies) = (confinement.FindSharedPaths(spec), TextOffer.FindCopies(offer));
         bool MayReadOnNodes(string path) =>
-            preview is null && (confinement.MayReadOnNodes(path) || shared.Contains(path));
+            preview is null && !copies.Contains(path) && (confinement.MayReadOnNodes(path) || shared.Contains(path));
         var project = await files.ResolveAsync(spec, offer, state, MayReadOnNodes, cancellation);
         stored.KeepFiles(spec, offer);
         warnings.AddRange([.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
         RefuseAny(StoredParts.FindWritableCopies(spec, offer));
-        if (hints.KeepsStored)
-            PrivateFiles.Move(spec, MayReadOnNodes);
+        if (hints.KeepsStored || offer is { Paths.Count: > 0 })
+            PrivateFiles.Move(spec, MayReadOnNodes, confinement.FindUntouched(spec));
         RefuseAny(preview is null ? [] : PreviewRules.Errors(spec));
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
-        warnings.AddRange(ImportWarnings.Of(state, spec));
+        warnings.AddRange([.. ImportWarnings.Of(state, spec), .. LabelWarnings.Of(state, spec)]);
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
-            PlannedPreview = preview?.Describe(spec),
+            PlannedPreview = preview?.Describe(spec), HomePermits = confinement.Given,
             Facts = new RiskFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
@@ -95,6 +95,9 @@ internal sealed class StackResolver(
             ? Refusals.Denied(message) : Refusals.Invalid(message);
     }
 
+    private Confinement Confine(Caller caller, ClusterState state, StackSpec spec, ImageHints hints) =>
+        new Confinement(caller, state, images.Nodes()) { Given = hints.IsText ? HomePermits.Find(state, spec) : [] };
+
     private static void RefuseAny(IReadOnlyList<string> errors)
     {
         if (errors.Count > 0)
@@ -105,7 +108,7 @@ internal sealed class StackResolver(
         StackSpec sent, ProjectOffer? offer, ImageHints hints, StoredParts stored, Caller caller,
         PreviewRequest? preview)
     {
-        var confinement = Confine(caller, store.State);
+        var confinement = Confine(caller, store.State, sent, hints);
         var spec = confinement.Copy(sent, StackSpec.Parser);
         for (var i = 0; i < spec.Services.Count; i++)
             spec.Services[i] = spec.Services[i].WithoutDemands();

@@ -19,6 +19,11 @@ public static class PresentStacks
             .Select(secret => (secret.Kind, secret.Name)).ToHashSet();
         foreach (var secret in present.Secrets.Where(secret => secret.ExternalName.Length > 0))
             secret.Version = behind.Contains((secret.Kind, secret.Name)) ? secret.Version : "";
+        // No file may depend on a service that has been removed.
+        var names = present.Services.Select(service => service.Name).ToHashSet();
+        foreach (var dependencies in present.Services.Select(service => service.DependsOn))
+            foreach (var removed in dependencies.Where(each => !names.Contains(each.Service)).ToList())
+                dependencies.Remove(removed);
         return present;
     }
 
