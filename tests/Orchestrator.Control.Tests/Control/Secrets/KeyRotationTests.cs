@@ -26,13 +26,14 @@ public sealed class KeyRotationTests
 
         var answer = await cluster.Owner.AskAsync(Rotate);
 
-        Assert.Equal(8, (int)answer["secrets"]!);
+        Assert.Equal(9, (int)answer["secrets"]!);
         Assert.All(DataKeyChanges.SealedIn(cluster.State), secret => Assert.Null(old.Open(secret)));
         Assert.Equal([32, 32, 32], KeyFiles(cluster).Select(key => key.Length));
         await cluster.Group.StopAsync(await cluster.Group.LeaderAsync());
         await cluster.Group.LeaderAsync();
         await cluster.Stranger.AskAsync("Auth/LogIn", login);
         await cluster.Owner.AskAsync("Api/ApplyCompose", project);
+        Assert.Single(cluster.State.Histories["shop"].Applies);
         Assert.Equal(spec, cluster.State.Stacks["shop"].Spec);
         Assert.Contains("all servers", await cluster.Owner.RefusedAsync(Rotate, null, StatusCode.FailedPrecondition));
         Assert.Equal("kept", await ReadAsync(cluster, "shop/c"));

@@ -225,7 +225,6 @@ public sealed class ExportTests : IAsyncLifetime
     [Theory]
     [InlineData("imgae: a", 4, 5, "unknown key")]
     [InlineData("ports: [x]", 4, 13, "got \"x\"")]
-    [InlineData("volumes: [./a:/a]", 4, 5, "only `orc apply`")]
     [InlineData("x-orc-cron: {schedule: '@daily', time_zone: Mars/Base}", 2, 3, "service web: x-orc-cron time_zone")]
     [InlineData("deploy: {replicas: 2000000}", 2, 3, "service web: replicas")]
     public async Task A_check_names_places_and_asks_no_registry(string keys, int line, int column, string message)
@@ -257,6 +256,8 @@ public sealed class ExportTests : IAsyncLifetime
         await deployer.RefusedAsync("Api/ApplyCompose", await EditAsync("/home/ann/site", "/etc"));
 
         await deployer.AskAsync("Api/ApplyCompose", await EditAsync("/site:ro", "/site:ro"));
+        Assert.Equal("/home/ann/site", Web.Mounts[0].Source);
+        await deployer.AskAsync("Api/ApplyCompose", await EditAsync("/site:ro", "/www:ro"));
 
         Assert.Equal("/orc-sent-files/shop/home/ann/site", Web.Mounts[0].Source);
         Assert.Equal(version, Web.Mounts[0].Files.Version);

@@ -65,7 +65,7 @@ public sealed class HttpApiTests
         ComposeProject[] refused =
         [
             cluster.Shop("env_file: /etc/os-release"), cluster.Shop("env_file: ../etc/os-release"),
-            cluster.Shop("configs: [c]", "configs: {c: {file: /etc/os-release}}"), cluster.Shop("volumes: ['./a:/a']"),
+            cluster.Shop("configs: [c]", "configs: {c: {file: /etc/os-release}}"),
             cluster.Shop("secrets: [c]", "secrets: {c: {environment: PATH}}"), cluster.Shop("env_file: \"a\\0\""),
             cluster.Shop("", "include: [\"\\0\"]"), cluster.Shop($"command: {new string('[', 100_000)}"),
             cluster.Shop($"command: '{string.Concat(Enumerable.Repeat("${A:-", 100_000))}'"),
