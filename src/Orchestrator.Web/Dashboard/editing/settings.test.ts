@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { type Change, changeSettings, includeForm, readSettings } from "./settings";
+import { readSettings } from "./settings";
 
 const file = `# The shop
 services:
@@ -23,57 +23,72 @@ services:
 volumes:
   data:
 `;
-const change = (service: string, wish: Change) => changeSettings(file, service, wish);
+const read = (service: string, compose = file, env = "") =>
+  readSettings({ compose, env }).get(service) ?? assert.fail();
 
 test("the form reads values as they are written", () => {
-  const [web, db] = readSettings(file).values();
-  const variables = new Map(Object.entries({ PRICE: "5$", MODE: "0755" }));
-  assert.deepEqual(web, { repository: "registry:5000/web", tag: "1.10", memory: "64M", cpus: "", variables });
-  assert.deepEqual([db?.repository, db?.tag, db?.memory, db?.variables.get("USER")], ["db", "", "1G", "a=b"]);
-  for (const text of ["services: [", "", "text", "services: 3"]) assert.equal(readSettings(text).size, 0);
+  const [web, db] = [read("web"), read("db")];
+  assert.deepEqual(
+    [web.repository, web.tag.value, web.memory.value, web.cpus.value],
+    ["registry:5000/web", "1.10", "64M", ""],
+  );
+  assert.deepEqual(
+    web.variables.map((name) => web.variable(name).value),
+    ["5$", "0755"],
+  );
+  assert.deepEqual([db.repository, db.tag.value, db.memory.value, db.variable("USER").value], ["db", "", "1G", "a=b"]);
+  for (const compose of ["services: [", "", "text", "services: 3"])
+    assert.equal(readSettings({ compose, env: "" }).size, 0);
 });
 
 test("a change touches only its own line, and a tag replaces a digest", () => {
-  assert.equal(change("web", { tag: "1.20" }), file.replace("1.10", "1.20"));
-  assert.equal(change("db", { tag: "2", memory: "2G" }), file.replace("@sha256:abc", ":2").replace("1G", "2G"));
-  assert.equal(change("web", { variable: { name: "PRICE" } }), file.replace("      PRICE: 5$$\n", ""));
+  assert.equal(read("web").tag.put("1.20").compose, file.replace("1.10", "1.20"));
+  assert.equal(read("db").tag.put("2").compose, file.replace("@sha256:abc", ":2"));
+  assert.equal(read("web").variable("PRICE").put().compose, file.replace("      PRICE: 5$$\n", ""));
+  assert.match(read("web").variable("NEW").put("$HOME").compose, /NEW: "\$\$HOME"/);
 });
 
-test("limits are added and removed", () => {
-  assert.deepEqual(parse(change("web", { memory: "", cpus: "0.5" })).services.web.deploy.resources.limits, {
-    cpus: "0.5",
-  });
-  assert.equal(readSettings(change("db", { cpus: "2" })).get("db")?.cpus, "2");
+test("a limit that is added and removed leaves nothing behind", () => {
+  assert.equal(read("db", read("db").cpus.put("2").compose).cpus.put("").compose, file);
 });
 
-test("the value of a variable stays text, in a mapping and in a list", () => {
-  for (const value of ["no", "1.10", "", "a: b #c", "$HOME $$", "two\nlines", "<b>'\"", "*x", "a/b:"])
-    for (const service of ["web", "db"]) {
-      const text = change(service, { variable: { name: "NEW", value } });
-      assert.equal(readSettings(text).get(service)?.variables.get("NEW"), value);
-      assert.match(text, /MODE: 0755/);
-    }
-  assert.match(change("web", { variable: { name: "NEW", value: "$HOME" } }), /NEW: "\$\$HOME"/);
+test("the swap limit follows each key of a memory limit", () => {
+  let compose = "services: {a: {mem_limit: 64m, memswap_limit: 128m}}";
+  for (const typed of ["1", "1.", "1.5", "1.5G"]) compose = read("a", compose).memory.put(typed).compose;
+  assert.deepEqual(parse(compose).services.a, { mem_limit: "1.5G", memswap_limit: "1600M" });
+  assert.deepEqual(parse(read("a", compose).memory.put("").compose).services.a, {});
 });
 
-test("a service without variables gets its first one", () => {
-  for (const text of ["services:\n  a:\n    image: a\n", "services:\n  a:\n    environment:\n", "services: {a: {}}"]) {
-    const changed = changeSettings(text, "a", { variable: { name: "A", value: "1" } });
-    assert.deepEqual(parse(changed).services.a.environment, { A: "1" });
+test("a setting that only names a variable is changed in .env", () => {
+  const compose = `services: {a: {image: "\${HUB:-x:5/y}/a:\${TAG:-1}", environment: [KEY, "URL=db:$KEY"]}}`;
+  const a = read("a", compose, "KEY='old' # why");
+  assert.deepEqual([a.tag.value, a.variable("KEY").value, a.variable("URL").value], ["1", "old", "db:$KEY"]);
+  assert.deepEqual(a.tag.put("2"), { compose, env: "KEY='old' # why\nTAG=2\n" });
+  assert.deepEqual(a.variable("KEY").put("a$b"), { compose, env: 'KEY="a\\$b" # why' });
+  assert.equal(a.variable("URL").put("pg:$KEY").compose, compose.replace("db:", "pg:"));
+});
+
+test("a domain joins the routes in each of their forms", () => {
+  const old = { host: "a.test", port: 81 };
+  for (const routes of [
+    "{host: a.test, port: 81}",
+    "[{host: a.test, port: 81}]",
+    "\n      host: a.test # why\n      port: 81",
+  ]) {
+    const a = read("a", `services:\n  a:\n    x-orc-http: ${routes}\n    image: a`);
+    const { compose } = a.addDomain("https://B.test/", a.port);
+    assert.deepEqual(parse(compose).services.a["x-orc-http"], [old, { host: "b.test", port: 81, tls: "auto" }]);
+    assert.throws(() => a.addDomain("a.test", "80"), /already/);
   }
 });
 
 test("the placeholder of a hidden value, a bad tag and shared text are refused", () => {
-  assert.throws(() => change("web", { variable: { name: "PRICE", value: "(hidden)" } }), /real value/);
-  assert.throws(() => change("web", { tag: "1\nprivileged: true" }), /a tag has only/);
+  assert.throws(() => read("web").variable("PRICE").put("(hidden)"), /real value/);
+  assert.throws(() => read("web").tag.put("1\nprivileged: true"), /a tag has only/);
   const shared = "services:\n  a: &a {image: a, environment: {A: b}}\n  b: *a\n  c: {<<: *a}\n";
-  for (const service of ["a", "b", "c"])
-    assert.throws(() => changeSettings(shared, service, { variable: { name: "B", value: "c" } }), /shares its text/);
-});
-
-test("a plan includes the filled-in form, and its errors", () => {
-  assert.match(includeForm(file, { service: "web", change: { tag: "2" } }), /web:2 # pinned/);
-  assert.throws(() => includeForm(file, { service: "web", change: { tag: "a b" } }), /a tag has only/);
-  assert.equal(includeForm(file, { service: "gone", change: { tag: "2" } }), file);
-  assert.equal(includeForm(file), file);
+  for (const service of ["a", "b", "c"]) {
+    assert.throws(() => read(service, shared).variable("B").put("c"), /shares its text/);
+    assert.throws(() => read(service, shared).variable("A").put(), /shares its text/);
+  }
+  assert.equal(read("c", shared).tag.put("2").compose, shared.replace("*a}", "*a, image: a:2}"));
 });

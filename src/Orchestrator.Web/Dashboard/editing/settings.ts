@@ -1,111 +1,174 @@
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument, Scalar } from "yaml";
-import { mergeTexts } from "./merge";
+import { putVariable, readVariables } from "./envFile";
+import { addItem, entriesOf, type Path, putValue, readValue, type Value, valueAt } from "./yamlEdits";
 
-/** The settings of a service that the small form can change. */
+/** The compose file and its .env. The forms read and write nothing else. */
+export interface Texts {
+  compose: string;
+  env: string;
+}
+
+export interface Setting {
+  value: string;
+  /** The variable of .env that holds the value, if the file only refers to one. */
+  from?: string;
+  /** Returns the texts with another value. Without one, it removes the setting. */
+  put: (value?: string) => Texts;
+}
+
 export interface Settings {
   /** The image without its tag and digest. */
   repository: string;
-  tag: string;
-  memory: string;
-  cpus: string;
-  variables: Map<string, string>;
+  tag: Setting;
+  memory: Setting;
+  cpus: Setting;
+  variables: string[];
+  variable: (name: string) => Setting;
+  /** The port in the container to which a new domain probably leads. */
+  port: string;
+  addDomain: (host: string, port: string) => Texts;
 }
 
-/** An empty limit is removed, and so is a variable without a value. */
-export interface Change {
-  tag?: string;
-  memory?: string;
-  cpus?: string;
-  variable?: { name: string; value?: string };
+interface Service {
+  texts: Texts;
+  path: Path;
+  keys: Value;
 }
-
-type Path = (string | number)[];
 
 const hidden = "(hidden)";
-const layouts = [2, 4].flatMap((indent) => [true, false].map((indentSeq) => ({ indent, indentSeq, lineWidth: 0 })));
-const shortKeys = { memory: "mem_limit", cpus: "cpus" };
+const units = ["", "K", "M", "G", "T"];
 
 /** Returns the services by name, or nothing while the text is no valid YAML. */
-export function readSettings(text: string): Map<string, Settings> {
-  const document = parseDocument(text, { schema: "failsafe" });
-  const services = document.get("services");
-  if (document.errors.length > 0 || !isMap(services)) return new Map();
-  return new Map(services.items.map(({ key }) => [`${key}`, settingsOf(document, `${key}`)]));
+export function readSettings(texts: Texts): Map<string, Settings> {
+  const services = entriesOf(valueAt(readValue(texts.compose), ["services"]));
+  return new Map(services.map(([name, keys]) => [name, settingsOf({ texts, path: ["services", name], keys })]));
 }
 
-/** Changes only the lines of the settings, so that comments stay and other edits can still be merged. */
-export function changeSettings(text: string, service: string, change: Change): string {
-  const [written, meant] = [parseDocument(text, { schema: "failsafe" }), parseDocument(text)];
-  const original = written.clone();
-  for (const document of [written, meant]) applyChange(document, service, change);
-  for (const layout of layouts) {
-    const result = mergeTexts(original.toString(layout), written.toString(layout), text).text;
-    const check = parseDocument(result);
-    if (check.errors.length === 0 && JSON.stringify(check.toJS()) === JSON.stringify(meant.toJS())) return result;
-  }
-  throw new Error("the form cannot keep the layout of this file; make the change in the editor");
-}
-
-/** Returns the text with all that is typed into the small form. The form shows nothing of a removed service. */
-export function includeForm(text: string, form?: { service: string; change: Change }): string {
-  return form && readSettings(text).has(form.service) ? changeSettings(text, form.service, form.change) : text;
-}
-
-function settingsOf(document: Document, service: string): Settings {
-  const read = (path: Path) => textOf(document.getIn(path, true));
+function settingsOf(service: Service): Settings {
+  const image = textAt(service, ["image"]);
   const [, repository = "", tag = ""] =
-    /^(.*?)(?::([\w.-]+))?(?:@.*)?$/.exec(read(["services", service, "image"])) ?? [];
-  const [memory, cpus] = [read(limitPath(document, service, "memory")), read(limitPath(document, service, "cpus"))];
-  const environment = document.getIn(["services", service, "environment"]);
-  const pairs = isMap(environment) ? environment.items.map(({ key, value }) => [`${key}`, textOf(value)]) : [];
-  const entries = isSeq(environment) ? environment.items.map((entry) => textOf(entry).split(/=(.*)/s)) : pairs;
-  const variables = new Map(entries.map(([name = "", value = ""]) => [name, value.replaceAll("$$", "$")]));
-  return { repository, tag, memory, cpus, variables };
+    /^((?:\$\{[^}]*\}|\$(?!\{)|[^$])*?)(?::((?:\$\{[^}]*\}|[\w$.-])+))?(?:@.*)?$/.exec(image) ?? [];
+  const putTag = (written?: string) => put(service, ["image"], written ? `${repository}:${written}` : repository);
+  const cpus = limitPath(service, "cpus", "cpus");
+  const ports = [
+    ["x-orc-http", 0, "port"],
+    ["x-orc-http", "port"],
+    ["expose", 0],
+    ["ports", 0, "target"],
+    ["ports", 0],
+  ];
+  return {
+    // A variable in place of the whole name may have a tag already.
+    repository: !tag && /\}$|\$\w+$/.test(repository) ? "" : repository,
+    tag: guard(
+      settingOf(service, tag, putTag),
+      /^\w[\w.-]{0,127}$/,
+      "a tag has only letters, digits, _, . and -, such as 1.27",
+    ),
+    memory: guard(memoryOf(service), /^\d+\.?\d*([kmgt]i?)?b?$/i, "a memory limit is a size, such as 512M"),
+    cpus: guard(
+      settingOf(service, textAt(service, cpus), (written) => put(service, cpus, written)),
+      /^[\d.]+$/,
+      "a CPU limit is a number, such as 0.5",
+    ),
+    variables: [...new Set(variablesOf(service).map(([name]) => name))],
+    variable: (name) => variableOf(service, name),
+    port: ports.map((path) => /(\d+)(\/tcp)?$/.exec(textAt(service, path))?.[1]).find(Boolean) ?? "80",
+    addDomain: (host, port) => addDomain(service, host, port),
+  };
 }
 
-function applyChange(document: Document, service: string, { tag, variable, ...limits }: Change): void {
-  if (tag !== undefined) {
-    if (!/^\w[\w.-]{0,127}$/.test(tag)) throw new Error("a tag has only letters, digits, _, . and -, such as 1.27");
-    put(document, ["services", service, "image"], `${settingsOf(document, service).repository}:${tag}`);
-  }
-  for (const name of ["memory", "cpus"] as const)
-    if (limits[name] !== undefined) put(document, limitPath(document, service, name), limits[name] || undefined);
-  if (variable) putVariable(document, ["services", service, "environment"], variable.name, variable.value);
+function settingOf({ texts }: Service, written: string, write: (written?: string) => string): Setting {
+  const [, short, from = short, fallback = ""] =
+    /^\$(?:(\w+)|\{(\w+)(?::?-([^$}]*)|:?\?[^$}]*)?\})$/.exec(written) ?? [];
+  // Compose reads a single dollar sign as the beginning of a variable. A value that has one is edited as it is written.
+  const isLiteral = !written.replaceAll("$$", "").includes("$");
+  const put = (value?: string): Texts => {
+    if (value === hidden) throw new Error(`${hidden} only stands for a value that is not shown; type the real value`);
+    if (from && value !== undefined) return { ...texts, env: putVariable(texts.env, from, value) };
+    return { ...texts, compose: write(isLiteral ? value?.split("$").join("$$") : value) };
+  };
+  if (from) return { value: readVariables(texts.env).get(from) ?? fallback, from, put };
+  return { value: isLiteral ? written.replaceAll("$$", "$") : written, put };
 }
 
-function putVariable(document: Document, path: Path, name: string, value?: string): void {
-  if (!/^[^\s=]+$/.test(name)) throw new Error("the name of a variable has no space and no =");
-  if (value === hidden) throw new Error(`${hidden} only stands for a value that is not shown; type the real value`);
-  // Compose would read a single dollar sign as the beginning of a variable.
-  const literal = value?.split("$").join("$$");
-  const list = document.getIn(path);
-  if (isSeq(list)) {
-    const index = list.items.findLastIndex((entry) => textOf(entry).split("=")[0] === name);
-    put(document, [...path, index < 0 ? list.items.length : index], value === undefined ? value : `${name}=${literal}`);
-  } else put(document, [...path, name], literal);
+function guard(setting: Setting, accepted: RegExp, refusal: string): Setting {
+  const put = (value?: string) => {
+    if (value && !accepted.test(value) && !setting.value.includes("$")) throw new Error(refusal);
+    return setting.put(value || undefined);
+  };
+  return { ...setting, put };
 }
 
-function put(document: Document, path: Path, value?: string): void {
-  for (const at of path.keys()) {
-    const node = document.getIn(path.slice(0, at + 1), true);
-    const inherits = isMap(node) && node.has("<<") && !node.has(path[at + 1]);
-    if (isAlias(node) || inherits || (isNode(node) && node.anchor))
-      throw new Error(`${path.slice(0, at + 1).join(".")} shares its text with other places; change it in the editor`);
-    if (at < path.length - 1 && isScalar(node) && !node.value) document.deleteIn(path.slice(0, at + 1));
-  }
-  if (value === undefined) return void (document.hasIn(path) && document.deleteIn(path));
-  const old = document.getIn(path, true);
-  const scalar = Object.assign(new Scalar(value), { comment: isScalar(old) ? old.comment : undefined });
-  // Without quotes, YAML reads texts such as "no" or "1.10" as other types.
-  if (!/^(?=.*[:/])[a-z][\w./:-]*\w$|^\d+[KMG]$/i.test(value)) scalar.type = Scalar.QUOTE_DOUBLE;
-  document.setIn(path, scalar);
+// The swap limit counts the memory, too. It moves along, so that the service keeps its amount of swap.
+function memoryOf(service: Service): Setting {
+  const path = limitPath(service, "memory", "mem_limit");
+  const memory = settingOf(service, textAt(service, path), (written) => put(service, path, written));
+  const swap = bytesOf(textAt(service, ["memswap_limit"])) - bytesOf(memory.value);
+  const putBoth = (value?: string) => {
+    const texts = memory.put(value);
+    return { ...texts, compose: put({ ...service, texts }, ["memswap_limit"], value && sizeOf(bytesOf(value) + swap)) };
+  };
+  return swap >= 0 ? { ...memory, put: putBoth } : memory;
 }
 
-function limitPath(document: Document, service: string, name: keyof typeof shortKeys): Path {
-  const short = ["services", service, shortKeys[name]];
-  return document.hasIn(short) ? short : ["services", service, "deploy", "resources", "limits", name];
+function variablesOf({ keys }: Service): [name: string, written: Value][] {
+  const environment = valueAt(keys, ["environment"]);
+  if (!Array.isArray(environment)) return entriesOf(environment);
+  return environment.map((entry) => `${entry}`.split(/=(.*)/s)).map(([name = "", value]) => [name, value]);
 }
 
-function textOf(node: unknown): string {
-  return isScalar(node) ? `${node.value ?? ""}` : "";
+function variableOf(service: Service, name: string): Setting {
+  const variables = variablesOf(service);
+  const index = variables.findLastIndex(([known]) => known === name);
+  const write = (written?: string) => {
+    if (!/^[^\s=]+$/.test(name)) throw new Error("the name of a variable has no space and no =");
+    if (!Array.isArray(valueAt(service.keys, ["environment"]))) return put(service, ["environment", name], written);
+    return put(
+      service,
+      ["environment", index < 0 ? variables.length : index],
+      written === undefined ? written : `${name}=${written}`,
+    );
+  };
+  // A name without a value gets that of .env.
+  return settingOf(service, index < 0 ? "" : `${variables[index]?.[1] ?? `\${${name}}`}`, write);
+}
+
+function addDomain({ texts, path, keys }: Service, typed: string, port: string): Texts {
+  const host = typed
+    .trim()
+    .toLowerCase()
+    .replace(/^https?:\/\/|\/$/g, "");
+  const routes = JSON.stringify(valueAt(keys, ["x-orc-http"]) ?? null);
+  if (!/^(\*\.)?([a-z\d-]+\.)+[a-z\d-]+$/.test(host)) throw new Error("a domain is a name such as shop.example.com");
+  if (routes.includes(`"${host}"`)) throw new Error(`the service has a route for ${host} already`);
+  const hasLabels = JSON.stringify(keys).includes("traefik.http.routers");
+  if (routes === "null" && hasLabels && valueAt(readValue(texts.compose), ["x-orc-traefik"]) === "routes")
+    throw new Error("the routes of this service come from its Traefik labels; add the domain there");
+  return { ...texts, compose: addItem(texts.compose, [...path, "x-orc-http"], { host, port, tls: "auto" }) };
+}
+
+function put(service: Service, path: Path, written?: string): string {
+  return putValue(service.texts.compose, [...service.path, ...path], written);
+}
+
+function limitPath({ keys }: Service, name: string, short: string): Path {
+  return valueAt(keys, [short]) === undefined ? ["deploy", "resources", "limits", name] : [short];
+}
+
+function textAt({ keys }: Service, path: Path): string {
+  const value = valueAt(keys, path);
+  return typeof value === "string" ? value : "";
+}
+
+function bytesOf(size: string): number {
+  const [, number, unit = ""] = /^([\d.]+) ?([KMGT]?)I?B?$/.exec(size.toUpperCase()) ?? [];
+  return Math.ceil(Number(number) * 1024 ** units.indexOf(unit));
+}
+
+function sizeOf(bytes: number): string {
+  const power = Math.max(
+    0,
+    units.findLastIndex((_, index) => bytes % 1024 ** index === 0),
+  );
+  return `${bytes / 1024 ** power}${units[power]}`;
 }
