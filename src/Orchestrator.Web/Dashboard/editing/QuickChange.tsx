@@ -1,118 +1,91 @@
 import { useMemo, useState } from "preact/hooks";
 import { Field, Form } from "../ui/Form";
+import { NumberField, verbatim } from "../ui/fields";
+import { Empty } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { routeStore } from "../ui/route";
-import type { Draft } from "./drafts";
-import { type Change, changeSettings, readSettings, type Settings } from "./settings";
+import { SettingInput } from "./SettingInput";
+import { readSettings, type Settings, type Texts } from "./settings";
+import { VariableTable } from "./VariableTable";
 
 interface Props {
-  draft: Draft;
-  onEdit: (form: Draft["form"]) => void;
-  submit: (text: string) => Promise<unknown>;
+  texts: Texts;
+  onChange: (texts: Texts) => void;
+  /** Puts the texts into the draft, and plans it. */
+  plan: (texts: Texts) => Promise<unknown>;
 }
 
-/** A small form for the frequent changes of one service. It edits the same text as the editor. */
-export function QuickChange({ draft: { compose: text, form }, onEdit, submit }: Props) {
-  const services = useMemo(() => readSettings(text), [text]);
-  const [chosen, choose] = useState(routeStore.value.query.service ?? form?.service ?? "");
+/** The forms for the frequent changes of one service. They edit the same text as the editor. */
+export function QuickChange({ texts, onChange, plan }: Props) {
+  const services = useMemo(() => readSettings(texts), [texts.compose, texts.env]);
+  const [chosen, choose] = useState(routeStore.value.query.service ?? "");
   const [first = ""] = services.keys();
   const service = [chosen, chosen.replace(/-pre-start-\d+$/, "")].find((name) => services.has(name)) ?? first;
   const settings = services.get(service);
-  const change = form?.service === service ? form.change : {};
-  const setChange = (typed: Change) => onEdit({ service, change: typed });
-  const send = async () => {
-    if (!settings) throw new Error("the form needs a valid file with a service");
-    await submit(changeSettings(text, service, change));
-  };
-  const field = (name: "tag" | "memory" | "cpus", label: string, placeholder: string) => (
-    <Field label={label}>
-      <input
-        value={change[name] ?? settings?.[name] ?? ""}
-        placeholder={placeholder}
-        disabled={!settings || (name === "tag" && !settings.repository)}
-        autocapitalize="off"
-        spellcheck={false}
-        onInput={(event) => setChange({ ...change, [name]: event.currentTarget.value.trim() })}
-      />
+  const choice = (
+    <Field label="Service">
+      <select value={service} onChange={(event) => choose(event.currentTarget.value)}>
+        {[...services.keys()].map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
     </Field>
   );
   return (
-    <Card title="Change one setting" actions={<small>{settings?.repository}</small>}>
-      <Form label="Change and plan" submit={send}>
-        <div class="filters quick">
-          <Field label="Service">
-            <select value={service} onChange={(event) => choose(event.currentTarget.value)}>
-              {[...services.keys()].map((name) => (
-                <option key={name}>{name}</option>
-              ))}
-            </select>
-          </Field>
-          {field("tag", "Image tag", "latest")}
-          {field("memory", "Memory limit", "none")}
-          {field("cpus", "CPU limit in cores", "none")}
-          <VariableFields
-            settings={settings}
-            variable={change.variable}
-            onChange={(variable) => setChange({ ...change, variable })}
-          />
+    <Card title="Settings" actions={choice}>
+      {settings ? (
+        <div key={service} class="bench forms">
+          <Form label="Change and plan" submit={() => plan(texts)}>
+            <Limits settings={settings} onChange={onChange} />
+            <VariableTable settings={settings} onChange={onChange} />
+          </Form>
+          <DomainForm settings={settings} plan={plan} />
         </div>
-      </Form>
+      ) : (
+        <Empty>The forms need a valid file with a service.</Empty>
+      )}
     </Card>
   );
 }
 
-function VariableFields(props: {
-  settings?: Settings;
-  variable: Change["variable"];
-  onChange: (variable: Change["variable"]) => void;
-}) {
-  const { variable, onChange } = props;
-  const known = props.settings?.variables ?? new Map<string, string>();
-  const name = variable?.name ?? "";
-  const isRemoved = !!variable && variable.value === undefined;
-  const rename = (typed: string) => {
-    const typedValue = known.get(name) === variable?.value ? "" : (variable?.value ?? "");
-    onChange(typed ? { name: typed, value: known.get(typed) ?? typedValue } : undefined);
+function Limits({ settings, onChange }: { settings: Settings } & Pick<Props, "onChange">) {
+  const field = (name: "tag" | "memory" | "cpus", label: string, empty: string) => (
+    <Field label={label}>
+      <SettingInput label={label} setting={settings[name]} onChange={onChange} empty={empty} />
+    </Field>
+  );
+  return (
+    <div class="filters quick">
+      {settings.repository && field("tag", "Image tag", "latest")}
+      {field("memory", "Memory limit", "none")}
+      {field("cpus", "CPU limit in cores", "none")}
+    </div>
+  );
+}
+
+function DomainForm({ settings, plan }: { settings: Settings } & Pick<Props, "plan">) {
+  const [host, setHost] = useState("");
+  const add = async (port: string) => {
+    const texts = settings.addDomain(host, port);
+    setHost("");
+    await plan(texts);
   };
   return (
-    <>
-      <Field label="Variable">
-        <input
-          list="variables"
-          value={name}
-          placeholder="choose or add"
-          autocapitalize="off"
-          autocomplete="off"
-          spellcheck={false}
-          onInput={(event) => rename(event.currentTarget.value.trim())}
-        />
-      </Field>
-      <datalist id="variables">
-        {[...known.keys()].map((option) => (
-          <option key={option} value={option} />
-        ))}
-      </datalist>
-      <Field label="Value">
-        <textarea
-          rows={1}
-          value={variable?.value ?? ""}
-          disabled={!variable || isRemoved}
-          autocapitalize="off"
-          autocomplete="off"
-          spellcheck={false}
-          onInput={(event) => onChange({ name, value: event.currentTarget.value })}
-        />
-      </Field>
-      {known.has(name) && (
-        <label class="row">
+    <Form label="Add domain" submit={({ port = "" }) => add(port)}>
+      <div class="filters">
+        <Field label="Domain with HTTPS">
           <input
-            type="checkbox"
-            checked={isRemoved}
-            onChange={() => onChange({ name, value: isRemoved ? known.get(name) : undefined })}
+            {...verbatim}
+            value={host}
+            placeholder="shop.example.com"
+            required
+            onInput={(event) => setHost(event.currentTarget.value)}
           />
-          Remove it
-        </label>
-      )}
-    </>
+        </Field>
+        <NumberField label="Port in the container" name="port" value={settings.port} min={1} required />
+      </div>
+      <small>Let the name point to a worker. The cluster orders the certificate, and renews it.</small>
+      {host && <small class="warn refusal">This domain is not in the draft until you add it.</small>}
+    </Form>
   );
 }

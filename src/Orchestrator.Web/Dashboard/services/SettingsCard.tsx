@@ -4,18 +4,16 @@ import { may } from "../api/session";
 import { showControls } from "../ui/format";
 import { Card } from "../ui/layout";
 import { linkTo } from "../ui/route";
+import { ShowValues } from "../ui/ShowValues";
 import { settingsOf } from "./settings";
 
 export function SettingsCard({ service: { spec, stack, name, run } }: { service: Service }) {
-  // Values may be passwords, and people share their screens while something is broken.
   const [showsValues, setShowsValues] = useState(false);
   if (!spec) return null;
   const actions = (
     <>
       {Object.keys(spec.container?.environment ?? {}).length > 0 && (
-        <button type="button" class="quiet" onClick={() => setShowsValues(!showsValues)}>
-          {showsValues ? "Hide values" : "Show values"}
-        </button>
+        <ShowValues isShown={showsValues} onChange={setShowsValues} />
       )}
       {may("deploy", stack) && !run && <a href={linkTo(`edit/${stack}`, { service: name })}>Change</a>}
       <a href={linkTo(`stacks/${stack}`)}>Whole file</a>

@@ -9,7 +9,7 @@ interface Named {
   required?: boolean;
 }
 
-const verbatim = { autocapitalize: "off", autocomplete: "off", spellcheck: false } as const;
+export const verbatim = { autocapitalize: "off", autocomplete: "off", spellcheck: false } as const;
 
 export function TextField({ label, value, hint, ...rest }: Named) {
   return (
