@@ -7,7 +7,7 @@ import { awaitText, collectFaults, confirm, follow, inspect, press } from "./pag
 const [url = "", registry = ""] = process.argv.slice(2);
 
 async function planTemplate(page: Page, name: string): Promise<void> {
-  await follow(page, name);
+  await page.locator(`a[href$="templates/${name}"]`).click();
   await page.getByLabel("REGISTRY").fill(registry);
   if (name === "blog") await page.getByLabel("BLOG_HOST").fill("blog.example.com");
   await press(page, "Show the plan");

@@ -1,23 +1,22 @@
 import { useState } from "preact/hooks";
 import { describeError } from "../api/client";
 import { Field } from "../ui/Form";
-import { formatBytes } from "../ui/format";
 import { Notice } from "../ui/Loaded";
 import { Page } from "../ui/layout";
 import { linkTo } from "../ui/route";
 import { type Draft, draftChanges, readDraft, saveDraft } from "./drafts";
 import { followName } from "./names";
+import { readText } from "./readText";
 import { ExistingStack, StackField } from "./StackField";
 import { usePlan } from "./usePlan";
 import { Workbench } from "./Workbench";
 
 const page = "apply";
 const blank: Draft = { stack: "", compose: "", base: "", revision: "", values: {} };
-const bytesMost = 1 << 20;
 
 export function ApplyPage() {
   draftChanges.use();
-  const planning = usePlan(page);
+  const planning = usePlan(page, { mustBeKept: true });
   const [problem, setProblem] = useState("");
   const current = () => readDraft(page) ?? (planning.applied || blank);
   const draft = current();
@@ -50,13 +49,4 @@ export function ApplyPage() {
       </Workbench>
     </Page>
   );
-}
-
-// Windows PowerShell saves text as UTF-16.
-async function readText(file: File): Promise<string> {
-  if (file.size > bytesMost) throw new Error(`${file.name} is larger than ${formatBytes(bytesMost)}`);
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const text = new TextDecoder(bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8").decode(bytes);
-  if (text.includes("\ufffd")) throw new Error(`${file.name} is not Unicode text; save it as UTF-8`);
-  return text.replace(/\r\n?/g, "\n");
 }

@@ -1,7 +1,6 @@
 import { nowMs } from "../api/client";
 import { Store } from "../api/Store";
 import { loginStore, may } from "../api/session";
-import type { Change } from "./settings";
 
 export interface Draft {
   stack: string;
@@ -9,13 +8,15 @@ export interface Draft {
   /** The stack's file when the edit began, and its revision then. A new file has neither. */
   base: string;
   revision: string;
-  /** The text of .env and the values of a template. They are mostly passwords, so they end with the tab. */
-  values: Record<string, string>;
-  /** What is typed into the small form, and is not in the text yet. It ends with the tab, too. */
-  form?: { service: string; change: Change };
+  /** True if `base` is the user's own file, and not the export. */
+  isOwn?: boolean;
+  /** The edited further files, such as .env; null removes one. They often have passwords, so they end with the tab. */
+  values: Record<string, string | null>;
+  /** The stack's further files when the edit began. They end with the tab, too. */
+  baseFiles?: Record<string, string>;
 }
 
-interface Stored extends Omit<Draft, "values" | "form"> {
+interface Stored extends Omit<Draft, "values" | "baseFiles"> {
   user: string;
   /** The path of the page that has the draft. */
   page: string;
@@ -35,18 +36,21 @@ addEventListener("storage", announce);
 export function readDraft(page: string): Draft | undefined {
   const key = keyOf(page);
   const stored = unstored.get(key) ?? readStored(key);
-  return stored && { values: {}, ...parse<Pick<Draft, "form">>(sessionStorage.getItem(key)), ...stored };
+  return stored && { values: {}, ...parse<Pick<Draft, "baseFiles">>(sessionStorage.getItem(key)), ...stored };
 }
 
-export function saveDraft(page: string, { values, form, stack, compose, base, revision }: Draft): void {
+export function saveDraft(page: string, { values, baseFiles, stack, compose, base, revision, isOwn }: Draft): void {
   if (!loginStore.value) return;
-  const [key, stored] = [keyOf(page), { stack, compose, base, revision, page, user: userName(), savedMs: nowMs() }];
+  const [key, stored] = [
+    keyOf(page),
+    { stack, compose, base, revision, isOwn, page, user: userName(), savedMs: nowMs() },
+  ];
   try {
     localStorage.setItem(key, JSON.stringify(stored));
-    sessionStorage.setItem(key, JSON.stringify({ values, form }));
+    sessionStorage.setItem(key, JSON.stringify({ values, baseFiles }));
     unstored.delete(key);
   } catch {
-    unstored.set(key, { ...stored, values, form });
+    unstored.set(key, { ...stored, values, baseFiles });
   }
   announce();
 }

@@ -7,6 +7,8 @@ import web from "../../../../manifests/web/compose.yaml";
 
 export interface Template {
   name: string;
+  title: string;
+  icon: "route" | "volume" | "page" | "clock" | "chart";
   compose: string;
   files?: Record<string, string>;
 }
@@ -14,16 +16,22 @@ export interface Template {
 export interface Variable {
   name: string;
   hint: string;
-  kind: "required" | "secret" | "optional";
+  kind: "required" | "secret" | "optional" | "missing";
 }
 
 /** The examples that need no build. */
 export const templates: Template[] = [
-  { name: "web", compose: web },
-  { name: "database", compose: database },
-  { name: "blog", compose: blog },
-  { name: "jobs", compose: jobs },
-  { name: "monitoring", compose: monitoring, files: { "prometheus.yml": prometheus } },
+  { name: "web", title: "Web servers", icon: "route", compose: web },
+  { name: "database", title: "PostgreSQL database", icon: "volume", compose: database },
+  { name: "blog", title: "WordPress blog", icon: "page", compose: blog },
+  { name: "jobs", title: "Scheduled jobs", icon: "clock", compose: jobs },
+  {
+    name: "monitoring",
+    title: "Prometheus monitoring",
+    icon: "chart",
+    compose: monitoring,
+    files: { "prometheus.yml": prometheus },
+  },
 ];
 
 /** Returns the file's first comment. It leaves out how to set variables, because the page asks for them. */

@@ -3,6 +3,7 @@ import { callApi } from "../api/client";
 import { refreshAll } from "../api/useCall";
 import type { Planned } from "../stacks/PlanView";
 import { type Draft, readDraft, removeDraft } from "./drafts";
+import { projectOf, type Start } from "./project";
 import { makeRandomText } from "./random";
 
 export type Planning = ReturnType<typeof usePlan>;
@@ -12,19 +13,13 @@ interface State extends Planned {
   applied?: string;
 }
 
-export function projectOf({ stack, compose, values }: Draft, files?: Record<string, string>): Planned["project"] {
-  const { ".env": variables = "", ...others } = values;
-  const environment = Object.fromEntries(Object.entries(others).filter(([, value]) => value));
-  return { stack, compose, environment, files: { ...files, ".env": variables } };
-}
-
 /** Plans and applies the draft of a page. */
-export function usePlan(page: string, files?: Record<string, string>) {
+export function usePlan(page: string, start: Start) {
   const [state, setState] = useState<State>();
   const makePlan = async (draft: Draft) => {
     setState(undefined);
     if (!draft.compose.trim()) throw new Error("the file is empty");
-    const project = projectOf(draft, files);
+    const project = projectOf(draft, start);
     const plan = await callApi("Api/PlanCompose", project);
     // A plan for a stack that was removed meanwhile shows that it creates everything, so it can go on.
     if (draft.revision && plan.revision !== draft.revision && plan.revision !== "0") {
@@ -41,14 +36,21 @@ export function usePlan(page: string, files?: Record<string, string>) {
     if (now && isSame(now, state.draft)) removeDraft(page);
     setState({ ...state, applied: revision });
   };
-  // A plan holds only for the text and the form from which it was made. Its progress stays until the next edit.
+  // A plan holds only for the texts from which it was made. Its progress stays until the next edit.
   const planFor = (draft: Draft) => {
     const isAfterApply = state?.applied && !readDraft(page);
     return state && (isAfterApply || isSame(draft, state.draft)) ? state : undefined;
   };
-  return { makePlan, apply, planFor, dropPlan: () => setState(undefined), applied: state?.applied && state.draft };
+  return {
+    start,
+    makePlan,
+    apply,
+    planFor,
+    dropPlan: () => setState(undefined),
+    applied: state?.applied && state.draft,
+  };
 }
 
 function isSame(a: Draft, b: Draft): boolean {
-  return JSON.stringify([projectOf(a), a.form]) === JSON.stringify([projectOf(b), b.form]);
+  return JSON.stringify([a.stack, a.compose, a.values]) === JSON.stringify([b.stack, b.compose, b.values]);
 }

@@ -10,18 +10,26 @@ export interface Remark {
   text: string;
 }
 
+interface Check {
+  remarks: Remark[];
+  missingVariables: string[];
+  missingFiles: string[];
+}
+
 const pauseMs = 500;
+const unchecked: Check = { remarks: [], missingVariables: [], missingFiles: [] };
 
 /** Lets the server check the file when the typing pauses. A failed check shows nothing, because the plan checks again. */
-export function useRemarks(project: RequestOf<"Api/CheckCompose">): Remark[] {
-  const [remarks, setRemarks] = useState<Remark[]>([]);
+export function useRemarks(project: RequestOf<"Api/CheckCompose">): Check {
+  const [remarks, setRemarks] = useState(unchecked);
   useEffect(() => {
-    if (!project.stack || !project.compose?.trim()) return setRemarks([]);
+    if (!project.stack || !project.compose?.trim()) return setRemarks(unchecked);
     const stop = new AbortController();
     const check = () =>
       callApi("Api/CheckCompose", project, stop.signal).then(
-        ({ errors, warnings }) => setRemarks([...errors.map(toRemark("error")), ...warnings.map(toRemark("warning"))]),
-        () => stop.signal.aborted || setRemarks([]),
+        ({ errors, warnings, ...missing }) =>
+          setRemarks({ ...missing, remarks: [...errors.map(toRemark("error")), ...warnings.map(toRemark("warning"))] }),
+        () => stop.signal.aborted || setRemarks(unchecked),
       );
     const timer = setTimeout(check, pauseMs);
     return () => {
