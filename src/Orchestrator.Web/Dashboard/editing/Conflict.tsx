@@ -3,25 +3,24 @@ import type { Message } from "../api/types";
 import { showControls } from "../ui/format";
 import { Ago } from "../ui/marks";
 import type { Draft } from "./drafts";
-import { compareTexts } from "./merge";
-import { mergeFiles } from "./mergeFiles";
+import { mergeDraft } from "./edits";
+import { FileChanges } from "./FileChanges";
 import { nameUser } from "./origins";
+import { allFilesOf, type Project } from "./project";
 
 interface Props {
   draft: Draft;
-  present: Message<"ExportStackResponse">;
-  /** Continues with this text on the present revision. */
-  resolve: (compose: string) => void;
+  theirs: Project;
+  lastEdit?: Message<"StackEdit">;
+  /** Continues with these texts on the present revision. */
+  resolve: (texts: Partial<Draft>) => void;
 }
 
-const marks: Record<string, string> = { "+": "good", "-": "bad", "@": "muted" };
-
 /** Shows what somebody else has changed since the draft began. */
-export function Conflict({ draft: { base, compose }, present, resolve }: Props) {
+export function Conflict({ draft, theirs, lastEdit, resolve }: Props) {
   const box = useRef<HTMLDivElement>(null);
-  const lines = useMemo(() => compareTexts(base, present.compose), [base, present.compose]);
-  const merged = useMemo(() => mergeFiles(base, compose, present.compose), [base, compose, present.compose]);
-  const { user = "", action = "", atMs } = present.lastEdit ?? {};
+  const merged = useMemo(() => mergeDraft(draft, theirs), [JSON.stringify([draft, theirs])]);
+  const { user = "", action = "", atMs } = lastEdit ?? {};
   useEffect(() => void box.current?.scrollIntoView({ block: "nearest" }), []);
   return (
     <div ref={box} class="notice warn lines conflict">
@@ -33,14 +32,10 @@ export function Conflict({ draft: { base, compose }, present, resolve }: Props) 
           </>
         )}
       </p>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
-      <pre class="source-text" tabIndex={0}>
-        {lines.map((line, index) => (
-          <span key={index} class={marks[line.charAt(0)]}>
-            {showControls(line.replace(/^@/, ""))}
-          </span>
-        ))}
-      </pre>
+      <FileChanges
+        before={allFilesOf({ compose: draft.base, files: draft.baseFiles ?? theirs.files })}
+        after={allFilesOf(theirs)}
+      />
       {!merged && <p>A merge needs a draft that is valid YAML, without aliases at the changed keys.</p>}
       {merged && merged.clashes.length > 0 && (
         <p>
@@ -49,10 +44,14 @@ export function Conflict({ draft: { base, compose }, present, resolve }: Props) 
         </p>
       )}
       <div class="row">
-        <button type="button" class="primary" disabled={!merged} onClick={() => merged && resolve(merged.text)}>
+        <button type="button" class="primary" disabled={!merged} onClick={() => merged && resolve(merged.texts)}>
           Merge into my draft
         </button>
-        <button type="button" title="The next apply undoes these changes." onClick={() => resolve(compose)}>
+        <button
+          type="button"
+          title="The next apply undoes these changes."
+          onClick={() => resolve({ values: { ...draft.baseFiles, ...draft.values } })}
+        >
           Keep only my text
         </button>
       </div>

@@ -1,4 +1,4 @@
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
 import { type Result, useCall } from "../api/useCall";
@@ -7,11 +7,15 @@ import { Page } from "../ui/layout";
 import { Prose } from "../ui/marks";
 import { linkTo, routeStore } from "../ui/route";
 import { Conflict } from "./Conflict";
+import { Drift } from "./Drift";
 import { type Draft, draftChanges, readDraft, removeDraft, saveDraft } from "./drafts";
+import { draftOf, isOnly, type Original, originalOf } from "./edits";
 import { nameIn } from "./names";
-import { describeOrigin } from "./origins";
+import { describeOrigin, hasOwnFile } from "./origins";
+import { projectOf } from "./project";
 import { QuickChange } from "./QuickChange";
-import { includeForm } from "./settings";
+import { StoredConfigs } from "./StoredConfigs";
+import type { Texts } from "./settings";
 import { usePlan } from "./usePlan";
 import { Workbench } from "./Workbench";
 
@@ -32,72 +36,99 @@ export function EditPage({ id: stack }: { id: string }) {
 
 function Edit({ stack }: { stack: string }) {
   draftChanges.use();
-  const page = `edit/${stack}`;
-  const result = useCall("Api/ExportStack", { stack });
-  const present = result.data;
-  const planning = usePlan(page);
-  const stored = readDraft(page);
-  const draft = draftOf(stack, stored, present);
-  // This happens when an apply has succeeded, but its answer was lost.
-  const isDone = !!stored && stored.compose !== stored.base && isOnly(present?.compose, stored);
-  useEffect(() => void (isDone && removeDraft(page)), [isDone]);
-  if (!draft) return <Loaded result={result}>{() => null}</Loaded>;
-  // Other tabs cannot see this tab's form, so only the tab that edits may find a draft empty.
-  const change = (changes: Partial<Draft>) => {
-    const next = { ...draft, ...changes };
-    if (isOnly(next.base, next)) removeDraft(page);
-    else saveDraft(page, next);
-  };
-  const changeAndPlan = (compose: string) => {
-    change({ compose, form: undefined });
-    return planning.makePlan({ ...draft, compose, form: undefined });
-  };
-  const makePlan = async () => {
-    const compose = includeForm(draft.compose, draft.form);
-    await (compose === draft.compose ? planning.makePlan(draft) : changeAndPlan(compose));
-  };
-  const resolve = (compose: string) => {
-    planning.dropPlan();
-    if (present) change({ compose, base: present.compose, revision: present.revision });
-  };
+  const result = useCall("Api/ExportStack", { stack, withText: true });
+  const [wantsOwn, setWantsOwn] = useState<boolean>();
+  const [present, stored] = [result.data, readDraft(`edit/${stack}`)];
+  if (!present && !(stored && result.error)) return <Loaded result={result}>{() => null}</Loaded>;
+  const original = present && originalOf(stack, present, stored ? !!stored.isOwn : (wantsOwn ?? hasOwnFile(present)));
+  const shown = original ?? (stored && recall(stored));
   return (
     <>
-      <Hints result={result} />
-      {present && Number(present.revision) > Number(draft.revision) && (
-        <Conflict draft={draft} present={present} resolve={resolve} />
+      <Hints result={result} original={original} />
+      {present && (
+        <Drift stack={stack} present={present}>
+          <div class="row">
+            <button type="button" disabled={!!stored} onClick={() => setWantsOwn(!original?.isOwn)}>
+              {original?.isOwn ? "Edit the export instead" : "Edit that file instead"}
+            </button>
+            {stored && <small>Apply or discard your draft first.</small>}
+          </div>
+        </Drift>
       )}
-      <QuickChange
-        key={routeStore.value.query.service}
-        draft={draft}
-        onEdit={(form) => change({ form })}
-        submit={changeAndPlan}
-      />
-      {!["", stack].includes(nameIn(draft.compose)) && (
-        <Notice tone="warn">
-          The file has another name, but this page still changes {stack}. To make a copy,{" "}
-          <a href={linkTo("apply")}>apply the file as a new stack</a>.
-        </Notice>
-      )}
-      <Workbench page={page} draft={draft} change={change} planning={{ ...planning, makePlan }} />
+      {shown && <DraftEditor original={shown} stored={stored} lastEdit={present?.lastEdit} />}
     </>
   );
 }
 
-function isOnly(compose: string | undefined, draft: Draft): boolean {
-  return draft.compose === compose && !draft.values[".env"] && !draft.form;
+function DraftEditor({
+  original,
+  stored,
+  lastEdit,
+}: {
+  original: Original;
+  stored?: Draft;
+  lastEdit: Present["lastEdit"];
+}) {
+  const { project, revision } = original;
+  const page = `edit/${project.stack}`;
+  const planning = usePlan(page, project);
+  const draft = draftOf(original, stored);
+  const env = projectOf(draft, project).files[".env"] ?? "";
+  // This happens when an apply has succeeded, but its answer was lost.
+  const isDone = draft.revision !== revision && isOnly(project, draft);
+  useEffect(() => void (isDone && removeDraft(page)), [isDone]);
+  // Other tabs cannot see this tab's further files, so only the tab that edits may find a draft empty.
+  const change = (changes: Partial<Draft>) => {
+    const next = { ...draft, ...changes };
+    if (isOnly(project, next)) removeDraft(page);
+    else saveDraft(page, next);
+    return next;
+  };
+  const write = (texts: Texts) =>
+    change({
+      compose: texts.compose,
+      values: texts.env === env ? draft.values : { ...draft.values, ".env": texts.env },
+    });
+  const resolve = (texts: Partial<Draft>) => {
+    planning.dropPlan();
+    change({ ...texts, base: project.compose, baseFiles: project.files, revision });
+  };
+  return (
+    <>
+      {Number(revision) > Number(draft.revision) && (
+        <Conflict draft={draft} theirs={project} lastEdit={lastEdit} resolve={resolve} />
+      )}
+      <QuickChange
+        key={routeStore.value.query.service}
+        texts={{ compose: draft.compose, env }}
+        onChange={write}
+        plan={(texts) => planning.makePlan(write(texts))}
+      />
+      {!["", project.stack, nameIn(draft.base)].includes(nameIn(draft.compose)) && (
+        <Notice tone="warn">
+          The file has another name, but this page still changes {project.stack}. To make a copy,{" "}
+          <a href={linkTo("apply")}>apply the file as a new stack</a>, and give it the contents of its secrets.
+        </Notice>
+      )}
+      <Workbench page={page} draft={draft} change={change} planning={planning} />
+      {may("secrets", project.stack) && <StoredConfigs draft={draft} change={change} />}
+    </>
+  );
 }
 
-function draftOf(stack: string, stored?: Draft, present?: Present): Draft | undefined {
-  if (!present) return stored;
-  const { compose, revision } = present;
-  if (!stored) return { stack, compose, base: compose, revision, values: {} };
-  // A new revision with the same file, such as after a new secret, leaves nothing to decide.
-  return stored.base === compose ? { ...stored, revision } : stored;
+// A draft must stay within reach when its stack is removed, or when the server does not answer.
+function recall({ stack, base, baseFiles = {}, revision, isOwn = false }: Draft): Original {
+  return { project: { stack, compose: base, files: baseFiles, isEdit: true, mustBeKept: isOwn }, revision, isOwn };
 }
 
-function Hints({ result: { data, error } }: { result: Result<Present> }) {
+function Hints({ result: { data, error }, original }: { result: Result<Present>; original?: Original }) {
   const origin = data && describeOrigin(data);
-  const warnings = [...(error ? [`The present file cannot be read. ${error}`] : []), ...(data?.warnings ?? [])];
+  const fixed = Object.keys(original?.project.environment ?? {}).join(", ");
+  const warnings = [
+    error ? `The present file cannot be read. ${error}` : "",
+    fixed && `A program has sent the values of ${fixed}, and .env cannot change them.`,
+    ...(original?.isOwn ? [] : (data?.warnings ?? [])),
+  ].filter(Boolean);
   return (
     <>
       {origin && (

@@ -14,5 +14,6 @@ test("an edit does not hide the place that has the original", () => {
 
 test("nothing is said if no other place applies the stack", () => {
   assert.equal(describeOrigin({ source: "", origins: [edit] }), "");
+  assert.equal(describeOrigin({ source: "", origins: [{ ...edit, isEdit: false }, laptop] }), "");
   assert.equal(describeOrigin({ source: "", origins: [{ ...laptop, way: "APPLY_WAY_SOURCE" }, laptop] }), "");
 });

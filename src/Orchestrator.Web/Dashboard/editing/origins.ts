@@ -14,13 +14,18 @@ export function describeOrigin({ source, origins }: Present): string {
     APPLY_WAY_UNKNOWN: "a file elsewhere",
     APPLY_WAY_CLI: "a file on another machine, with `orc apply`",
     APPLY_WAY_DOCKER: "a client of Docker",
-    APPLY_WAY_TEXT: "a file, through the dashboard or the HTTP API",
+    APPLY_WAY_TEXT: "",
     APPLY_WAY_SOURCE: "",
   };
   const place = places[origin.way];
   if (!place) return "";
   const first = origin.user ? `${nameUser(origin.user)} has applied this stack` : "This stack was applied";
   return `${first} from ${place}. The next apply from there replaces your edit, so change that file, too.`;
+}
+
+/** Returns whether the kept text is the stack's file. It no longer is once a laptop or a source has taken over. */
+export function hasOwnFile(present: Message<"ExportStackResponse">): boolean {
+  return Number(present.textRevision) > 0 && (present.textRevision === present.revision || !describeOrigin(present));
 }
 
 /** Turns a user of the API, such as "token:ci", into the subject of a sentence. */
