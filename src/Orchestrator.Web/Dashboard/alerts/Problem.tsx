@@ -33,15 +33,17 @@ export function Problem({ alert, cause }: { alert: Alert; cause?: Alert }) {
             {label}
           </a>
         ))}
-        <button
-          type="button"
-          class="quiet how"
-          aria-expanded={showsRemedy}
-          onClick={() => setShowsRemedy(!showsRemedy)}
-        >
-          More
-        </button>
-        {!cause && <SilenceAction alert={alert} />}
+        <span class="ending">
+          <button
+            type="button"
+            class="quiet how"
+            aria-expanded={showsRemedy}
+            onClick={() => setShowsRemedy(!showsRemedy)}
+          >
+            More
+          </button>
+          {!cause && <SilenceAction alert={alert} />}
+        </span>
       </div>
     </div>
   );

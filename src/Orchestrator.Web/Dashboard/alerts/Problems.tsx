@@ -2,19 +2,20 @@ import { useState } from "preact/hooks";
 import type { Message } from "../api/types";
 import { formatCount } from "../ui/format";
 import { Card } from "../ui/layout";
-import { countShown, type Group, groupAlerts, splitEffects } from "./groups";
+import { countShown, foldOutages, type Group, groupAlerts, splitEffects } from "./groups";
 import { Problem, toneOf } from "./Problem";
 
 export { Silences } from "./Silences";
 
 export function Problems({ alerts }: { alerts: Message<"Alert">[] }) {
   const [showsAll, setShowsAll] = useState(false);
-  const groups = groupAlerts(alerts);
+  const all = groupAlerts(alerts);
+  const groups = foldOutages(all);
   if (groups.length === 0) return null;
   const shown = showsAll ? groups : groups.slice(0, countShown(groups));
   return (
     <Card
-      title={formatCount(groups.length, "problem")}
+      title={formatCount(all.length, "problem")}
       actions={
         shown.length < groups.length && <small>{formatCount(groups.length - shown.length, "warning")} not shown</small>
       }
@@ -22,8 +23,7 @@ export function Problems({ alerts }: { alerts: Message<"Alert">[] }) {
       <ul class="problems">
         {shown.map((group, index) => (
           <li key={group.cause.key || index} class={toneOf(group.cause)}>
-            <Problem alert={group.cause} />
-            {group.effects.length > 0 && <Effects {...group} />}
+            <Row {...group} />
           </li>
         ))}
       </ul>
@@ -33,6 +33,25 @@ export function Problems({ alerts }: { alerts: Message<"Alert">[] }) {
         </button>
       )}
     </Card>
+  );
+}
+
+function Row({ cause, effects, alike }: Group) {
+  return (
+    <>
+      <Problem alert={cause} />
+      {effects.length > 0 && <Effects cause={cause} effects={effects} />}
+      {alike && (
+        <details class="effects">
+          <summary>
+            {alike.length} more outages of {cause.finding.stack}
+          </summary>
+          {alike.map((group) => (
+            <Row key={group.cause.key} {...group} />
+          ))}
+        </details>
+      )}
+    </>
   );
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { partOf } from "../test-browser";
-import { type Alert, countShown, groupAlerts, splitEffects } from "./groups";
+import { type Alert, countShown, foldOutages, groupAlerts, splitEffects } from "./groups";
 
 const alert = (key: string, weight: "OUTAGE" | "FAULT" | "RISK", causeKey = "") =>
   partOf<Alert>({ key, weight: `ALERT_WEIGHT_${weight}`, causeKey, finding: { about: key } });
@@ -32,4 +32,14 @@ test("folded effects still name their outages", () => {
   const { shown, summary } = splitEffects([...many(5, "OUTAGE"), ...many(1, "RISK")]);
   assert.deepEqual([shown.length, summary], [3, "3 more effects, with outages of OUTAGE3, OUTAGE4"]);
   assert.equal(splitEffects(many(1, "RISK")).summary, "1 effect");
+});
+
+test("many outages of one stack are one row, and a few keep their own", () => {
+  const of = (stack: string, count: number) =>
+    many(count, "OUTAGE").map((one) => ({ ...one, key: stack + one.key, finding: { ...one.finding, stack } }));
+  const rows = foldOutages(groupAlerts([...of("shop", 40), ...of("blog", 3), ...of("", 4)]));
+  assert.deepEqual(
+    rows.map(({ alike }) => alike?.length ?? 0),
+    [39, 0, 0, 0, 0, 0, 0, 0],
+  );
 });

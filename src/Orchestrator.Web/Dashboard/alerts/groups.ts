@@ -5,11 +5,14 @@ export type Alert = Message<"Alert"> & { finding: Message<"Finding"> };
 export interface Group {
   cause: Alert;
   effects: Alert[];
+  /** Further outages of the same stack, if they are too many for a row each. */
+  alike?: Group[];
 }
 
 const weights: Message<"AlertWeight">[] = ["ALERT_WEIGHT_OUTAGE", "ALERT_WEIGHT_FAULT", "ALERT_WEIGHT_RISK"];
 const causesAtFirst = 4;
 const effectsAtFirst = 3;
+const maxOutagesOfStack = 3;
 
 export function isOutage(alert: Alert): boolean {
   return alert.weight === "ALERT_WEIGHT_OUTAGE";
@@ -23,6 +26,17 @@ export function groupAlerts(all: Message<"Alert">[]): Group[] {
   return (byCause.get(undefined) ?? [])
     .map((cause) => ({ cause, effects: byCause.get(cause.key) ?? [] }))
     .sort((a, b) => weights.indexOf(a.cause.weight) - weights.indexOf(b.cause.weight));
+}
+
+/** Gives many outages of one stack a single row, in the place of the first. */
+export function foldOutages(groups: Group[]): Group[] {
+  const stackOf = ({ cause }: Group) => (isOutage(cause) && !cause.silenced && cause.finding.stack) || "";
+  const byStack = Map.groupBy(groups, stackOf);
+  return groups.flatMap((group) => {
+    const [first, ...alike] = byStack.get(stackOf(group)) ?? [];
+    if (!stackOf(group) || alike.length < maxOutagesOfStack) return [group];
+    return group === first ? [{ ...group, alike }] : [];
+  });
 }
 
 /** Returns the number of groups that are shown before the user asks for all. */
