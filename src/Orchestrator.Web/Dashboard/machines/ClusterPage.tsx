@@ -10,6 +10,7 @@ import { RareWork } from "../ui/RareWork";
 import { NewestBackups } from "../volumes/NewestBackups";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
 import { deletesBackups, readClusterPlan, showPlan, toPlanWords } from "../volumes/plans";
+import { RegistryLogins } from "./RegistryLogins";
 
 const schedule = ["cluster", "backup", "schedule"];
 const oldAuthority =
@@ -27,6 +28,7 @@ export function ClusterPage() {
           {({ data }) => <NewestBackups data={data} />}
         </Loaded>
       </Card>
+      <RegistryLogins />
       <Settings />
     </Page>
   );

@@ -44,6 +44,7 @@ export function listEntries(lists: Lists): Entry[] {
     ...actions("secrets", [may("secrets"), "Create a secret", "Create secret"]),
     ...actions("sources", [mayAnywhere("deploy"), "Add a Git source", "git add"]),
     ...actions("channels", [may("own"), "Add an alert channel", "Add channel"]),
+    ...actions("cluster", [may("own"), "Add a login for a registry", "login"]),
     ...actions("cluster", [may("own"), "Schedule backups of the cluster", "cluster backup schedule"]),
   ];
 }
