@@ -48,7 +48,10 @@ async function lookAtStack(page: Page): Promise<void> {
   await follow(page.getByRole("main"), stack);
   await page.getByRole("link", { name: /^route shop.example.com 1 serving/ }).waitFor();
   await page.getByRole("link", { name: /^volume data In use/ }).waitFor();
-  await inspect(page, "stack", "sesame");
+  await inspect(page, "stack", "(hidden)");
+  assert.doesNotMatch(await page.content(), /sesame/);
+  await press(page, "Show values");
+  await awaitText(page, "sesame");
   assert.ok(scripts.length > 0 && !/cm-editor|YAMLParseError/.test((await Promise.all(scripts)).join()));
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await press(page, "Copy");
@@ -108,6 +111,8 @@ async function loseSession(page: Page): Promise<void> {
   await logIn(page, await orc("token", "create", stack, "--role", `${stack}=deployer`));
   assert.equal(await page.getByLabel(".env").inputValue(), "KEY=private");
   assert.equal(await page.getByLabel("CPU limit").inputValue(), "0.7");
+  await page.getByLabel("CPU limit").fill("");
+  await page.keyboard.press("Tab");
   await orc("token", "rm", stack);
   await logIn(page, await orc("token", "create", `${stack}-other`, "--role", `${stack}=deployer`));
   await awaitText(editorOf(page), "api");

@@ -5,10 +5,13 @@ import { may } from "./api/session";
 import { useCall } from "./api/useCall";
 import { Drawing } from "./drawing/Drawing";
 import { Applies } from "./editing/Applies";
+import { Drift } from "./editing/Drift";
 import { draftChanges, readDraft } from "./editing/drafts";
+import { hasOwnFile } from "./editing/origins";
 import { PresentFile } from "./editing/PresentFile";
 import { PreviewList } from "./previews/PreviewList";
 import { previewsOf } from "./previews/previews";
+import { Application } from "./stacks/Application";
 import { StackActions } from "./stacks/StackActions";
 import { formatCount } from "./ui/format";
 import { Empty, Loaded, Notice } from "./ui/Loaded";
@@ -19,7 +22,7 @@ import { linkTo } from "./ui/route";
 export function StackPage({ id: stack }: { id: string }) {
   draftChanges.use();
   const services = listServices().filter((service) => service.stack === stack);
-  const present = useCall("Api/ExportStack", { stack });
+  const present = useCall("Api/ExportStack", { stack, hidesValues: true });
   const alerts = useCall("Alerting/ListAlerts", {}, 3000).data?.alerts ?? [];
   const source = present.data?.source;
   const parent = parentOf(stack);
@@ -61,6 +64,7 @@ export function StackPage({ id: stack }: { id: string }) {
         <Loaded result={present}>{() => null}</Loaded>
       ) : (
         <>
+          <Application stack={stack} services={services} />
           <Problems alerts={alerts.filter((alert) => alert.finding?.stack === stack)} />
           <Card title="Services">
             {services.length ? <Drawing stack={stack} services={services} /> : <Empty>It has no services.</Empty>}
@@ -69,6 +73,9 @@ export function StackPage({ id: stack }: { id: string }) {
             <Card title={parent ? "Preview" : "Previews"}>
               <PreviewList previews={previews} />
             </Card>
+          )}
+          {present.data && hasOwnFile(present.data) && may("deploy", stack) && (
+            <Drift stack={stack} present={present.data} />
           )}
           <div class="bench">
             <PresentFile stack={stack} result={present} />

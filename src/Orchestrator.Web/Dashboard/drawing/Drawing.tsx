@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Service } from "../api/cluster";
 import { useCall } from "../api/useCall";
+import { outward } from "../stacks/addresses";
 import { showControls } from "../ui/format";
 import { Icon } from "../ui/Icon";
 import { Badge } from "../ui/marks";
@@ -66,6 +67,7 @@ function PartLink({ box: { part, x, y, width, height }, choose }: { box: Box<Par
     <a
       class={`part is-${part.kind} ${tone}`}
       href={part.link}
+      {...(part.link.startsWith("http") ? outward : {})}
       title={whole}
       style={{ left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }}
       onPointerEnter={() => choose(part.id)}

@@ -1,6 +1,7 @@
 import { clusterStore, type Service } from "../api/cluster";
 import type { Message } from "../api/types";
 import { isResting, stateOfService } from "../services/states";
+import { addressOfPort, addressOfRoute } from "../stacks/addresses";
 import { formatEnum } from "../ui/format";
 import type { Tone } from "../ui/marks";
 import { linkTo } from "../ui/route";
@@ -54,7 +55,7 @@ function needsOf({ spec }: Service): string[] {
 
 function entrancesOf(service: Service, endpoint?: Message<"EndpointStatus">): Part[] {
   const { id, name, spec } = service;
-  const shared = { state: stateOfEntrance(service, endpoint), link: linkTo("routes"), relation: `leads to ${name}` };
+  const shared = { state: stateOfEntrance(service, endpoint), relation: `leads to ${name}` };
   const routes = (spec?.http ?? []).map(({ host, path, port, certificate, ordered }) => ({
     kind: "route" as const,
     title: host + (path === "/" ? "" : path),
@@ -65,7 +66,16 @@ function entrancesOf(service: Service, endpoint?: Message<"EndpointStatus">): Pa
     title: `${published || publishedSctp}/${formatEnum(protocol).toLowerCase()}`,
     detail: `to port ${target}`,
   }));
-  return [...routes, ...ports].map((part, index) => ({ id: `${id} in ${index}`, ...part, ...shared }));
+  const addresses = [
+    ...(spec?.http ?? []).map(addressOfRoute),
+    ...(spec?.ports ?? []).map((port) => addressOfPort(id, port)),
+  ];
+  return [...routes, ...ports].map((part, index) => ({
+    id: `${id} in ${index}`,
+    link: addresses[index] ?? linkTo("routes"),
+    ...part,
+    ...shared,
+  }));
 }
 
 function stateOfEntrance(service: Service, endpoint?: Message<"EndpointStatus">): State {

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { callApi } from "../api/client";
 import { may } from "../api/session";
 import type { Message } from "../api/types";
-import { useCall } from "../api/useCall";
+import { useCall, usePoll } from "../api/useCall";
 import { RevertEffects } from "../history/RevertEffects";
 import { Origin } from "../sources/marks";
 import { Action } from "../ui/Action";
@@ -10,6 +10,8 @@ import { showControls } from "../ui/format";
 import { Empty, Loaded } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { Ago, Badge, Diff } from "../ui/marks";
+import { FileChanges } from "./FileChanges";
+import { allFilesOf, startOf } from "./project";
 
 type Apply = Message<"StackApply">;
 
@@ -36,7 +38,9 @@ export function Applies({ stack }: { stack: string }) {
 }
 
 function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
-  const { stack, number, user, atMs, changes, origin } = apply;
+  const { stack, number, user, atMs, changes, origin, textVersion } = apply;
+  const newest = later.findLast((newer) => newer.textVersion)?.textVersion;
+  const [compares, setCompares] = useState(false);
   const [showsAll, setShowsAll] = useState(false);
   return (
     <li>
@@ -58,6 +62,7 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
             run={() => revert(apply, later)}
           >
             <RevertEffects stack={stack} number={number} />
+            {textVersion && <p>The stack also gets the files of that apply back.</p>}
             <p>It undoes these later changes, so services that were added since are removed:</p>
             <Diff lines={[...new Set(later.flatMap((newer) => newer.changes))]} />
           </Action>
@@ -70,8 +75,23 @@ function Entry({ apply, later }: { apply: Apply; later: Apply[] }) {
           Show all changes
         </button>
       )}
+      {textVersion && newest && textVersion !== newest && may("deploy", stack) && (
+        <details onToggle={(event) => setCompares(event.currentTarget.open)}>
+          <summary>Compare its files with the newest</summary>
+          {compares && <Comparison stack={stack} from={textVersion} to={newest} />}
+        </details>
+      )}
     </li>
   );
+}
+
+function Comparison({ stack, from, to }: { stack: string; from: string; to: string }) {
+  const read = async (textVersion: string, signal: AbortSignal) => {
+    const { text } = await callApi("Api/ExportStack", { stack, withText: true, textVersion }, signal);
+    return allFilesOf(text ? startOf(text) : {});
+  };
+  const result = usePoll(from + to, 0, (signal) => Promise.all([read(from, signal), read(to, signal)]));
+  return <Loaded result={result}>{([before, after]) => <FileChanges before={before} after={after} />}</Loaded>;
 }
 
 // The user has agreed only to the changes in the dialog.

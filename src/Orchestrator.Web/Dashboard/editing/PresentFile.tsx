@@ -1,31 +1,49 @@
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
+import { callApi, describeError } from "../api/client";
+import { may } from "../api/session";
 import type { Message } from "../api/types";
 import type { Result } from "../api/useCall";
 import { saveFile } from "../ui/download";
-import { formatCommand, showControls } from "../ui/format";
+import { showControls } from "../ui/format";
 import { Loaded, Warnings } from "../ui/Loaded";
 import { Card } from "../ui/layout";
+import { ShowValues } from "../ui/ShowValues";
+import { hasOwnFile } from "./origins";
+import { allFilesOf, type Files, startOf } from "./project";
 
-export function PresentFile({ stack, result }: { stack: string; result: Result<Message<"ExportStackResponse">> }) {
-  const text = result.data?.compose;
+type Present = Message<"ExportStackResponse">;
+
+/** The result has no values. The browser gets them only when the user asks. */
+export function PresentFile({ stack, result }: { stack: string; result: Result<Present> }) {
   const [note, setNote] = useState("");
-  useEffect(() => setNote(""), [text]);
-  const copy = async () => {
+  const [opened, setOpened] = useState<Present>();
+  const whole = opened?.revision === result.data?.revision ? opened : undefined;
+  const seesValues = may("deploy", stack) || may("secrets", stack);
+  const read = (use: (present: Present) => unknown) => {
+    setNote("");
+    callApi("Api/ExportStack", { stack, withText: true })
+      .then(use)
+      .catch((error) => setNote(describeError(error)));
+  };
+  const copy = async (present: Present) => {
     // The clipboard is missing behind a proxy without TLS.
-    const isCopied = await navigator.clipboard?.writeText(text ?? "").then(
+    const isCopied = await navigator.clipboard?.writeText(composeOf(present)).then(
       () => true,
       () => false,
     );
     setNote(isCopied ? "Copied." : "The browser refuses to copy.");
   };
-  const download = () => saveFile(`${stack}.yaml`, [text ?? ""], "application/yaml");
-  const actions = text && (
+  const download = (present: Present) => saveFile(`${stack}.yaml`, [composeOf(present)], "application/yaml");
+  const actions = result.data && (
     <>
       <small role="status">{note}</small>
-      <button type="button" onClick={copy}>
+      {seesValues && (
+        <ShowValues isShown={!!whole} onChange={(shows) => (shows ? read(setOpened) : setOpened(undefined))} />
+      )}
+      <button type="button" onClick={() => read(copy)}>
         Copy
       </button>
-      <button type="button" title={formatCommand(["stack", "export", stack])} onClick={download}>
+      <button type="button" onClick={() => read(download)}>
         Download
       </button>
     </>
@@ -33,17 +51,59 @@ export function PresentFile({ stack, result }: { stack: string; result: Result<M
   return (
     <Card title="Compose file" actions={actions}>
       <Loaded result={result}>
-        {({ compose, warnings, valuesHidden }) => (
+        {(present) => (
           <>
-            <Warnings texts={warnings} />
-            {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
-            <pre class="source-text" tabIndex={0}>
-              {showControls(compose)}
-            </pre>
-            {valuesHidden && <p class="foot muted">Only deployers see the values that are marked (hidden).</p>}
+            <Warnings texts={present.warnings} />
+            {Object.entries(filesOf(whole ?? present)).map(([name, text]) => (
+              <Source key={name} name={name} text={text} />
+            ))}
+            {!seesValues && <p class="foot muted">Only deployers see the values that are marked (hidden).</p>}
+            {may("deploy", stack) && !whole && hasOwnFile(present) && (
+              <p class="foot muted">
+                This is what runs now. Your own file, with its comments, appears with the values.
+              </p>
+            )}
           </>
         )}
       </Loaded>
     </Card>
+  );
+}
+
+function composeOf(present: Present): string {
+  return present.text && hasOwnFile(present) ? present.text.compose : present.compose;
+}
+
+// The first lines of an export matter only to its apply.
+function filesOf(present: Present): Files {
+  if (present.text && hasOwnFile(present)) return allFilesOf(startOf(present.text));
+  return allFilesOf({ compose: present.compose.replace(/^(#.*\n)+/, "").replace(/^x-orc-keep: true\n/m, "") });
+}
+
+function Source({ name, text }: { name: string; text: string }) {
+  const colour = (line: string, index: number) => {
+    const [, lead, key, value, comment] = /^([ -]*)([\w./-]+(?=:(?: |$)|=))?(.*?)((?<!\S)#.*)?$/s.exec(line) ?? [];
+    return (
+      <span key={index}>
+        {lead}
+        <b>{key}</b>
+        {value}
+        <i>{comment}</i>
+        {"\n"}
+      </span>
+    );
+  };
+  return (
+    <>
+      {name !== "compose.yaml" && (
+        <p class="foot">
+          <code>{showControls(name)}</code>
+        </p>
+      )}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+      <pre class="source-text" tabIndex={0}>
+        {text.trimEnd().split(/\r?\n/).map(showControls).map(colour)}
+      </pre>
+    </>
   );
 }

@@ -35,7 +35,7 @@ export function ExistingStack({ stack }: { stack: string }) {
 }
 
 function Replaced({ stack }: { stack: string }) {
-  const present = useCall("Api/ExportStack", { stack }, 0).data;
+  const present = useCall("Api/ExportStack", { stack, hidesValues: true }, 0).data;
   return (
     <Notice tone="warn">
       <p>

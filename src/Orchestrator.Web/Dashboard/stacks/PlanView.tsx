@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { describeError, streamApi } from "../api/client";
-import { listServices } from "../api/cluster";
+import { clusterStore, listServices } from "../api/cluster";
 import type { AnswerOf, Message, RequestOf } from "../api/types";
 import { Action } from "../ui/Action";
 import { Form } from "../ui/Form";
@@ -94,6 +94,7 @@ export function PlannedActions({ actions }: { actions: Message<"PlannedAction">[
 }
 
 function Progress({ stack, revision }: { stack: string; revision: string }) {
+  clusterStore.use();
   const [verdict, setVerdict] = useState<Message<"StackVerdict">>();
   const [error, setError] = useState("");
   useEffect(() => {
@@ -105,6 +106,9 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
   }, [stack, revision]);
   const [tone, usual] = verdicts[verdict?.state ?? "VERDICT_STATE_WAITING"];
   const isStopped = listServices().some((service) => service.stack === stack && service.stopped);
+  const waiting = listServices().filter(
+    (service) => service.stack === stack && service.rollout?.state === "ROLLOUT_CANARY",
+  );
   const summary = verdict?.planned && isStopped ? "The change is stored, and the stack stays stopped." : usual;
   const details = [verdict?.planned ? "" : (verdict?.message ?? ""), ...(verdict?.services ?? [])];
   return (
@@ -115,6 +119,12 @@ function Progress({ stack, revision }: { stack: string; revision: string }) {
           <Prose text={text} />
         </p>
       ))}
+      {verdict?.state === "VERDICT_STATE_WAITS_FOR_PERSON" &&
+        waiting.map(({ id, name }) => (
+          <p key={id}>
+            A decision is due: <a href={linkTo(`services/${id}`)}>judge the new version of {name}</a>.
+          </p>
+        ))}
       <p>
         <a href={linkTo(`stacks/${stack}`)}>Open {stack}</a>
       </p>

@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { formatBytes, formatCommand, formatDuration, formatEnum, formatTime, showControls } from "./format";
+import {
+  formatBytes,
+  formatCommand,
+  formatDuration,
+  formatEnum,
+  formatTime,
+  shortenImages,
+  showControls,
+} from "./format";
 
 test("a shell reads a command as the words that it was made of", () => {
   const words = ["plain", "", "two words", "it's", "$HOME", "`id`", "a;b", "*", "~", "line\nbreak", "back\\slash"];
@@ -35,4 +43,12 @@ test("the value of an enum is shown as its last word", () => {
 test("control characters cannot hide or reorder the text of a log", () => {
   assert.equal(showControls("\u001b[31mred\u001b[0m\tok\r"), "red\tok");
   assert.equal(showControls("a\rb\u202ec"), "a\\u000db\\u202ec");
+});
+
+test("a change of an image shows digests only if nothing else differs", () => {
+  const change = (from: string, to: string) =>
+    shortenImages(`web: image: ${from}@sha256:${"a".repeat(64)} -> ${to}@sha256:${"b".repeat(64)}`);
+  assert.equal(change("hub:5000/x/web", "hub:5000/x/web:2"), "web: image: web:latest -> web:2");
+  assert.equal(change("x/web:1", "y/web:1"), "web: image: x/web:1 -> y/web:1");
+  assert.equal(change("web", "web"), "web: image: web@sha256:aaaaaaaaaaaa -> web@sha256:bbbbbbbbbbbb");
 });

@@ -74,3 +74,20 @@ export function escapeControls(text: string): string {
 export function decodeBase64(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
+
+/** Shortens a change of an image to what differs: its tag, else its name, and only else its digest. */
+export function shortenImages(change: string): string {
+  const [, field, before = "", after = ""] = /^((?:\S+: )?image): ([^\s@]+)\S* -> ([^\s@]+)\S*$/.exec(change) ?? [];
+  if (before === after) return change.replace(/(@sha256:\w{12})\w{52}/g, "$1");
+  const [[oldName, oldTag = "latest"], [name, tag = "latest"]] = [
+    before.split(/:(?=[^/]+$)/),
+    after.split(/:(?=[^/]+$)/),
+  ];
+  const short = name?.split("/").at(-1);
+  return oldName === name ? `${field}: ${short}:${oldTag} -> ${short}:${tag}` : `${field}: ${before} -> ${after}`;
+}
+
+/** Names a changed file of a pasted stack as its compose file does. */
+export function shortenFiles(change: string): string {
+  return change.replace(/files of (\/orc-sent-files\/[^/]+)?\/srv\/orc-stacks\/[^/]+\//, "./");
+}

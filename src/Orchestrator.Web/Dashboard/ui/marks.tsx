@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { nowMs } from "../api/client";
 import { Store } from "../api/Store";
-import { formatCommand, formatDuration, formatTime, showControls } from "./format";
+import { formatCommand, formatDuration, formatTime, shortenFiles, shortenImages, showControls } from "./format";
 
 export type Tone = "good" | "warn" | "bad" | "info" | "idle";
 
@@ -54,7 +54,7 @@ export function Diff({ lines }: { lines: string[] }) {
   return (
     <ul class="diff">
       {lines
-        .map((line) => showControls(line).replace(/(@sha256:\w{12})\w{52}/g, "$1"))
+        .map((line) => shortenFiles(shortenImages(showControls(line))))
         .map((line) => {
           const [, field, before, after] = /^((?:[\w./ -]+: )+)(.*?) -> (.*)$/s.exec(line) ?? [];
           return (
