@@ -20,6 +20,20 @@ public sealed class EditorTests(Lab lab) : LabTest
 
     [Fact]
     [Slow(Part.Shipped)]
+    public async Task A_pasted_file_comes_back_with_its_variables_and_files()
+    {
+        (await lab.PushAsync("apps/edited:1")).Succeeded();
+        (await lab.PushAsync("apps/edited:2", "--env", "VERSION=2")).Succeeded();
+        await using var web = await WebPrograms.EnableAsync(lab);
+
+        await web.RunAsync("own-files", [Name, $"{Lab.Registry}/apps/edited", $"{Port}"]);
+
+        Assert.Contains($"/srv/orc-stacks/{Name}/data", (await lab.OrcAsync("volume", "ls")).Succeeded());
+        (await lab.OrcAsync("stack", "deny", Name, $"path:/srv/orc-stacks/{Name}/data")).Succeeded();
+    }
+
+    [Fact]
+    [Slow(Part.Shipped)]
     public async Task An_empty_cluster_offers_templates_that_apply_and_a_search_that_only_asks()
     {
         string[] images =
