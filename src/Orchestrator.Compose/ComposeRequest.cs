@@ -1,3 +1,5 @@
+using Orchestrator.Units;
+
 namespace Orchestrator.Compose;
 
 /// <summary>The compose files to load, and what they may use: other files and environment variables.</summary>
@@ -41,6 +43,9 @@ public sealed record ComposeRequest(string Directory, Func<string, Stream?> Open
     /// key <c>name</c> of the files, and else from the directory.
     /// </summary>
     public string? StackName { get; init; }
+
+    /// <summary>The rules by which the sources of mounts and lists of files are read.</summary>
+    public PathRules Paths { get; init; } = SystemRules.Current.Paths;
 
     /// <summary>True for the stack of a Git source. No compose file is then searched above the project's directory, and
     /// another name in the files gives a warning.</summary>

@@ -53,13 +53,14 @@ internal static class FlagValues
     /// <summary>Parses a volume such as "NAME:/path[:ro]", "/host:/path[:options]" or "/path".</summary>
     public static MountSpec Volume(string text)
     {
-        var parts = text.Split(':');
+        var parts = PathRules.SplitMount(text);
         if (parts.Length > 3 || parts.Any(p => p.Length == 0))
             throw new FormatException("expected [NAME|/HOST/PATH:]/CONTAINER/PATH[:ro|rw]");
         if (parts.Length == 1)
             return new MountSpec { Type = MountType.Volume, Target = Absolute(parts[0]) };
         var mount = new MountSpec { Target = Absolute(parts[1]) };
-        (mount.Type, mount.Source) = parts[0][0] is '/' or '.' or '~' ? (MountType.Bind, HostPath(parts[0])) : (MountType.Volume, parts[0]);
+        (mount.Type, mount.Source) =
+            PathRules.IsPath(parts[0]) ? (MountType.Bind, HostPath(parts[0])) : (MountType.Volume, parts[0]);
         foreach (var option in parts.Length == 3 ? parts[2].Split(',') : [])
             Apply(mount, option);
         return mount;
@@ -220,8 +221,15 @@ internal static class FlagValues
 
     private static string Absolute(string path) => path.StartsWith('/') ? path : throw new FormatException($"\"{path}\" is not absolute, as a path in a container must be");
 
-    private static string HostPath(string path) =>
-        Path.GetFullPath(path.StartsWith("~/", StringComparison.Ordinal) ? (Environment.GetEnvironmentVariable("HOME") ?? "/root") + path[1..] : path);
+    private static string HostPath(string path)
+    {
+        var paths = SystemRules.Current.Paths;
+        if (PathRules.IsPath(path) && paths.RefusalOf(path) is { } refusal)
+            throw new FormatException(refusal);
+        var home = paths.FindHome(Environment.GetEnvironmentVariable) ?? "/root";
+        var directory = paths.IsAbsolute(path) ? path : Environment.CurrentDirectory;
+        return paths.OnNodes(path, paths.Resolve(path, directory, home));
+    }
 
     private static long Bytes(string text) => ByteSize.TryParse(text, out var bytes) ? bytes : throw new FormatException($"size: expected {ByteSize.Accepted}");
 

@@ -3,7 +3,6 @@ using Orchestrator.Compose.Interpolation;
 using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Stacks;
-using Orchestrator.Compose.Values;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
 using Orchestrator.Model.PreviewCopies;
@@ -41,7 +40,7 @@ public static class ComposeLoader
         var name = "";
         string? Lookup(string variable) => variable != StackName.Variable ? variables.Find(variable)
             : name.Length > 0 ? name : request.StackName ?? variables.Find(variable) ?? "";
-        var tree = new ComposeTree(request.Open, report);
+        var tree = new ComposeTree(request.Open, request.Paths, report);
         var roots = tree.ReadFiles(files, request.Directory, Lookup);
         if (report.HasErrors)
             return new ComposeResult(null, report.Errors, report.Warnings);
@@ -90,7 +89,8 @@ public static class ComposeLoader
                 KeepsStored = draft.KeepsStored,
                 FromRegistry = draft.FromRegistry,
                 Facts = new ProjectFacts { Unset = { report.Notes.Unset } },
-                Directory = DataPaths.Normalize(NodePaths.Of(".", Path.GetFullPath(request.Directory))),
+                Directory = DataPaths.Normalize(
+                    request.Paths.OnNodes(".", request.Paths.Resolve(".", request.Directory))),
                 RelativePaths = report.Notes.RelativePaths,
             };
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Merging;
 
@@ -27,7 +28,7 @@ internal static class ItemKey
     {
         if (item is not YamlScalar scalar)
             return Value(item, "target")?.TrimEnd('/');
-        var parts = scalar.Value.Split(':');
+        var parts = PathRules.SplitMount(scalar.Value);
         return (parts.Length == 1 ? parts[0] : parts[1]).TrimEnd('/');
     }
 

@@ -1,13 +1,14 @@
 using Orchestrator.Compose.Interpolation;
 using Orchestrator.Compose.Merging;
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Projects;
 
 /// <summary>
 /// Reads the compose files of a project, and the files that they include or extend, into one document.
 /// </summary>
-internal sealed class ComposeTree(Func<string, Stream?> open, Report report)
+internal sealed class ComposeTree(Func<string, Stream?> open, PathRules paths, Report report)
 {
     // The largest number of files in a project. Without this limit, a few files could include each other in so many
     // ways that loading takes far too long.
@@ -69,7 +70,7 @@ internal sealed class ComposeTree(Func<string, Stream?> open, Report report)
     private IEnumerable<YamlMapping> ReadFile(string file, string directory, Func<string, string?> lookup)
     {
         report.Note(file);
-        var origin = new Origin(file, directory, lookup);
+        var origin = new Origin(file, directory, lookup) { Paths = paths };
         var whole = new Position(0, 0, origin);
         var (text, error) = ++_files > FilesMost
             ? (null,

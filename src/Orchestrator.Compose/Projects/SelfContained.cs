@@ -1,5 +1,6 @@
 using Orchestrator.Compose.Values;
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Projects;
 
@@ -55,13 +56,13 @@ internal static class SelfContained
 
     private static YamlScalar Absolute(YamlScalar scalar) => With(scalar, Absolute(scalar.Value, scalar.At.Origin!));
 
-    private static string Absolute(string path, Origin origin) => Path.GetFullPath(origin.PathOf(path));
+    // On Windows, a path that begins with a slash is one of the nodes, and must not get a drive.
+    private static string Absolute(string path, Origin origin) =>
+        path.StartsWith('/') ? origin.NodePathOf(path) : origin.FullPathOf(path);
 
-    private static YamlScalar ShortVolume(YamlScalar scalar)
-    {
-        var parts = scalar.Value.Split(':', 2);
-        return parts.Length == 2 && parts[0] is ['.' or '~' or '/', ..] ? With(scalar, $"{Absolute(parts[0], scalar.At.Origin!)}:{parts[1]}") : scalar;
-    }
+    private static YamlScalar ShortVolume(YamlScalar scalar) =>
+        PathRules.SplitMount(scalar.Value) is [var source, _, ..] && PathRules.IsPath(source)
+            ? With(scalar, Absolute(source, scalar.At.Origin!) + scalar.Value[source.Length..]) : scalar;
 
     private static YamlScalar Option(YamlScalar scalar) =>
         scalar.Value.StartsWith("seccomp", StringComparison.Ordinal) && scalar.Value.Length > 8 && scalar.Value[8..] != "unconfined"

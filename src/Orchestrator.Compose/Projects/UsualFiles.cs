@@ -17,14 +17,16 @@ internal static class UsualFiles
     ];
 
     /// <summary>
-    /// Returns the files that COMPOSE_FILE lists, separated by COMPOSE_PATH_SEPARATOR or a colon. If this variable is
+    /// Returns the files that COMPOSE_FILE lists, separated by COMPOSE_PATH_SEPARATOR or as in PATH. If the former is
     /// not set, the result is compose.yaml or a file with a similar name, and its override file. They are searched in
     /// the project's directory and then in those above it.
     /// </summary>
     public static IReadOnlyList<string> Find(ComposeRequest request, Func<string, string?> lookup, Report report)
     {
         if (lookup("COMPOSE_FILE") is { Length: > 0 } named)
-            return named.Split(lookup("COMPOSE_PATH_SEPARATOR") is { Length: > 0 } separator ? separator : ":", StringSplitOptions.RemoveEmptyEntries);
+            return named.Split(
+                lookup("COMPOSE_PATH_SEPARATOR") is { Length: > 0 } separator ? separator : request.Paths.ListSeparator,
+                StringSplitOptions.RemoveEmptyEntries);
         for (var directory = request.Directory; directory is not null;
             directory = request.IsOfSource ? null : Path.GetDirectoryName(directory))
             if (Choose(s_names, directory) is { } file)

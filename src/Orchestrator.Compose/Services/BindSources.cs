@@ -1,8 +1,8 @@
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Templating;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Services;
 
@@ -24,28 +24,30 @@ internal sealed class BindSources
 
     public void Resolve(Field item, MountSpec mount)
     {
-        var (written, project) = (mount.Source, Path.GetFullPath(item.PathOf(".")));
-        var local = Path.GetFullPath(item.PathOf(written));
-        mount.Source = NodePaths.Of(written, local);
-        item.Report.Notes.NotePath(written, mount.Source);
-        if (written is "~" or ['~', '/', ..] && (item.Lookup("HOME") ?? item.Lookup("USERPROFILE")) is null)
+        var (written, origin) = (mount.Source, item.Node.At.Origin!);
+        var (paths, project, local) = (origin.Paths, origin.FullPathOf("."), origin.FullPathOf(written));
+        mount.Source = origin.NodePathOf(written);
+        item.Report.Notes.NotePath(written, mount.Source, paths);
+        if (paths.IsInHome(written) && paths.FindHome(item.Lookup) is null)
             item.Report.NoteMissing(item.Node.At, $"{item.Path}: there is no home directory for ~", "HOME");
         var source = DataPaths.Of(mount);
-        if (source is not null && !written.StartsWith('/'))
+        if (source is not null && !written.StartsWith('/') && !paths.IsAbsolute(written))
             _relative.Add(source);
-        var isOfProject = written.StartsWith('/') ? project != "/" && DataPaths.IsWithin(local, project)
-            : !written.StartsWith('~');
+        var isOfProject = paths.IsAbsolute(written) ? !IsRoot(paths, project) && paths.IsWithin(local, project)
+            : written is not ['~' or '/', ..];
         if (item.IsMapping && item.Entries().Any(e => e.Key == Key && e.Flag() == false))
             _ofNodes.Add(source ?? "");
         else if (source is not null && isOfProject && mount.Propagation.Length == 0 && !TextTemplate.IsTemplate(source))
-            _sent.Add(new(source, Path.TrimEndingDirectorySeparator(local), Containing(project, local),
+            _sent.Add(new(source, Path.TrimEndingDirectorySeparator(local), Containing(paths, project, local),
                 $"{item.Node.At.Origin!.File}:{item.Node.At.Line}: {item.Path}"));
         else if (!written.StartsWith('/'))
             item.Report.Warn(item.Node.At, item.Path,
                 $"uses the path {mount.Source} of the node; files of this machine are not copied there");
     }
 
-    private static string Containing(string directory, string path) =>
-        Path.GetRelativePath(directory, path).Split(Path.DirectorySeparatorChar)[0] == ".."
-            ? Containing(Path.GetDirectoryName(directory)!, path) : directory;
+    private static bool IsRoot(PathRules paths, string directory) => paths.Resolve("..", directory) == directory;
+
+    private static string Containing(PathRules paths, string directory, string path) =>
+        paths.IsWithin(path, directory) || IsRoot(paths, directory) ? directory
+            : Containing(paths, paths.Resolve("..", directory), path);
 }

@@ -1,5 +1,4 @@
 using Orchestrator.Compose.Fields;
-using Orchestrator.Compose.Values;
 using Orchestrator.Model;
 
 namespace Orchestrator.Compose.Services;
@@ -38,9 +37,9 @@ internal static class DriverOptionsReader
     // other bind mounts.
     private static void MakeAbsolute(Field field, VolumeSpec volume, string device)
     {
-        var path = NodePaths.Of(device, Path.GetFullPath(field.PathOf(device)));
+        var path = field.Node.At.Origin!.NodePathOf(device);
         field.Warn($"uses the directory {path} of the node, which must exist on every node that uses the volume");
-        field.Report.Notes.NotePath(device, path);
+        field.Report.Notes.NotePath(device, path, field.Node.At.Origin.Paths);
         volume.DriverOptions["device"] = path;
     }
 

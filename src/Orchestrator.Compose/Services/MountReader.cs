@@ -106,12 +106,14 @@ internal static class MountReader
     {
         if (item.Text(Short) is not { } text)
             return new MountSpec();
-        var parts = text.Split(':');
+        var parts = PathRules.SplitMount(text);
         var mount = parts.Length == 1 ? new MountSpec { Target = text } : new MountSpec { Source = parts[0], Target = parts[1] };
         if (parts.Length > 3 || mount.Target.Length == 0 || (parts.Length > 1 && mount.Source.Length == 0))
             item.Expected(Short);
-        if (mount.Source.Length > 0 && mount.Source[0] is '/' or '.' or '~')
+        if (PathRules.IsPath(mount.Source))
             mount.Type = MountType.Bind;
+        if (mount.Type == MountType.Bind && item.Node.At.Origin!.Paths.RefusalOf(mount.Source) is { } refusal)
+            item.Refuse(refusal);
         mount.CreateHostPath = mount.Type == MountType.Bind;
         foreach (var option in parts.Length == 3 ? parts[2].Split(',') : [])
             ReadOption(item, option, mount);

@@ -1,5 +1,6 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
+using Orchestrator.Units;
 
 namespace Orchestrator.Compose.Yaml;
 
@@ -25,9 +26,9 @@ internal sealed class LoadNotes
 
     /// <param name="written">The path in the compose file.</param>
     /// <param name="path">Its form on the nodes.</param>
-    public void NotePath(string written, string path)
+    public void NotePath(string written, string path, PathRules paths)
     {
-        var isRelative = written is not ['/' or '~', ..] && !Path.IsPathRooted(written);
+        var isRelative = written is not ['/' or '~', ..] && !paths.IsAbsolute(written);
         if (isRelative || TextsWithDirectory.Exists(text => text.StartsWith(written, StringComparison.Ordinal)))
             RelativePaths.Add(DataPaths.Normalize(path));
     }

@@ -1,3 +1,5 @@
+using Orchestrator.Units;
+
 namespace Orchestrator.Compose.Yaml;
 
 /// <summary>
@@ -12,10 +14,15 @@ internal sealed class Origin(string file, string directory, Func<string, string?
 
     public Func<string, string?> Lookup => lookup;
 
+    public PathRules Paths { get; init; } = SystemRules.Current.Paths;
+
     /// <summary>Resolves a path from the file's directory, or from the user's home directory for "~".</summary>
-    public string PathOf(string path) => path is "~" or ['~', '/', ..]
-        ? Path.Combine(lookup("HOME") ?? lookup("USERPROFILE") ?? "/", path[1..].TrimStart('/'))
-        : Path.Combine(directory, path);
+    public string PathOf(string path) => Paths.IsInHome(path) ? FullPathOf(path) : Path.Combine(directory, path);
+
+    /// <summary>Like <see cref="PathOf"/>, but the result has no "." and no "..".</summary>
+    public string FullPathOf(string path) => Paths.Resolve(path, directory, Paths.FindHome(lookup) ?? "/");
+
+    public string NodePathOf(string path) => Paths.OnNodes(path, FullPathOf(path));
 }
 
 /// <summary>A position in a file. Lines and columns are counted from 1. The default value means the whole

@@ -3,6 +3,7 @@ using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Compose.Projects;
 using Orchestrator.Compose.Yaml;
+using Orchestrator.Units;
 using Xunit;
 
 namespace Orchestrator.Tests.Compose;
@@ -51,7 +52,7 @@ internal sealed class ComposeFiles
     public string Merged()
     {
         var report = new Report("");
-        var merged = new ComposeTree(Open, report).Read(_loaded, "/srv/shop", _ => null, []);
+        var merged = new ComposeTree(Open, SystemRules.Linux.Paths, report).Read(_loaded, "/srv/shop", _ => null, []);
         Assert.Empty(report.Errors);
         return YamlWriter.Write(merged!);
     }
