@@ -54,7 +54,7 @@ internal sealed class PreparedBuild : IDisposable
             var (plan, unused) = Plan(options);
             contexts[""] = main;
             options.SshIds.Add(request.SshSockets.Keys);
-            await AddLoginsAsync(options, plan, cancellation);
+            await AddLoginsAsync(session, options, plan, cancellation);
             return new PreparedBuild(opened, JobOf(main.Dockerfile, options, contexts, request), unused);
         }
         catch
@@ -106,11 +106,12 @@ internal sealed class PreparedBuild : IDisposable
     }
 
     /// <summary>Adds the user's logins for the registries of the base images.</summary>
-    private static async Task AddLoginsAsync(BuildOptions options, BuildPlan plan, CancellationToken cancellation)
+    private static async Task AddLoginsAsync(
+        Session session, BuildOptions options, BuildPlan plan, CancellationToken cancellation)
     {
         foreach (var name in plan.Images().Concat(options.Contexts.Values).Concat(options.CacheFrom))
             if (ImageReference.TryParse(name, out var image, out _) && !options.Logins.ContainsKey(image.Registry)
-                && await UserLogin.FindAsync(image, cancellation) is { } login)
+                && await UserLogin.FindAsync(session, image, cancellation) is { } login)
                 options.Logins[image.Registry] = login;
     }
 

@@ -18,6 +18,7 @@ internal sealed class Session(
     public const string NoRemoteContext = "a source builds only from its own repository, and not from an address; "
         + "add the other repository as a submodule, or use an image that was built elsewhere";
 
+    private readonly HashSet<string> _warnings = [];
     private CallInvoker? _invoker;
     private CallInvoker? _engine;
     private Grpc.Net.Client.GrpcChannel? _engineChannel;
@@ -136,6 +137,14 @@ internal sealed class Session(
         var lines = warnings.Select(warning => Text.OneLine(warning.ToString()!)).ToList();
         lines.ForEach(line => Error.WriteLine($"warning: {line}"));
         streams.Warned(lines);
+    }
+
+    /// <summary>Prints a warning for which several steps of a command may find a reason.</summary>
+    public void WarnOnce(string warning)
+    {
+        lock (_warnings)
+            if (_warnings.Add(warning))
+                Warn([warning]);
     }
 
     /// <summary>Prints the answer as JSON or as a table, as the user chose.</summary>

@@ -105,7 +105,7 @@ internal static class ImageCommands
         using var registry = new RegistryClient(new RegistryOptions
         {
             InsecureRegistries = (parse.GetValue(s_insecure) ?? []).ToHashSet(),
-            FindCredentials = new DockerCredentials(Environment.GetEnvironmentVariable).FindAsync,
+            FindCredentials = DockerCredentials.Of(session).FindAsync,
         });
         var progress = new LayerBars(session);
         try

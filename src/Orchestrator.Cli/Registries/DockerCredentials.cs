@@ -1,14 +1,22 @@
+using Orchestrator.Cli.Calls;
 using Orchestrator.Oci;
 using Orchestrator.Oci.Registry;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Registries;
 
 /// <summary>Finds the logins that `docker login` has saved for this user, in its config file or with a credential
 /// helper.</summary>
 /// <param name="environment">Returns the value of an environment variable, or null if it is not set.</param>
-internal sealed class DockerCredentials(Func<string, string?> environment)
+/// <param name="warn">Shows a warning to the user.</param>
+internal sealed class DockerCredentials(Func<string, string?> environment, Action<string> warn)
 {
     private const int ConfigBytesMax = 4 << 20;
+
+    public PathRules Paths { get; init; } = SystemRules.Current.Paths;
+
+    public static DockerCredentials Of(Session session) =>
+        new DockerCredentials(Environment.GetEnvironmentVariable, session.WarnOnce);
 
     /// <summary>Returns the user's login for the registry, or null if there is none.</summary>
     /// <param name="registry">The name, as in <see cref="ImageReference.Registry"/>.</param>
@@ -29,9 +37,17 @@ internal sealed class DockerCredentials(Func<string, string?> environment)
 
     private async Task<RegistryCredentials?> AskAsync(string helper, string address, CancellationToken cancellation)
     {
+        var program = new CredentialProgram(helper, environment) { Paths = Paths };
+        // Public images need no login, so a config file that has outlived its helper must not stop a build.
+        if (!program.IsInstalled)
+        {
+            warn($"the program {program.Program} keeps the logins, but it is not installed, so orc goes on without "
+                + $"them; {program.Remedy}");
+            return null;
+        }
         try
         {
-            return await new CredentialProgram(helper, environment("PATH")).FindAsync(address, cancellation);
+            return await program.FindAsync(address, cancellation);
         }
         catch (CredentialProgramException e)
         {
@@ -41,7 +57,7 @@ internal sealed class DockerCredentials(Func<string, string?> environment)
 
     private string ConfigPath() => environment("DOCKER_CONFIG") is { Length: > 0 } directory
         ? Path.Combine(directory, "config.json")
-        : Path.Combine(environment("HOME") ?? environment("USERPROFILE") ?? "/root", ".docker", "config.json");
+        : Path.Combine(Paths.FindHome(environment) ?? "/root", ".docker", "config.json");
 
     private static DockerConfig? Read(string path)
     {

@@ -53,7 +53,7 @@ internal static class LocalImageFlow
         };
         // Find the login only for a valid name. The agent refuses an invalid one, and says why.
         if (ImageReference.TryParse(image, out var reference, out _))
-            request.Login = await UserLogin.FindAsync(reference, cancellation);
+            request.Login = await UserLogin.FindAsync(session, reference, cancellation);
         using var call = session.Images.Pull(request, cancellationToken: cancellation);
         LayerBars? progress = null;
         try

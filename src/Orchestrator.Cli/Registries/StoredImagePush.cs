@@ -16,7 +16,7 @@ internal static class StoredImagePush
     public static async Task<string> RunAsync(
         Session session, PushImageRequest request, bool showsProgress, CancellationToken cancellation)
     {
-        request.Login = await UserLogin.FindAsync(ImageReference.Parse(request.Reference), cancellation);
+        request.Login = await UserLogin.FindAsync(session, ImageReference.Parse(request.Reference), cancellation);
         using var call = session.Images.Push(request, cancellationToken: cancellation);
         var progress = new LayerBars(session);
         await foreach (var answer in call.ResponseStream.ReadAllAsync(cancellation))

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
 using Orchestrator.Oci;
 
@@ -7,10 +8,10 @@ namespace Orchestrator.Cli.Registries;
 internal static class UserLogin
 {
     /// <returns>The login, or null if the user has none for the image's registry.</returns>
-    public static async Task<RegistryLogin?> FindAsync(ImageReference image, CancellationToken cancellation)
+    public static async Task<RegistryLogin?> FindAsync(
+        Session session, ImageReference image, CancellationToken cancellation)
     {
-        var login = await new DockerCredentials(Environment.GetEnvironmentVariable)
-            .FindAsync(image.Registry, cancellation);
+        var login = await DockerCredentials.Of(session).FindAsync(image.Registry, cancellation);
         return login is null ? null : new RegistryLogin
         {
             Username = login.Username,

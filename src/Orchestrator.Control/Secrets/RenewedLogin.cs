@@ -58,7 +58,7 @@ internal sealed partial class RenewedLogin(string name, string registry, TimePro
 
     private async Task<RegistryCredentials> AskAsync()
     {
-        var program = new CredentialProgram(name, Environment.GetEnvironmentVariable("PATH"))
+        var program = new CredentialProgram(name, Environment.GetEnvironmentVariable)
         {
             Patience = TimeSpan.FromSeconds(20), Remedy = "install it on each server",
         };

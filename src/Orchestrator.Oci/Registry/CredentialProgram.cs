@@ -1,14 +1,15 @@
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Execution;
+using Orchestrator.Units;
 
 namespace Orchestrator.Oci.Registry;
 
 /// <summary>Asks one of Docker's credential helpers, such as the program docker-credential-pass, for the login to a
 /// registry. The login is read from the program's output.</summary>
 /// <param name="name">The name of the helper in Docker's config file, such as "pass".</param>
-/// <param name="searchPath">The directories in which the program is searched, as in $PATH.</param>
-public sealed class CredentialProgram(string name, string? searchPath)
+/// <param name="environment">Returns the variables by which the program is searched, such as PATH.</param>
+public sealed class CredentialProgram(string name, Func<string, string?> environment)
 {
     private const int MaxAnswerBytes = 1 << 16;
     private const string NotFound = "credentials not found";
@@ -21,6 +22,10 @@ public sealed class CredentialProgram(string name, string? searchPath)
     public string Remedy { get; init; } = "install it, or remove it from docker's config file";
 
     public string Program => $"docker-credential-{name}";
+
+    public PathRules Paths { get; init; } = SystemRules.Current.Paths;
+
+    public bool IsInstalled => FindPath() is not null;
 
     /// <summary>Returns the login, or null if the helper has none for this registry.</summary>
     /// <exception cref="CredentialProgramException">The helper is missing or fails.</exception>
@@ -38,8 +43,10 @@ public sealed class CredentialProgram(string name, string? searchPath)
 
     private async Task<ProgramResult> AskAsync(string address, CancellationToken cancellation)
     {
+        var path = FindPath() ?? throw new CredentialProgramException(
+            $"the program {Program} keeps the logins, but it is not installed; {Remedy}");
         // The helper shares the standard error, because it may ask the user there.
-        var helper = new OutsideProgram(FindPath(), "get")
+        var helper = new OutsideProgram(path, "get")
         {
             Pipes = ProgramPipes.Input | ProgramPipes.Output,
             Input = Encoding.UTF8.GetBytes(address),
@@ -57,14 +64,8 @@ public sealed class CredentialProgram(string name, string? searchPath)
         }
     }
 
-    private string FindPath()
-    {
-        var path = name.Contains('/', StringComparison.Ordinal) ? null
-            : (searchPath ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries)
-                .Select(d => Path.Combine(d, Program)).FirstOrDefault(File.Exists);
-        return path ?? throw new CredentialProgramException(
-            $"the program {Program} keeps the logins, but it is not installed; {Remedy}");
-    }
+    private string? FindPath() =>
+        name.AsSpan().ContainsAny('/', '\\') ? null : Paths.PlacesOf(Program, environment).FirstOrDefault(File.Exists);
 
     private RegistryCredentials Read(string answer)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Cli;
 using Orchestrator.Cli.Registries;
 using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Oci;
+using Orchestrator.Units;
 using Xunit;
 
 namespace Orchestrator.Tests.Cli;
@@ -14,6 +15,7 @@ public sealed class RegistryCredentialTests : IDisposable
     private const string Auth = "dXNlcjpzZWNyZXQ=";
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-logins-");
+    private readonly List<string> _warnings = [];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -55,7 +57,6 @@ public sealed class RegistryCredentialTests : IDisposable
     [InlineData("{\n\"auths\": {\"registry.test\": secret}}", "line 2")]
     [InlineData("""{"auths":{"registry.test":{"auth":"secret"}}}""",
         "the login for registry.test is damaged (`auth` must be USER:PASSWORD in base64)")]
-    [InlineData("""{"credsStore":"missing"}""", "docker-credential-missing keeps the logins, but it is not installed")]
     [InlineData("""{"credsStore":"failing"}""",
         "the program docker-credential-failing, which keeps docker's logins, gives none for registry.test: the keyring "
         + "is locked")]
@@ -68,6 +69,35 @@ public sealed class RegistryCredentialTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RefusedException>(() => FindAsync(config, "registry.test"));
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_missing_helper_is_only_a_warning()
+    {
+        Assert.Null(await FindAsync("""{"credsStore":"missing"}""", "registry.test"));
+        Assert.Contains("credential-missing keeps the logins, but it is not installed", Assert.Single(_warnings));
+    }
+
+    [Theory]
+    [InlineData("desktop.exe", null)]
+    [InlineData("desktop.cmd", ".JS;.EXE;.CMD")]
+    public async Task On_Windows_a_helper_is_found_by_the_rules_of_Windows(string file, string? extensions)
+    {
+        Helper("desktop", "exit 1");
+        Helper("desktop.js", "exit 1");
+        Helper(file, """echo '{"Username":"user","Secret":"secret"}'""");
+        File.WriteAllText($"{_directory.CreateSubdirectory(".docker")}/config.json", """{"credsStore":"desktop"}""");
+        var environment = new Dictionary<string, string?>
+        {
+            ["USERPROFILE"] = _directory.FullName, ["HOME"] = "/nowhere", ["PATHEXT"] = extensions,
+            ["PATH"] = $"C:\\Windows;;\"{_directory.FullName}\"",
+        };
+        var logins = new DockerCredentials(environment.GetValueOrDefault, Assert.Fail)
+        {
+            Paths = SystemRules.Windows().Paths,
+        };
+
+        Assert.Equal(new RegistryCredentials("user", "secret"), await logins.FindAsync("registry.test", Stop));
     }
 
     [Fact]
@@ -97,7 +127,7 @@ public sealed class RegistryCredentialTests : IDisposable
             ["DOCKER_CONFIG"] = _directory.FullName,
             ["PATH"] = $"/nowhere:{_directory.FullName}",
         };
-        return await new DockerCredentials(environment.GetValueOrDefault).FindAsync(registry, Stop);
+        return await new DockerCredentials(environment.GetValueOrDefault, _warnings.Add).FindAsync(registry, Stop);
     }
 
     private void Helper(string name, string script)
