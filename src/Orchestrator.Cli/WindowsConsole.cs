@@ -13,14 +13,19 @@ internal static class WindowsConsole
     private const uint Signals = 1, Lines = 2, Echo = 4, InputSequences = 0x200, OutputSequences = 4;
 
     /// <summary>Opens standard input, and lets the console show UTF-8 and escape sequences.</summary>
-    public static FileStream OpenInput()
+    public static Stream OpenInput()
     {
         if (!Console.IsOutputRedirected)
         {
             Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
             Change(Output, set: OutputSequences, cleared: 0);
         }
-        return new(new SafeFileHandle(GetStdHandle(Input), ownsHandle: false), FileAccess.Read, bufferSize: 0);
+        if (Console.IsInputRedirected)
+            return new FileStream(
+                new SafeFileHandle(GetStdHandle(Input), ownsHandle: false), FileAccess.Read, bufferSize: 0);
+        // With UTF-16, .NET asks the console for characters, so that its code page has no effect.
+        Console.InputEncoding = Encoding.Unicode;
+        return new WideInput(Console.OpenStandardInput());
     }
 
     /// <returns>An action that undoes the change.</returns>

@@ -23,8 +23,7 @@ public sealed class Credentials
     public X509Certificate2 Certificate { get; }
 
     /// <summary>The certificate for TLS. Windows and macOS need an imported key, not one in memory.</summary>
-    public X509Certificate2 ClientCertificate => field ??= OperatingSystem.IsLinux() ? Certificate
-        : X509CertificateLoader.LoadPkcs12(Certificate.Export(X509ContentType.Pkcs12), password: null);
+    public X509Certificate2 ClientCertificate => ImportedKeys.OfProcess.ForTls(Certificate);
 
     public CertificateSubject Subject { get; }
     public Role Role => Subject.Role;

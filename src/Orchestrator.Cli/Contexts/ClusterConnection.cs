@@ -1,4 +1,5 @@
 using Orchestrator.Transport;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Contexts;
 
@@ -22,9 +23,17 @@ internal static class ClusterConnection
         return new(addresses, trusted, token.Text);
     }
 
+    /// <summary>Refuses a system without TLS 1.3, whose own error would not name the reason.</summary>
+    public static void RequireTls(SystemRules system)
+    {
+        if (system.TlsObstacle is { } obstacle)
+            throw new RefusedException(obstacle, ExitCode.Unreachable);
+    }
+
     /// <summary>Lets the channel reach those servers through ssh whose addresses say so.</summary>
     public static ServerChannel WithSsh(ServerChannel channel)
     {
+        RequireTls(SystemRules.Current);
         channel.Detour = new SshDetour().ConnectAsync;
         return channel;
     }
@@ -40,6 +49,7 @@ internal static class ClusterConnection
     public static async Task<TrustedAuthorities> FetchAuthorityAsync(
         IReadOnlyList<string> servers, string fingerprint, CancellationToken cancellation)
     {
+        RequireTls(SystemRules.Current);
         var attempts = servers.Select(server => Joiner.FetchAuthorityAsync(server, cancellation)).ToList();
         await foreach (var attempt in Task.WhenEach(attempts))
             if (attempt.IsCompletedSuccessfully && await attempt is { } ca
