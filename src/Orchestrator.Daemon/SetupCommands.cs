@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Agent.Doctor;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
+using Orchestrator.Model.Routes;
 using Orchestrator.Setup;
 using Orchestrator.Transport;
 using Orchestrator.Upgrading;
@@ -101,7 +102,10 @@ internal static class SetupCommands
         await setup.CheckAsync();
         if (!noWorker)
         {
-            var facts = await new MachineExamination(setup.DataDirectory, setup.WasWorker).GatherAsync(stop);
+            var facts = await new MachineExamination(setup.DataDirectory, setup.WasWorker)
+            {
+                RoutePorts = [HttpRoutes.Port, HttpRoutes.TlsPort],
+            }.GatherAsync(stop);
             foreach (var finding in MachineChecks.Of(Environment.MachineName, facts))
                 Say($"warning: {finding.Subject}: {finding.Problem}; {finding.Remedy}");
         }

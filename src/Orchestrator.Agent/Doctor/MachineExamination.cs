@@ -9,6 +9,7 @@ using Orchestrator.Linux;
 using Orchestrator.Linux.Cgroups;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
 
 namespace Orchestrator.Agent.Doctor;
 
@@ -23,16 +24,21 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
     private const string ResolvConf = "/etc/resolv.conf";
     private static readonly string[] s_controllers = ["cpu", "memory", "pids"];
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(5);
 
     // This DNS query asks for the name servers of the root zone. Every working name server answers it, at least by a
     // refusal.
     private static readonly byte[] s_question = [0x6f, 0x72, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1];
 
+    /// <summary>The ports of HTTP routes that clients should reach.</summary>
+    public IReadOnlyList<int> RoutePorts { get; init; } = [];
+
+    /// <summary>The networks of containers, if they are known.</summary>
+    public IReadOnlyList<string> Subnets { get; init; } = [];
+
     public async Task<MachineFacts> GatherAsync(CancellationToken cancellationToken)
     {
         var names = Task.WhenAll(NameServers().Select(s => AskAsync(s, cancellationToken)));
-        var facts = await Task.Run(Gather, cancellationToken);
+        var facts = await Task.Run(() => WithFirewall(Gather()), cancellationToken);
         facts.NameServers.AddRange(await names);
         facts.Disks.AddRange(await new DiskLook().VolumesAsync(dataDirectory));
         return facts;
@@ -50,7 +56,6 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
         Forwards = Sysctl.Read("net/ipv4/ip_forward") == "1",
         ForwardingOffIn = BootSettings.ForwardingOffIn("/"),
         Interfaces = { Interfaces() },
-        Drops = { Environment.IsPrivilegedProcess ? Drops() : [] },
     };
 
     private IEnumerable<KernelPart> Parts() =>
@@ -133,33 +138,27 @@ public sealed class MachineExamination(string dataDirectory, bool isInUse)
 
     private static int ReversePath(string name) => int.Parse(Sysctl.Read($"net/ipv4/conf/{name}/rp_filter") ?? "0", CultureInfo.InvariantCulture);
 
-    private static IEnumerable<FirewallDrop> Drops()
+    /// <summary>Returns the interfaces that may lead to clients. They include bridges, but not Docker's.</summary>
+    internal static List<string> OuterInterfaces()
     {
-        try
-        {
-            using var nftables = new Nftables();
-            return [.. Model.Doctor.FirewallReading.Drops(nftables.Run("list ruleset")), .. LegacyDrops()];
-        }
-        catch (NftablesException)
-        {
-            // The rules cannot be listed. Ignore this here, because the check of nftables reports the same error.
-            return [];
-        }
+        string[] ofContainers = ["orc", "docker", "br-"];
+        using var route = new RouteSocket();
+        var addressed = route.Addresses().Where(a => !IPAddress.IsLoopback(a.Address)).Select(a => a.Link).ToHashSet();
+        var names = route.Links().Where(link => link.Up && addressed.Contains(link.Index)).Select(link => link.Name);
+        // Without any such interface, the pattern leaves open which one a rule means.
+        return [.. names.Where(name => !ofContainers.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            .DefaultIfEmpty("*")];
     }
 
-    private static IEnumerable<FirewallDrop> LegacyDrops()
+    private MachineFacts WithFirewall(MachineFacts facts)
     {
-        if (!SettingsFiles.Lines("/proc/net/ip_tables_names").Contains("filter"))
-            return [];
-        try
-        {
-            return Model.Doctor.LegacyRules.Drops(new OutsideProgram("iptables-legacy", "-S").Run(ListTimeout));
-        }
-        catch (ProgramException)
-        {
-            // Rules exist, but the program that lists them is missing or fails, so their content is unknown.
-            return [];
-        }
+        if (!facts.Privileged)
+            return facts;
+        var outer = OuterInterfaces();
+        var toRoutes = RoutePorts.Select(port => FirewallPacket.ToPort(outer, port));
+        foreach (var drop in MachineFirewall.FindDrops([.. FirewallPacket.OfContainers(outer, Subnets), .. toRoutes]))
+            (drop.Port == 0 ? facts.Drops : facts.ClosedRoutes).Add(drop);
+        return facts;
     }
 
     private static IReadOnlyList<IPAddress> NameServers() => [.. Upstreams.Parse(SettingsFiles.Lines(ResolvConf))];

@@ -4,34 +4,27 @@ namespace Orchestrator.Model.Doctor;
 /// ruleset</c>.</summary>
 public static class FirewallReading
 {
-    private static readonly string[] s_ours = ["ip orchestrator", "ip orchestrator_networks"], s_families = ["ip", "inet"];
+    /// <summary>Returns at most one drop for each chain and port, and prefers a certain one.</summary>
+    public static IReadOnlyList<FirewallDrop> Drops(string ruleset, IReadOnlyList<FirewallPacket> packets) =>
+    [
+        .. from table in Tables(ruleset).Where(IsForeign)
+           from packet in packets
+           from chain in table.ChainsAt(packet.Hook)
+           let drop = table.FindDrop(chain, packet)
+           where drop is not null
+           orderby drop.Uncertain
+           group drop by (table, chain, drop.Port) into same
+           select same.First(),
+    ];
 
-    // Two sample packets: one from the network of a container to the outside, and one to a published port.
-    private static readonly FirewallPacket[] s_packets =
-        [new FirewallPacket("orcv0", "eth0"), new FirewallPacket("eth0", "orcv0", IsTranslated: true)];
+    /// <summary>Returns the foreign tables that see these packets, from the output of <c>nft list chains</c>.</summary>
+    public static IEnumerable<string> TablesFor(string chains, IReadOnlyList<FirewallPacket> packets) =>
+        from table in Tables(chains)
+        where IsForeign(table) && packets.Any(packet => table.ChainsAt(packet.Hook).Any())
+        select table.Name;
 
-    public static IReadOnlyList<FirewallDrop> Drops(string ruleset) =>
-        [.. Tables(ruleset).Where(t => s_families.Contains(t.Name.Split(' ')[0]) && !s_ours.Contains(t.Name)).SelectMany(Drops)];
-
-    private static IEnumerable<FirewallDrop> Drops(FirewallTable table) =>
-        from chain in table.Chains
-        where chain.Value.FirstOrDefault()?.Contains("hook forward", StringComparison.Ordinal) == true
-        let rule = s_packets.Select(p => DropIn(table, chain.Key, p)).FirstOrDefault(r => r is not null)
-        where rule is not null
-        select new FirewallDrop
-        {
-            Table = table.Name, Chain = chain.Key, Rule = rule, DockerUser = table.Chains.ContainsKey("DOCKER-USER"),
-            Ufw = table.Chains.ContainsKey("ufw-before-forward"),
-        };
-
-    /// <returns>The rule that drops the packet, or null if the packet passes.</returns>
-    private static string? DropIn(FirewallTable table, string chain, FirewallPacket packet)
-    {
-        var (verdict, rule) = table.Judge(chain, packet, 0);
-        return verdict == FirewallVerdict.Drop ? rule
-            : verdict is null && table.Chains[chain][0].Contains("policy drop", StringComparison.Ordinal) ? "policy drop"
-            : null;
-    }
+    private static bool IsForeign(FirewallTable table) => !table.IsDormant
+        && table.Name.Split(' ') is ["ip" or "inet", var name] && name.Split('_')[0] != "orchestrator";
 
     private static List<FirewallTable> Tables(string ruleset)
     {
@@ -45,6 +38,8 @@ public static class FirewallReading
                 tables.Add(new FirewallTable($"{family} {name}"));
             else if (words is ["chain", var chain, "{", ..])
                 (tables[^1].Chains[chain], isInBlock) = (rules = [], true);
+            else if (words is ["flags", "dormant"])
+                tables[^1].IsDormant = true;
             else if (words is ["set" or "map" or "flowtable" or "counter" or "quota" or "limit", _, "{", ..])
                 (rules, isInBlock) = (null, true);
             else if (line == "}" && isInBlock)
@@ -54,14 +49,4 @@ public static class FirewallReading
         }
         return tables;
     }
-}
-
-/// <summary>The first packet of a connection, described by the interfaces on which it arrives and leaves.</summary>
-internal sealed record FirewallPacket(string From, string To, bool IsTranslated = false);
-
-internal enum FirewallVerdict
-{
-    Accept,
-    Drop,
-    Return,
 }

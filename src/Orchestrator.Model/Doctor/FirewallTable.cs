@@ -1,98 +1,74 @@
 namespace Orchestrator.Model.Doctor;
 
-/// <summary>A firewall table as text. A rule with an unknown condition is treated as not matching. So a drop may be
-/// missed, but no harmless rule is reported.</summary>
+/// <summary>A firewall table as text. A rule with an unknown condition never counts as a drop. If it may accept the
+/// packet, a later drop is uncertain.</summary>
 internal sealed class FirewallTable(string name)
 {
     private const int DeepestJump = 16;
 
+    private readonly Dictionary<(string Chain, FirewallPacket Packet), Outcome> _known = [];
+
     public string Name => name;
+
+    public bool IsDormant { get; set; }
 
     /// <summary>The rules by chain. If the kernel itself sends packets to a chain, the first line has the hook and the
     /// policy, such as "type filter hook forward ...".</summary>
     public Dictionary<string, List<string>> Chains { get; } = new(StringComparer.Ordinal);
 
-    /// <returns>The verdict, and the rule that gave it. The verdict is null if no rule of the chain decided on the
-    /// packet.</returns>
-    public (FirewallVerdict? Verdict, string Rule) Judge(string chain, FirewallPacket packet, int depth)
+    public IEnumerable<string> ChainsAt(string hook) => Chains.Keys.Where(chain =>
+        Chains[chain].Take(2).Any(line => line.StartsWith($"type filter hook {hook} ", StringComparison.Ordinal)));
+
+    /// <returns>Null if the packet passes this chain of a hook.</returns>
+    public FirewallDrop? FindDrop(string chain, FirewallPacket packet)
     {
-        foreach (var rule in depth > DeepestJump ? [] : Chains.GetValueOrDefault(chain, []))
+        var outcome = Judge(chain, packet, depth: 0);
+        var dropsRest = Chains[chain].Take(2).Any(line => line.Contains("policy drop", StringComparison.Ordinal));
+        var rule = outcome.Drop ?? (dropsRest && !outcome.Ends ? "policy drop" : null);
+        return rule is null ? null : new FirewallDrop
         {
-            switch (Conclusion(rule, packet))
-            {
-                case ["accept", ..]:
-                    return (FirewallVerdict.Accept, rule);
-                case ["drop" or "reject", ..]:
-                    return (FirewallVerdict.Drop, rule);
-                case ["return", ..]:
-                    return (null, rule);
-                case ["jump", var target, ..] when Judge(target, packet, depth + 1) is { Verdict: not null } end:
-                    return end;
-                case ["goto", var target, ..]:
-                    return Judge(target, packet, depth + 1);
-            }
-        }
-        return (null, "");
+            Table = name, Chain = chain, Rule = rule, Port = packet.Port,
+            Uncertain = outcome.MayAccept || (outcome.MayReturn && !dropsRest),
+            DockerUser = Chains.ContainsKey("DOCKER-USER"), Ufw = Chains.ContainsKey("ufw-before-forward"),
+        };
     }
 
-    /// <summary>Returns the rule's action for the packet, or nothing if the rule has no action or does not
-    /// match.</summary>
-    private static ReadOnlySpan<string> Conclusion(string rule, FirewallPacket packet)
+    private Outcome Judge(string chain, FirewallPacket packet, int depth)
     {
-        ReadOnlySpan<string> words = Words(rule);
-        while (words.Length > 0)
-        {
-            var taken = Condition(words, packet);
-            if (taken == 0)
-                return words;
-            if (taken < 0)
-                return [];
-            words = words[taken..];
-        }
-        return [];
+        if (_known.TryGetValue((chain, packet), out var known) || depth > DeepestJump)
+            return known;
+        return _known[(chain, packet)] = Follow(Chains.GetValueOrDefault(chain, []), packet, depth);
     }
 
-    /// <returns>The number of words to skip: those of a matching condition, or of a part without effect on the match,
-    /// such as a counter. Returns 0 if the words begin with the action of the rule, and -1 if the condition does not
-    /// match.</returns>
-    private static int Condition(ReadOnlySpan<string> words, FirewallPacket packet) => words switch
+    private Outcome Follow(List<string> rules, FirewallPacket packet, int depth)
     {
-        ["counter", "packets", _, "bytes", _, ..] => 5,
-        ["counter", ..] => 1,
-        ["comment", _, ..] => 2,
-        ["log", ..] => 1,
-        ["prefix" or "level" or "flags" or "group", _, ..] => 2,
-        ["iifname" or "iif", "!=", var names, ..] => Names(names, packet.From) ? -1 : 3,
-        ["oifname" or "oif", "!=", var names, ..] => Names(names, packet.To) ? -1 : 3,
-        ["iifname" or "iif", var names, ..] => Names(names, packet.From) ? 2 : -1,
-        ["oifname" or "oif", var names, ..] => Names(names, packet.To) ? 2 : -1,
-        ["ct", "state", var states, ..] => states.Contains("new", StringComparison.Ordinal) ? 3 : -1,
-        ["ct", "status", "dnat", ..] => packet.IsTranslated ? 3 : -1,
-        ["accept" or "drop" or "reject" or "return" or "jump" or "goto", ..] => 0,
-        _ => -1,
+        var outcome = default(Outcome);
+        foreach (var (rule, words) in rules.SelectMany(FirewallRule.Expand, (rule, words) => (rule, words)))
+        {
+            if (FirewallRule.Read(words, packet) is not (not false and var applies, var verdict))
+                continue;
+            var step = Obey(verdict, rule, packet, depth);
+            var leaves = verdict[0] is "return" or "goto";
+            outcome.MayAccept |= step.MayAccept;
+            outcome.MayReturn |= leaves && (!step.Ends || step.MayReturn);
+            // A chain that may return before its drop is like a drop with an unknown condition.
+            if (applies == true && (leaves || step is { Ends: true, MayReturn: false }))
+                return outcome with { Ends = step.Ends, Drop = step.Drop };
+        }
+        return outcome;
+    }
+
+    private Outcome Obey(string[] verdict, string rule, FirewallPacket packet, int depth) => verdict switch
+    {
+        ["accept" or "queue", ..] => new Outcome { Ends = true, MayAccept = true },
+        ["drop" or "reject", ..] => new Outcome { Ends = true, Drop = rule },
+        ["jump" or "goto", var target, ..] => Judge(target, packet, depth + 1),
+        _ => default,
     };
 
-    private static bool Names(string names, string device) => names.Trim('{', '}').Split(',').Select(n => n.Trim().Trim('"'))
-        .Any(n => n.EndsWith('*') ? device.StartsWith(n[..^1], StringComparison.Ordinal) : n == device);
-
-    // Splits a firewall rule into words. Text in quotes or braces is one word.
-    internal static string[] Words(string rule)
-    {
-        var words = new List<string>();
-        for (var i = 0; i < rule.Length; i++)
-        {
-            if (rule[i] == ' ')
-                continue;
-            var end = rule[i] switch
-            {
-                '"' => rule.IndexOf('"', i + 1) + 1,
-                '{' => rule.IndexOf('}', i) + 1,
-                _ => rule.IndexOf(' ', i),
-            };
-            end = end <= 0 ? rule.Length : end;
-            words.Add(rule[i..end]);
-            i = end;
-        }
-        return [.. words];
-    }
+    /// <param name="Ends">True if a rule that surely applies accepts or drops the packet.</param>
+    /// <param name="Drop">That rule, if it drops the packet.</param>
+    /// <param name="MayAccept">True if a rule on the way may accept the packet.</param>
+    /// <param name="MayReturn">True if a rule on the way may leave the chain without a verdict.</param>
+    private record struct Outcome(bool Ends, string? Drop, bool MayAccept, bool MayReturn);
 }

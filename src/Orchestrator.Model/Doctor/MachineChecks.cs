@@ -7,14 +7,12 @@ public static class MachineChecks
     private const long OpenFilesLeast = 16_384, BytesLeast = 1L << 30;
     private const int PercentLeast = 5;
 
-    private const string AcceptOurs =
-        "iptables -I FORWARD -i 'orc+' -j ACCEPT; iptables -I FORWARD -o 'orc+' -j ACCEPT; and where that firewall keeps its rules, or they go with the next boot";
-
     public static IReadOnlyList<Finding> Of(string machine, MachineFacts facts)
     {
         List<Finding> findings =
         [
-            .. Privilege(facts), .. Kernel(facts), .. Disks(facts.Disks), .. OpenFiles(facts), .. Forwarding(facts), .. ReversePaths(facts), .. Firewall(facts), .. Names(facts),
+            .. Privilege(facts), .. Kernel(facts), .. Disks(facts.Disks), .. OpenFiles(facts), .. Forwarding(facts),
+            .. ReversePaths(facts), .. FirewallChecks.Of(facts), .. Names(facts),
             .. Nameless(facts, asksGateway: true), .. Nameless(facts, asksGateway: false), .. DataInMemory(facts),
         ];
         foreach (var finding in findings)
@@ -103,22 +101,6 @@ public static class MachineChecks
             + "(rp_filter is 1)",
             "set rp_filter to 2, which allows this: "
             + $"{string.Join("; ", strict.Prepend("all").Select(i => $"sysctl -w net.ipv4.conf.{i}.rp_filter=2"))}")];
-
-    // When the agent creates its first network, it adds rules to Docker's firewall tables that accept the cluster's
-    // traffic. So drops in these tables are reported only after that. The agent cannot change rules of iptables-legacy,
-    // so drops there are always reported.
-    private static IEnumerable<Finding> Firewall(MachineFacts facts) => facts.Drops.Where(d => d.Legacy || !d.DockerUser || facts.InUse).Select(drop => Finding(
-        "firewall",
-        $"{(drop.Legacy ? "iptables-legacy" : drop.Table)} {drop.Chain} has a rule that drops the packets of "
-        + $"containers: {drop.Rule}",
-        (drop.Table, drop.Legacy, drop.DockerUser) switch
-        {
-            (_, true, _) => AcceptOurs.Replace("iptables", "iptables-legacy", StringComparison.Ordinal).Replace("FORWARD", drop.DockerUser ? "DOCKER-USER" : "FORWARD", StringComparison.Ordinal),
-            ("inet firewalld", _, _) => "firewall-cmd --permanent --zone=trusted --add-interface='orc+'; firewall-cmd --reload",
-            ("ip filter", _, _) when drop.Ufw => "ufw route allow in on orc+; ufw route allow out on orc+",
-            ("ip filter", _, _) => AcceptOurs,
-            _ => $"nft insert rule {drop.Table} {drop.Chain} iifname 'orc*' accept; nft insert rule {drop.Table} {drop.Chain} oifname 'orc*' accept; and in /etc/nftables.conf",
-        }));
 
     private static IEnumerable<Finding> Names(MachineFacts facts)
     {

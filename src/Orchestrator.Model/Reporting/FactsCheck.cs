@@ -26,8 +26,12 @@ public static class FactsCheck
         Replace(machine.NameServers, machine.NameServers.Select(s => new NameServerFacts { Address = Short(s.Address), Error = Short(s.Error) }));
         Replace(machine.Interfaces, machine.Interfaces.Select(i => new InterfaceFacts { Name = Short(i.Name), Strict = i.Strict }));
         Replace(machine.Disks, machine.Disks.Where(d => d.TotalBytes >= 0 && d.Path.Length <= TextMost && d.Volume.Length <= TextMost));
-        Replace(machine.Drops, machine.Drops.Where(d => d.Table.Length + d.Chain.Length <= TextMost && d.Rule.Length <= TextMost));
+        Replace(machine.Drops, machine.Drops.Where(IsShort));
+        Replace(machine.ClosedRoutes, machine.ClosedRoutes.Where(IsShort));
     }
+
+    private static bool IsShort(FirewallDrop drop) =>
+        drop.Table.Length + drop.Chain.Length <= TextMost && drop.Rule.Length <= TextMost;
 
     private static string Short(string text) => ShortText.Of(text, TextMost);
 
