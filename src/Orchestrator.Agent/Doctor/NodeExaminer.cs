@@ -9,6 +9,8 @@ namespace Orchestrator.Agent.Doctor;
 /// <summary>Examines this machine and its connections to other nodes when a server asks for it.</summary>
 internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetworks networks, DiskWatch disks)
 {
+    public required Func<IReadOnlyList<int>> RoutePorts { private get; init; }
+
     public static NodeFacts Clock() => new() { ClockMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
 
     /// <summary>Gathers the facts that a server has requested. <paramref name="nameOf"/> returns the name of a
@@ -20,7 +22,10 @@ internal sealed class NodeExaminer(AgentOptions options, string nodeId, NodeNetw
         var tried = Task.WhenAll(examination.ServerAddresses.Select(
             a => TcpTrial.TryAsync(a, NodeTimeouts.Examination.Work, cancellationToken)));
         var nameless = new ContainerNames(options.DataDirectory, networks, nameOf).FindNamelessAsync(cancellationToken);
-        var machine = new MachineExamination(options.DataDirectory, networks.Networks.Count > 0).GatherAsync(cancellationToken);
+        var machine = new MachineExamination(options.DataDirectory, networks.Networks.Count > 0)
+        {
+            RoutePorts = RoutePorts(), Subnets = [.. networks.Networks.Select(each => $"{each.Network.Subnet}")],
+        }.GatherAsync(cancellationToken);
         var facts = await machine;
         facts.Disks.AddRange(disks.Disks.Where(d => FullDisks.Problem(d) is not null && facts.Disks.All(known => known.Path != d.Path)));
         facts.Nameless.AddRange(await nameless);

@@ -265,7 +265,10 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
     {
         _surroundings.Bridges = dataPlane.Bridges;
         var disks = new DiskWatch(options.DataDirectory, engine.Volumes, replicas);
-        var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks);
+        var examiner = new NodeExaminer(options, membership.Identity.Current.Id, dataPlane.Networks, disks)
+        {
+            RoutePorts = dataPlane.Publisher.FindRoutePorts,
+        };
         using var upgrade = UpgradeOf(engine, servers);
         using var relay = new EngineRelay(Path.Combine(options.RunDirectory, EngineSocket.FileName));
         var streams = new StreamServer(
@@ -288,6 +291,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             Process = new AgentProcess(membership.Directory),
             Surroundings = _surroundings, Relays = new RelayWatch(dataPlane, options.Time, logger),
             Peers = new PeerWatch(dataPlane, options.Time, logger),
+            Firewall = new FirewallWatch(dataPlane.Networks, options.Time),
+            Overlay = new OverlayWatch(dataPlane.FindOverlayPaths, TunnelPing.AnswersAsync, options.Time),
             Authority = new(
                 membership.Identity, servers, registry.RenewCertificateAsync, options.Time, logger, cancellationToken),
         };
@@ -317,6 +322,8 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
         new BackgroundLoop("mending of networks", stop => Mending.RunAsync(dataPlane, logger, stop)),
         new BackgroundLoop("relays", node.Relays.RunAsync),
         new BackgroundLoop("peers", node.Peers.RunAsync),
+        new BackgroundLoop("firewall", node.Firewall.RunAsync),
+        new BackgroundLoop("paths of containers", node.Overlay.RunAsync),
         new BackgroundLoop("sleep", _sleep.RunAsync),
         new BackgroundLoop("disks", disks.RunAsync),
         new BackgroundLoop("data of volumes", node.Data.RunAsync),

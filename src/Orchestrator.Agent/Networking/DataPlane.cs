@@ -99,6 +99,12 @@ internal sealed class DataPlane : IDataPlane, IDisposable
 
     public IReadOnlyList<Network> ClusterNetworks => _assigned.Networks;
 
+    /// <summary>Returns the paths to the other nodes that have backends, unless WireGuard carries them.</summary>
+    public IEnumerable<OverlayPath> FindOverlayPaths() => _assigned.AllInTunnel ? [] : OverlayPath.To(
+        _assigned.Peers.Where(peer => peer.Number != NodeNumber && !peer.Lost), _assigned.Endpoints,
+        (id, number) => Networks.Networks.FirstOrDefault(each => each.Network.Id == id)?.Network
+            is { Encrypted: false } network ? Addressing.PartOf(network, number)?.Gateway : null);
+
     /// <summary>Restores the networks and endpoints that were saved before the agent restarted.</summary>
     public async Task RecoverAsync(IEnumerable<(Assignment Replica, Attachment Attachment)> replicas)
     {

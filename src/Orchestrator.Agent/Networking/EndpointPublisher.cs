@@ -24,6 +24,10 @@ internal sealed class EndpointPublisher(
     /// <summary>Ports that programs of this machine listen on.</summary>
     public ProgramPorts Programs => _ports.Programs;
 
+    /// <summary>Returns the TCP ports at which this node serves HTTP routes now.</summary>
+    public IReadOnlyList<int> FindRoutePorts() =>
+        [.. new int[] { HttpRoutes.Port, HttpRoutes.TlsPort }.Where(port => http.IsOpen(udp: false, port))];
+
     /// <param name="whole">If true, everything is published, not only the listed services and containers.</param>
     /// <param name="services">Ids of services that changed.</param>
     /// <param name="changed">Ids of containers of this node that changed.</param>

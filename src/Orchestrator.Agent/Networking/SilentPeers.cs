@@ -10,6 +10,9 @@ internal sealed class SilentPeers
     private readonly Dictionary<int, int> _misses = [];
     private int _turn;
 
+    /// <summary>The numbers of the nodes that have missed their last answer.</summary>
+    public IReadOnlyCollection<int> Suspects => _misses.Keys;
+
     /// <summary>Removes the backends on these nodes, unless no other backend would remain.</summary>
     public static ServiceEndpoint Avoid(ServiceEndpoint endpoint, IReadOnlySet<string> nodeIds)
     {
@@ -44,9 +47,9 @@ internal sealed class SilentPeers
     public HashSet<string> ToAvoid(IEnumerable<Peer> peers) =>
         [.. With(MissesToAvoid, peers).Select(peer => peer.NodeId)];
 
-    public IReadOnlyList<string> Troubles(IEnumerable<Peer> peers) =>
+    public IReadOnlyList<string> Troubles(IEnumerable<Peer> peers, string carrier = "WireGuard") =>
         With(MissesToReport, peers).Select(peer => peer.Hostname).ToList() is [_, ..] names
-            ? [$"WireGuard carries nothing to {string.Join(", ", names.Take(NamesShown))}"
+            ? [$"{carrier} carries nothing to {string.Join(", ", names.Take(NamesShown))}"
                 + $"{(names.Count > NamesShown ? " and others" : "")}, so replicas there cannot be reached from here; "
                 + "`orc doctor` finds the cause"]
             : [];

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Engine.Networks;
 
@@ -13,18 +14,21 @@ internal static class TunnelPing
     public static async Task<HashSet<int>> AskAsync(IEnumerable<int> numbers, CancellationToken cancellation) =>
         [.. (await Task.WhenAll(numbers.Select(number => AskAsync(number, cancellation)))).OfType<int>()];
 
-    private static async Task<int?> AskAsync(int number, CancellationToken cancellation)
+    /// <summary>Pings any address with the same time limit.</summary>
+    public static async Task<bool> AnswersAsync(IPAddress address, CancellationToken cancellation)
     {
         using var ping = new Ping();
         try
         {
-            var reply = await ping.SendPingAsync(
-                NodeNumber.TunnelAddress(number), s_patience, cancellationToken: cancellation);
-            return reply.Status == IPStatus.Success ? number : null;
+            var reply = await ping.SendPingAsync(address, s_patience, cancellationToken: cancellation);
+            return reply.Status == IPStatus.Success;
         }
         catch (PingException)
         {
-            return null;
+            return false;
         }
     }
+
+    private static async Task<int?> AskAsync(int number, CancellationToken cancellation) =>
+        await AnswersAsync(NodeNumber.TunnelAddress(number), cancellation) ? number : null;
 }

@@ -45,6 +45,10 @@ internal sealed class SessionNode(
 
     public required PeerWatch Peers { get; init; }
 
+    public required FirewallWatch Firewall { get; init; }
+
+    public required OverlayWatch Overlay { get; init; }
+
     public required SleepWatch Sleepers { get; init; }
 
     public required Supervisor Loops { get; init; }
@@ -56,7 +60,7 @@ internal sealed class SessionNode(
     public IEnumerable<string> Troubles =>
     [
         .. dataPlane.Troubles, .. disks.Troubles, .. images.Troubles, .. Standby.Troubles, .. Relays.Troubles,
-        .. Peers.Troubles, .. Loops.Troubles,
+        .. Peers.Troubles, .. Firewall.Troubles, .. Overlay.Troubles, .. Loops.Troubles,
         .. Engine.MemoryProblem is { } problem ? [$"containers can use all memory of this node: {problem}"]
             : (string[])[],
     ];
