@@ -1,6 +1,6 @@
-using System.Net;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Model;
+using Orchestrator.Model.Doctor;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Cli.Setup;
@@ -36,14 +36,14 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
         if (findings.Exists(finding => finding.Subject == "nat") || findings.TrueForAll(each => each.Subject == "mtu")
             || (isInTunnel && node?.Description.WireguardKey.Length == 0))
             return false;
-        var peers = nodes.Where(each => each != node && each.Description is { OutboundOnly: false })
-            .SelectMany(each => new[] { each.Description.Address, each.Description.DataAddress })
-            .Concat(servers.Where(each => each != server).Select(each => HostOf(each.ApiAddress)))
-            .Where(address => IPAddress.TryParse(address, out _)).Distinct().ToList();
-        var firewall = await remote.FindFirewallAsync(cancellation);
-        // VXLAN must not be opened to the internet.
-        Advise(name, firewall, isInTunnel || isExposed ? FirewallCommands.ForTunnel(firewall, node, isServer, peers)
-            : FirewallCommands.For(firewall, node, isServer, peers));
+        var advice = new FirewallAdvice(name, node, isServer)
+        {
+            Addresses = [.. FirewallAdvice.AddressesOf(node), FirewallAdvice.HostOf(server?.ApiAddress ?? "")],
+            OtherNodes = [.. nodes.Where(each => each != node)], IsInTunnel = isInTunnel,
+            OtherServers = [.. servers.Where(each => each != server)],
+        };
+        foreach (var line in advice.Lines(await remote.FindFirewallAsync(cancellation)))
+            session.Error.WriteLine(line);
         return false;
     }
 
@@ -54,6 +54,8 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
     /// <summary>True if a finding is about a path from or to this machine.</summary>
     internal static bool Concerns(Finding finding, string hostname, string? serverAddress)
     {
+        if (FirewallChecks.CutsOffContainers(finding))
+            return finding.Machine == hostname;
         var words = finding.Problem.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
         return s_subjects.Contains(finding.Subject) && (finding.Machine == hostname || words.Contains(hostname)
             || (serverAddress is not null && words.Any(word => HostOf(word) == HostOf(serverAddress))));
@@ -75,14 +77,4 @@ internal sealed class PathCheck(Session session, RemoteSetup remote, SetupResult
         .. (await session.Api.ExamineAsync(new ExamineRequest(), cancellationToken: stop)).Findings
             .Where(finding => Concerns(finding, hostname, serverAddress)),
     ];
-
-    private void Advise(string name, string firewall, IEnumerable<string> commands)
-    {
-        session.Error.WriteLine(Text.OneLine(firewall.Length > 0 ? $"{name} runs {firewall}. Run this there as root:"
-            : $"If {name} uses nftables, its input chain needs these rules:"));
-        foreach (var command in commands)
-            session.Error.WriteLine($"  {command}");
-        session.Error.WriteLine(
-            "The other machines and the provider's firewall must allow the same ports in both directions.");
-    }
 }

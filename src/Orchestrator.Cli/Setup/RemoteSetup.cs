@@ -1,3 +1,4 @@
+using System.Text;
 using Google.Protobuf;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Packages;
@@ -25,6 +26,13 @@ internal sealed class RemoteSetup(Session session, string destination)
         echo; PATH=$PATH:/usr/sbin;
         firewall-cmd --state >/dev/null 2>&1 && echo firewall=firewalld;
         LC_ALL=C ufw status 2>/dev/null | grep -q "^Status: active" && echo firewall=ufw;
+        true
+        """;
+
+    private const string ServerProbe = """
+        echo; PATH=$PATH:/usr/sbin; read -r host port; export host port;
+        ip -o route get "$host" 2>/dev/null | grep -o "src [0-9a-f.:]*" | tr " " =;
+        timeout 5 bash 2>/dev/null && echo open=yes;
         true
         """;
 
@@ -77,6 +85,17 @@ internal sealed class RemoteSetup(Session session, string destination)
     /// <summary>Returns "ufw" or "firewalld" if one of them is active, and otherwise an empty text.</summary>
     public async Task<string> FindFirewallAsync(CancellationToken cancellation) =>
         ReadFacts(await _machine.RunScriptAsync(FirewallProbe, [], cancellation)).GetValueOrDefault("firewall", "");
+
+    /// <summary>Returns the machine's address on the way to a server, and whether it can connect to that.</summary>
+    public async Task<(string Source, bool IsOpen)> TryServerAsync(string server, CancellationToken cancellation)
+    {
+        // The first line is data. The second is for bash, because a script cannot have the quotes that it needs.
+        var lines = Text.OneLine($"{FirewallAdvice.HostOf(server)} {server.Split(':')[^1]}")
+            + "\n: <\"/dev/tcp/$host/$port\"\n";
+        using var input = new MemoryStream(Encoding.UTF8.GetBytes(lines));
+        var facts = ReadFacts(await _machine.RunScriptAsync(ServerProbe, [input], cancellation));
+        return (facts.GetValueOrDefault("src", ""), facts.ContainsKey("open"));
+    }
 
     internal static Dictionary<string, string> ReadFacts(string output) => output.Split('\n')
         .Select(line => line.Trim().Split('=', 2)).Where(pair => pair.Length == 2).Reverse()

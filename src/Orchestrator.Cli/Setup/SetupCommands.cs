@@ -10,6 +10,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Upgrading;
 using Orchestrator.Transport;
+using Orchestrator.Units;
 
 namespace Orchestrator.Cli.Setup;
 
@@ -73,6 +74,7 @@ internal sealed class SetupCommands
 
     private async Task<int> InitAsync(Session session, ParseResult parse, string? name, CancellationToken cancellation)
     {
+        ClusterConnection.RequireTls(SystemRules.Current);
         var wanted = name is null ? null : SavedContexts.CheckName(name);
         var (request, pending) = (Request(parse), new PendingCredentials());
         request.Restore = await _restore.ReadAsync(session, parse, cancellation);
@@ -167,7 +169,7 @@ internal sealed class SetupCommands
         await using var token = await TemporaryToken.CreateAsync(session.Access, joins, s_token, cancellation);
         request.Token = token.Token.ToString();
         request.Servers.Add(token.Servers);
-        var result = await remote.RunAsync(request, cancellation);
+        var result = await new RemoteJoin(session, remote, info, isServer).RunAsync(request, cancellation);
         // A worker that has joined before is still ready with its old settings for a moment.
         await AwaitNodeAsync(session.Api, result.NodeId, session.Time, cancellation, node =>
             request is { OutboundOnly: false, Advertise: "" } || node.Description.OutboundOnly == request.OutboundOnly);

@@ -11,6 +11,8 @@ public sealed class PathCheckTests
     [InlineData("old", "images", "this node cannot copy images from new at 10.0.0.2:4602: no answer", true)]
     [InlineData("old", "ports", "this machine cannot connect to the server at 10.0.0.2:4601: no answer", true)]
     [InlineData("old", "vxlan", "UDP 4789 does not arrive from newer, so containers there fail", false)]
+    [InlineData("new", "firewall", "ip filter FORWARD has a rule that drops the packets of containers", true)]
+    [InlineData("old", "firewall", "a rule drops the packets of containers: ct state new drop", false)]
     [InlineData("new", "clock", "the clock is wrong", false)]
     public void Only_the_paths_of_the_new_machine_count(string machine, string subject, string problem, bool counts)
     {
@@ -44,6 +46,26 @@ public sealed class PathCheckTests
         var commands = FirewallCommands.ForTunnel(firewall, node, isServer: false, ["203.0.113.1"]).ToList();
 
         Assert.Equal([command], commands.Where(each => each.Any(char.IsAsciiDigit)));
+    }
+
+    [Theory]
+    [InlineData("ufw", false, "route allow in on orc+", "route allow out on orc+", "80,443/tcp", "from 10.0.0.1")]
+    [InlineData("ufw", true, "route allow in on orc+", "80,443/tcp", "allow in on orc-wg")]
+    [InlineData("firewalld", false, "--add-interface=orc+", "=80/tcp", "=443/tcp", "--reload\nIf old")]
+    public void The_advice_covers_containers_routes_and_the_other_machines(
+        string firewall, bool isInTunnel, params string[] parts)
+    {
+        var advice = new FirewallAdvice("new", new Node { Description = new NodeDescription() }, IsServer: false)
+        {
+            Addresses = ["10.0.0.2", "", "fe80::1%;reboot"], IsInTunnel = isInTunnel, OtherNodes = [],
+            OtherServers = [new ServerMember { Hostname = "old", ApiAddress = "10.0.0.1:4600" }],
+        };
+
+        var text = string.Join('\n', advice.Lines(firewall));
+
+        Assert.All(parts, part => Assert.Contains(part, text));
+        Assert.Contains("ufw allow from 10.0.0.2 to any port 4600 proto", text.Split("If old runs ufw")[1]);
+        Assert.DoesNotContain("reboot", text);
     }
 
     [Theory]
