@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
-#   scripts/images.sh busybox|debian|flask|nginx|redis|postgres|tutorial|guest|storage|server|worker|dnf|trixie ...
+#   scripts/images.sh NAME...
+# Names: busybox debian flask nginx redis postgres tutorial guest storage server worker dnf guarded trixie
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -90,6 +91,13 @@ server=systemd,libnftables1,libssl3,ca-certificates,openssh-server,sudo,iproute2
 make_server() { debian "$1" $server; }
 make_worker() { debian "$1" $server,btrfs-progs,wireguard-go; }
 make_dnf() { debian "$1" $server,dnf,rpm; }
+# The scripts of these packages run in an empty network namespace, so that they cannot change this machine's firewall.
+make_guarded() {
+  local install='apt-get install -qy --no-install-recommends ufw firewalld'
+  debian "$1" $server,dbus,nftables,wireguard-go \
+    --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG $install --download-only" \
+    --customize-hook="unshare --net chroot \"\$1\" sh -c '$install && systemctl disable firewalld'"
+}
 make_storage() { debian "$1" "$machine,nfs-kernel-server,samba,apparmor"; }
 make_trixie() { release=trixie debian "$1" "$machine"; }
 make_redis() { debian "$1" redis-server; }

@@ -18,6 +18,12 @@ public sealed class SetupTests
     public Task Public_machines_and_workers_at_home_reach_each_other_through_WireGuard() =>
         RunAsync("providers.sh", "all workers reach each other");
 
+    [Theory]
+    [InlineData("ufw firewalld")]
+    [InlineData("firewalld ufw --server")]
+    public Task The_printed_firewall_rules_are_enough_and_missing_ones_raise_an_alert(string arguments) =>
+        RunAsync("firewalls.sh", "enough for both firewalls", arguments.Split(' '));
+
     [Fact]
     public Task Each_recipe_for_a_failure_keeps_the_files_of_a_volume() =>
         RunAsync("recover.sh", "all recipes keep the files");
@@ -37,13 +43,13 @@ public sealed class SetupTests
     public Task A_machine_with_dnf_installs_and_upgrades_a_release() =>
         RunAsync("from-rpm.sh", "the RPM packages work");
 
-    private static async Task RunAsync(string name, string success)
+    private static async Task RunAsync(string name, string success, params string[] arguments)
     {
         Lab.NeedsRoot();
         TestCommands.SetLimit(TimeSpan.FromMinutes(16));
         var directory = $"/tmp/orc-machines-{Guid.NewGuid():N}"[..26];
         var script = Path.Combine(SourceTree.Root, "integration", name);
-        var result = await TestCommands.RunAsync("timeout", ["900", script, directory]);
+        var result = await TestCommands.RunAsync("timeout", ["900", script, directory, .. arguments]);
         Assert.Contains(success, result.Succeeded(), StringComparison.Ordinal);
     }
 }

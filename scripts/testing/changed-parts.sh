@@ -18,6 +18,7 @@ parts_of() { # FILE
     src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;
     src/Protos/* | src/Daemon/*) echo shipped cluster release ;;
     src/Cli/Upgrading/* | src/Control/Upgrading/* | src/Upgrading/* | deploy/* | tests/cgroup-v2/*) echo release ;;
+    src/*/Doctor/*Firewall*) echo shipped cluster release ;;
     src/Cli/Setup/* | src/Setup/*) echo release ;;
     src/Cli/Migrating/* | src/DockerSpecs/*) echo shipped cluster peers ;;
     src/Control/Alerts/* | src/Control/History/* | src/Control/Users/*) echo shipped cluster ;;
