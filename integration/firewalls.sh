@@ -4,6 +4,7 @@
 #   firewalls.sh DIR ufw|firewalld ufw|firewalld [FLAG of `orc node add`]
 set -euo pipefail
 image=guarded patience=180
+# shellcheck source=integration/nspawn.sh
 . "$(dirname "$0")/nspawn.sh"
 firewalls=('' "$2" "$3") flags=("${@:4}") said=$dir/said
 

@@ -102,7 +102,7 @@ public sealed class FirewallReadingTests
     [InlineData("-P INPUT DROP\n-P FORWARD ACCEPT\n-A FORWARD -s 10.0.0.0/8 -j DROP", "")]
     public void The_rules_of_iptables_legacy_are_read_too(string saved, string rule)
     {
-        var drops = LegacyRules.Drops(saved, Packets, isLegacy: true);
+        var drops = LegacyRules.Drops(saved, FirewallPacket.OfContainers(["ens3"], subnets: []), isLegacy: true);
         Assert.Equal(rule, string.Join("\n", drops.Select(d => d.Rule)));
         Assert.All(drops, d => Assert.True(d.Legacy));
     }
@@ -121,6 +121,7 @@ public sealed class FirewallReadingTests
     [InlineData("ip saddr 192.168.5.0/24 accept", "closed")]
     [InlineData("meta mark 0x1 iifname \"wg0\" accept", "closed")]
     [InlineData("ct state vmap { established : accept, invalid : drop }; icmp type echo-request accept", "closed")]
+    [InlineData("ip saddr 10.0.0.0/8 drop; accept", "closed")]
     [InlineData("meta mark 0x1 return", "closed")]
     [InlineData("iifname \"orc-wg\" accept", "closed")]
     [InlineData("iifname \"orc*\" oifname \"ens3\" accept; ct status dnat accept", "closed")]
