@@ -57,7 +57,9 @@ public sealed class SystemPathTests
     {
         var request = OnWindows(FileWith("/a:/data"), FileWith("/b:/data")) with
         {
-            Paths = (isWindows ? SystemRules.Windows() : SystemRules.MacOS).Paths, Directory = "/shop", Files = [],
+            Paths = (isWindows ? SystemRules.Windows() : SystemRules.MacOS).Paths,
+            Directory = "/shop",
+            Files = [],
             Environment = new Dictionary<string, string> { ["COMPOSE_FILE"] = list },
         };
 
