@@ -6,6 +6,7 @@ namespace Orchestrator.Model.Status;
 internal static class ServerProgress
 {
     private const int CrashesOfLoop = 5;
+    private const long MinPeriodMs = 30_000;
     private const string Misplaced = "a replica still runs on a node that the constraints forbid";
     private const string Unreachable = "a replica is on a node that does not answer";
 
@@ -30,6 +31,9 @@ internal static class ServerProgress
         };
         if (FindPersonalWait(status, found, missing) is { } personal)
             return personal;
+        if (missing.Count > 0 && good + missing.Count >= status.Asked && !service.HasNoTraffic()
+            && missing.TrueForAll(replica => AwaitsNextRun(replica, service.Spec, replicas)))
+            return found with { Good = status.Asked, Detail = "it waits for its next run" };
         if (FirstHealthDeadline.Judge(status, missing, waiting) is { } late)
             return late with { Good = good };
         if (HasFailedItsProof(service, change))
@@ -62,6 +66,13 @@ internal static class ServerProgress
 
     public static bool IsDone(Replica replica, ServiceSpec spec) =>
         replica.State() == ReplicaState.Complete && spec.IsJob();
+
+    // Users of Swarm repeat work by a long restart delay. With a short one, the program is a server that has ended.
+    private static bool AwaitsNextRun(Replica next, ServiceSpec spec, IEnumerable<Replica> replicas) =>
+        spec.Restart is { Condition: RestartCondition.Any, DelayMs: >= MinPeriodMs }
+        && next.NotBeforeMs > 0 && !next.IsPlaced() && !next.HasNoPlace()
+        && replicas.Where(r => (r.ServiceId, r.Slot, r.SpecRevision) == (next.ServiceId, next.Slot, next.SpecRevision))
+            .Where(r => r.Id != next.Id).MaxBy(r => r.CreatedRevision)?.State() == ReplicaState.Complete;
 
     private static ServiceProgress? FindPersonalWait(ServiceStatus status, ServiceProgress found, List<Replica> missing)
     {

@@ -27,6 +27,20 @@ public sealed class WaitingTests
         Assert.Equal(Outcome.Waiting, Of(s_short, 0, 1, [Replica(1, ReplicaState.Complete)], RestartCondition.Any).Outcome);
     }
 
+    [Theory]
+    [InlineData(ReplicaState.Complete, 86_400_000, Outcome.Up)]
+    [InlineData(ReplicaState.Complete, 5_000, Outcome.Waiting)]
+    [InlineData(ReplicaState.Failed, 86_400_000, Outcome.Waiting)]
+    public void A_service_that_waits_for_its_next_run_is_up(ReplicaState last, long delayMs, Outcome outcome)
+    {
+        var next = Replica(1, ReplicaState.Pending, created: 2, failures: 1);
+        (next.NodeId, next.NotBeforeMs) = ("", delayMs);
+        var picture = Picture(1, 0, 1, [Replica(1, last), next]);
+        picture.Services[0].Service.Spec.Restart.DelayMs = delayMs;
+
+        Assert.Equal(outcome, ServiceProgress.Of(picture, s_long, new AppliedChange(0)).Single().Outcome);
+    }
+
     [Fact]
     public void The_newest_replica_of_a_slot_speaks_for_it()
     {
