@@ -56,6 +56,10 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
                 return ListSnapshots(call.Name);
             case VolumeVerb.VolumeIdentify:
                 return Identify(call);
+            case VolumeVerb.VolumeLocate:
+                return Locate(call.Name);
+            case VolumeVerb.VolumeCheck:
+                return Check(call);
             case VolumeVerb.VolumeClone:
                 engine.Volumes.Clone(call.Name, call.Snapshot, call.Arrival);
                 break;
@@ -132,6 +136,26 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
             },
         };
     }
+
+    private VolumeData Check(VolumeCall call)
+    {
+        RefuseUsed(call.Name);
+        if (DataPaths.IsPath(call.Name))
+        {
+            CheckPath(new VolumeCall(call) { Verb = VolumeVerb.VolumeWrite });
+            PathArrival.Check(call.Name);
+        }
+        return Locate(call.Name);
+    }
+
+    private VolumeData Locate(string name) => new VolumeData
+    {
+        Place = new VolumePlace
+        {
+            Exists = DataPaths.IsPath(name) ? Path.Exists(name) : engine.Volumes.Names.Contains(name),
+            Disk = engine.Volumes.DiskOf(name), FreeBytes = engine.Volumes.FreeFor(name).Bytes,
+        },
+    };
 
     private VolumeData ListSnapshots(string name)
     {

@@ -140,7 +140,7 @@ internal static class MethodTable
         OnStack<SnapshotVolumeRequest>("Api/SnapshotVolume", Own, (r, of) => of.Volume(r.Name),
             r => $"download volume {r.Name}"),
         OnStack<RestoreVolumeRequest>("Api/RestoreVolume", Own, (r, of) => of.Volume(r.Start?.Name),
-            r => $"restore volume {r.Start?.Name}"),
+            r => $"{(r.Start?.OnlyChecks == true ? "check the place of" : "restore volume")} {r.Start?.Name}"),
         OnStack<RestoreVolumeBackupRequest>("Api/RestoreVolumeBackup", Own,
             (r, of) => of.Volumes(r.Schedule?.Volume, r.To),
             r => $"restore {(r.Backup.Length > 0 ? $"backup {r.Backup}" : "a backup")} of volume {r.Schedule?.Volume}"

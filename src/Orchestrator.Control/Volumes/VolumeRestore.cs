@@ -39,9 +39,27 @@ internal sealed class VolumeRestore(LeaderWork work, VolumeProposals changes, Tr
         return sums[0];
     }
 
-    /// <summary>Fails if the node would refuse a restore. It examines its place when a tar arrives. So it gets an empty
-    /// one, which is then declined.</summary>
-    public async Task TryAsync(RestorePlace place, CancellationToken cancellation)
+    /// <summary>Returns null for an agent of an earlier release.</summary>
+    public async Task<VolumePlace?> LocateAsync(RestorePlace place, CancellationToken cancellation)
+    {
+        var call = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeLocate };
+        return (await _streams.AskAsync(place.Node, call, cancellation)).Place;
+    }
+
+    /// <summary>Fails if the node would refuse a restore. Returns null for an agent of an earlier release.</summary>
+    public async Task<VolumePlace?> CheckAsync(RestorePlace place, CancellationToken cancellation)
+    {
+        PathTransfers.Check(work.Store.State, place.Volume, place.Replaces, place.Node);
+        var call = new VolumeCall { Name = place.Volume, Verb = VolumeVerb.VolumeCheck };
+        call.Replaces = PathTransfers.Replaces(work.Store.State, place.Volume, place.Node);
+        var found = (await _streams.AskAsync(place.Node, call, cancellation)).Place;
+        if (found is null)
+            await TryAsync(place, cancellation);
+        return found;
+    }
+
+    // An agent of an earlier release examines its place only when a tar arrives. So it gets an empty one.
+    private async Task TryAsync(RestorePlace place, CancellationToken cancellation)
     {
         VolumeData[] tar =
             [new VolumeData { Tar = ByteString.CopyFrom(new byte[EmptyTarBytes]) }, new VolumeData { End = true }];

@@ -121,9 +121,10 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
         var (place, progress) = (RestorePlace.Of(store.State, start), new TransferProgress(responses));
         if (start.OnlyChecks)
         {
-            PathTransfers.Check(store.State, place.Volume, place.Replaces, place.Node);
-            await new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress)
-                .TryAsync(place, cancellation);
+            var restore = new VolumeRestore(work, new VolumeProposals(proposals, work, caller.Actor), progress);
+            var found = await (start.OnlyLocates
+                ? restore.LocateAsync(place, cancellation) : restore.CheckAsync(place, cancellation));
+            await responses.WriteAsync(new VolumeProgress { Place = found }, cancellation);
             return;
         }
         var sum = await RestoreAsync([new RestoredTar(place, tar)], start.Stop, progress, caller, cancellation);

@@ -28,6 +28,22 @@ public sealed class PathArrival(string path, string id)
     public static bool IsEmpty(string path) => Directory.Exists(path)
         && Directory.EnumerateFileSystemEntries(path).Select(Path.GetFileName).All(name => IsNoData(name!));
 
+    /// <summary>Finds out whether files could arrive at the path, and creates nothing.</summary>
+    /// <exception cref="ContainerException">They could not.</exception>
+    public static void Check(string path)
+    {
+        var nearest = FindNearest(path);
+        if (!Directory.Exists(nearest))
+            throw new ContainerException($"{path} cannot be made, because {nearest} is no directory");
+        if (Mounts.Containing(FileSystem.RealPath(nearest)).Options.Split(',').Contains("ro"))
+            throw new ContainerException($"{path} is on a read-only file system");
+        if (nearest == path)
+            RefuseInnerMounts(path);
+    }
+
+    internal static ulong DiskOf(string path) =>
+        FileSystem.Status(FileSystem.RealPath(FindNearest(path)))?.Device ?? 0;
+
     public void Delete() => FileTree.DeleteLeftover(Place);
 
     internal static void DeleteUnfinished(string path)
@@ -43,9 +59,7 @@ public sealed class PathArrival(string path, string id)
     internal async Task<T> FillAsync<T>(Func<string, Task<T>> fill)
     {
         Directory.CreateDirectory(path);
-        var real = FileSystem.RealPath(path);
-        if (Mounts.Read().FirstOrDefault(m => m.Path.StartsWith(real + "/", StringComparison.Ordinal)) is { } inner)
-            throw new ContainerException($"the files of {path} cannot be replaced, because {inner.Path} is a mount");
+        RefuseInnerMounts(path);
         var unfinished = Path.Combine(path, Prefix + id + s_process + Unfinished);
         try
         {
@@ -86,6 +100,16 @@ public sealed class PathArrival(string path, string id)
     {
         if (File.Exists(Path.Combine(Place, Emptied)) || IsEmpty(path))
             Replace();
+    }
+
+    private static string FindNearest(string path) =>
+        Path.Exists(path) ? path : FindNearest(Path.GetDirectoryName(path) ?? "/");
+
+    private static void RefuseInnerMounts(string path)
+    {
+        var real = FileSystem.RealPath(path);
+        if (Mounts.Read().FirstOrDefault(m => m.Path.StartsWith(real + "/", StringComparison.Ordinal)) is { } inner)
+            throw new ContainerException($"the files of {path} cannot be replaced, because {inner.Path} is a mount");
     }
 
     private static void CopyAttributes(ByteDirectory from, ByteDirectory to)

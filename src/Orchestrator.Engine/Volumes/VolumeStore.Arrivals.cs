@@ -111,6 +111,9 @@ public sealed partial class VolumeStore
     public DiskRoom FreeFor(string name) => !PathStore.IsPath(name) ? Free
         : Directory.Exists(name) ? DiskRoom.FreeAt(name) : FreeFor(Path.GetDirectoryName(name)!);
 
+    /// <summary>Identifies the file system whose room <see cref="FreeFor"/> returns.</summary>
+    public ulong DiskOf(string name) => PathArrival.DiskOf(PathStore.IsPath(name) ? name : root);
+
     /// <summary>Returns a path for a temporary directory on the same disk as the volumes. If the agent crashes, it
     /// deletes the directory after its restart.</summary>
     internal string NewTemporary() => Aside(Guid.NewGuid().ToString("N"), Unfinished);

@@ -37,6 +37,17 @@ public sealed class PathStoreTests : IDisposable
     }
 
     [Fact]
+    public void A_check_creates_nothing_and_finds_a_file_in_the_way()
+    {
+        File.WriteAllText(Path.Combine(_data, "file"), "");
+
+        PathArrival.Check(Path.Combine(_data, "media/photos"));
+
+        Assert.Throws<ContainerException>(() => PathArrival.Check(Path.Combine(_data, "file/photos")));
+        Assert.Equal(["file"], Names());
+    }
+
+    [Fact]
     public async Task A_failed_transfer_leaves_nothing()
     {
         await Assert.ThrowsAsync<IOException>(() => _store.TakeAsync<int>(_data, "id", _ => throw new IOException()));
