@@ -53,11 +53,13 @@ internal sealed partial record DockerStop(string Machine, string Path, JsonNode?
     private static IEnumerable<DockerStop> OfContainer(DockerContainer container)
     {
         var (machine, path) = (container.Machine.Name, $"/containers/{container.Id}");
-        // With this policy, Docker starts a stopped container after a reboot, and the data would have two writers.
-        if (container.Host["RestartPolicy"]["Name"].Text == "always")
+        var policy = container.Host["RestartPolicy"];
+        var attempts = policy["MaximumRetryCount"].Number is > 0 and var count ? $":{count}" : "";
+        // With a policy, Docker may start a stopped container after a reboot, and the data would have two writers.
+        if (policy["Name"].Text is not ("" or "no") && !container.Json["State"]["Dead"].IsTrue)
             yield return new DockerStop(
-                machine, $"{path}/update", Json.One("RestartPolicy", Json.One("Name", "unless-stopped")),
-                ["update", "--restart", "always", container.Name]);
+                machine, $"{path}/update", Json.One("RestartPolicy", Json.One("Name", "no")),
+                ["update", "--restart", policy["Name"].Text + attempts, container.Name]);
         if (container.IsRunning)
             yield return new DockerStop(machine, $"{path}/stop", null, ["start", container.Name]);
     }
