@@ -96,7 +96,7 @@ internal sealed class MoveRules(
     private IEnumerable<string> CheckFile(MovingStack stack, PlannedData data) =>
         from volume in cluster.Volumes
         where !progress.Applied.Contains(stack.Name) && volume.Copy.IsOnlyHere()
-            && volume.Name == Path.GetFullPath(data.Target, stack.Directory)
+            && volume.Name == LinuxPaths.Resolve(data.Target, stack.Directory)
         select DescribeOutdated(stack, data with { Target = volume.Name, Node = volume.Hostname });
 
     private IEnumerable<string> CheckWriters(PlannedData data)

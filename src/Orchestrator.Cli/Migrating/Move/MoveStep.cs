@@ -59,11 +59,13 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
                     + $"that is another one, have it written with `--dir DIR --rename {origin}=NAME`");
             session.Out.WriteLine($"stack {name} has moved already");
         }
-        return
-        [
-            .. names.Except(_progress.Done)
-                .Select(name => new MovingStack(directory.ReadPlan(name), Load(name).Spec!, directory.PathOf(name))),
-        ];
+        return [.. names.Except(_progress.Done).Select(Read)];
+    }
+
+    private MovingStack Read(string name)
+    {
+        var (plan, files) = (directory.ReadPlan(name), Load(name));
+        return new MovingStack(plan, files.Spec!, files.Directory);
     }
 
     private ComposeResult Load(string stack)

@@ -3,7 +3,7 @@ using Orchestrator.Model;
 namespace Orchestrator.Cli.Migrating.Move;
 
 /// <summary>A stack as the user has reviewed it.</summary>
-/// <param name="Directory">The absolute path of its directory.</param>
+/// <param name="Directory">The path that its directory has on the nodes.</param>
 internal sealed record MovingStack(MigrationPlan Plan, StackSpec Spec, string Directory)
 {
     public string Name => Spec.Name;

@@ -32,34 +32,34 @@ internal sealed record OwnProject(
         string[] Listed(string label) =>
         [
             .. newest.Label($"{DockerStack.ProjectLabel}.{label}").Split(',', StringSplitOptions.RemoveEmptyEntries)
-                .Select(path => Path.GetFullPath(path, directory)),
+                .Select(path => LinuxPaths.Resolve(path, directory)),
         ];
-        if (!Path.IsPathFullyQualified(directory) || Listed("config_files") is not [_, ..] composeFiles)
+        if (!DataPaths.IsPath(directory) || Listed("config_files") is not [_, ..] composeFiles)
             return (null, "its containers do not name them");
-        if (Path.GetDirectoryName(composeFiles[0]) != directory)
+        if (LinuxPaths.ParentOf(composeFiles[0]) != directory)
             return (null, $"{composeFiles[0]} is not in the project's directory {directory}");
         var read = new Dictionary<string, StackFile>();
         Stream? Open(string path)
         {
-            var whole = Path.GetFullPath(path, directory);
+            var whole = LinuxPaths.Here.FromLoader(path, directory);
             if (facts.Examine(newest.Machine, whole) is not { Content: { } content } file)
                 return null;
-            read[Path.GetRelativePath(directory, whole)] = new StackFile(content, file.Mode);
+            read[LinuxPaths.Relative(whole, directory)] = new StackFile(content, file.Mode);
             return new MemoryStream(content);
         }
         var variableFiles = Listed("environment_file");
-        var loaded = ComposeLoader.Load(new ComposeRequest(directory, Open, new Dictionary<string, string>())
+        var start = LinuxPaths.Here.ToLoader(directory);
+        var loaded = ComposeLoader.Load(new ComposeRequest(start, Open, new Dictionary<string, string>())
         {
             Files = composeFiles, EnvFiles = variableFiles, Profiles = profiles, StackName = stack.Prefix,
         });
         if (loaded.Spec is null)
             return (null, loaded.Errors[0].ToString());
-        if (read.Keys.FirstOrDefault(path =>
-            !DataPaths.IsWithin(Path.GetFullPath(path, directory), directory)) is { } far)
+        if (read.Keys.FirstOrDefault(DataPaths.IsPath) is { } far)
             return (null, $"they need {far}, which is outside of {directory}");
         if (ProjectDifference.Find(stack, loaded.Spec) is { } difference)
             return (null, difference);
-        List<string> Relative(string[] paths) => [.. paths.Select(path => Path.GetRelativePath(directory, path))];
+        List<string> Relative(string[] paths) => [.. paths.Select(path => LinuxPaths.Relative(path, directory))];
         if (Relative(variableFiles) is not ([] or [VariablesFile]) and var named)
             read[VariablesFile] = new StackFile([.. named.SelectMany(path => read[path].Content.Append((byte)'\n'))]);
         return (new OwnProject(directory, Relative(composeFiles), read, profiles, loaded.Spec), "");

@@ -23,9 +23,9 @@ internal sealed record StackReview(
         if (project is not null)
         {
             var review = Amend(new StackDraft(stack, facts), project);
-            if (review.FindError(stack.Name) is not { } error)
+            if (review.Load(stack.Name).Errors is not [var error, ..])
                 return review;
-            obstacle = error;
+            obstacle = error.ToString();
         }
         var draft = new StackDraft(stack, facts);
         draft.Notes.Add($"compose.yaml describes the containers; the project's own files are not used: {obstacle}");
@@ -85,7 +85,7 @@ internal sealed record StackReview(
     private static void AddVariables(StackDraft draft, OwnProject project)
     {
         var files = string.Join(':', project.ComposeFiles.Append(ChangesFile));
-        var lines = $"\nCOMPOSE_FILE='{files}'\nCOMPOSE_PROJECT_NAME={draft.Stack.Name}\n"
+        var lines = $"\nCOMPOSE_PATH_SEPARATOR=:\nCOMPOSE_FILE='{files}'\nCOMPOSE_PROJECT_NAME={draft.Stack.Name}\n"
             + string.Concat(project.Profiles.Select(profile => $"COMPOSE_PROFILES='{profile}'\n"));
         var own = draft.Files.GetValueOrDefault(OwnProject.VariablesFile) ?? StackFile.Of("");
         byte[] content = [.. own.Content, .. Encoding.UTF8.GetBytes(lines)];
@@ -111,13 +111,13 @@ internal sealed record StackReview(
         where address is not ("" or "0.0.0.0" or "::" or "::1") && !address.StartsWith("127.", StringComparison.Ordinal)
         select address;
 
-    private string? FindError(string stack)
+    private ComposeResult Load(string stack)
     {
-        var directory = Path.GetFullPath($"/{stack}");
-        Stream? Open(string path) => Files.GetValueOrDefault(
-            Path.GetRelativePath(directory, Path.GetFullPath(path, directory))) is { } file
+        var (paths, directory) = (LinuxPaths.Here, $"/migration/{stack}");
+        Stream? Open(string path) =>
+            Files.GetValueOrDefault(LinuxPaths.Relative(paths.FromLoader(path, directory), directory)) is { } file
                 ? new MemoryStream(file.Content) : null;
-        var loaded = ComposeLoader.Load(new ComposeRequest(directory, Open, new Dictionary<string, string>()));
-        return loaded.Errors is [var first, ..] ? first.ToString() : null;
+        var request = new ComposeRequest(paths.ToLoader(directory), Open, new Dictionary<string, string>());
+        return ComposeLoader.Load(request);
     }
 }
