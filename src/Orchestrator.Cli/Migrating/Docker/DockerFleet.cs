@@ -3,7 +3,7 @@ using Orchestrator.DockerSpecs;
 namespace Orchestrator.Cli.Migrating.Docker;
 
 /// <summary>The connections to a Docker host, or to all nodes of its Swarm.</summary>
-internal sealed class DockerFleet : IDisposable
+internal sealed class DockerFleet(Func<string, IHostLink> reach) : IDisposable
 {
     private readonly List<(string Name, DockerHost Host, HostFiles Files)> _machines = [];
 
@@ -19,7 +19,7 @@ internal sealed class DockerFleet : IDisposable
     /// <param name="others">The destinations of ssh for nodes that their address in the Swarm does not reach.</param>
     public void Connect(string destination, IReadOnlyDictionary<string, string> others, CancellationToken cancellation)
     {
-        var first = new DockerHost(destination, cancellation);
+        var first = new DockerHost(destination, reach(destination), cancellation);
         _machines.Add(("", first, new HostFiles(first)));
         var info = first.Get("/info");
         if (info["Runtimes"].Entries is [("orc-runtime", _)])
@@ -83,7 +83,8 @@ internal sealed class DockerFleet : IDisposable
         if (node["Status"]["State"].Text != "ready")
             throw new RefusedException(
                 $"the Swarm's node {shown} is down, and may have data; bring it back, or run `docker node rm {shown}`");
-        var host = new DockerHost(others.GetValueOrDefault(name) ?? UsualDestination(node), cancellation);
+        var destination = others.GetValueOrDefault(name) ?? UsualDestination(node);
+        var host = new DockerHost(destination, reach(destination), cancellation);
         _machines.Add((name, host, new HostFiles(host)));
         var remedy = $"say how to reach the Swarm's node {shown}, with `--ssh {shown}=USER@HOST`";
         try

@@ -4,42 +4,35 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Orchestrator.Cli.Contexts;
 using Orchestrator.DockerSpecs;
 using Orchestrator.Execution;
 
 namespace Orchestrator.Cli.Migrating.Docker;
 
-/// <summary>Calls the Docker Engine API of another machine through the user's ssh.</summary>
+/// <summary>Calls the Docker Engine API of another machine.</summary>
 internal sealed class DockerHost : IDisposable
 {
     private const int AnswerBytesMost = 64 << 20;
-
-    // The group "docker" may use the socket without sudo.
-    private const string Script = "sh -c 'docker version >/dev/null 2>&1 && exec docker system dial-stdio; "
-        + "sudo -n true 2>/dev/null && exec sudo -n docker system dial-stdio; exec docker system dial-stdio'";
 
     // Docker answers a stop when the container has ended, and a save when it has packed the image.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(30);
     private readonly HttpClient _client;
     private readonly CancellationToken _cancellation;
-    private SshStream? _last;
+    private readonly IHostLink _link;
 
-    public DockerHost(string destination, CancellationToken cancellation)
+    public DockerHost(string destination, IHostLink link, CancellationToken cancellation)
     {
-        (Destination, _cancellation) = (destination, cancellation);
-        var handler = new SocketsHttpHandler
-        {
-            UseProxy = false, AllowAutoRedirect = false, PooledConnectionIdleTimeout = s_limit,
-            ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(_last = SshStream.Run(destination, Script)),
-        };
-        _client = new HttpClient(handler)
+        (Destination, _link, _cancellation) = (destination, link, cancellation);
+        _client = new HttpClient(link.Handler, disposeHandler: false)
         {
             BaseAddress = new Uri("http://docker"), Timeout = s_limit, MaxResponseContentBufferSize = AnswerBytesMost,
         };
     }
 
     public string Destination { get; }
+
+    /// <inheritdoc cref="IHostLink.Run"/>
+    public string Run(string script, string input = "") => _link.Run(script, input, _cancellation);
 
     public RequestJson Get(string path) =>
         Find(path) ?? throw new RefusedException($"{Destination}: Docker has no {Text.OneLine(path)}");
@@ -106,7 +99,7 @@ internal sealed class DockerHost : IDisposable
     public void Dispose()
     {
         _client.Dispose();
-        _last?.Dispose();
+        _link.Dispose();
     }
 
     private RequestJson Check(HttpStatusCode status, RequestJson answer) =>
@@ -121,7 +114,7 @@ internal sealed class DockerHost : IDisposable
         catch (HttpRequestException e)
         {
             stop.ThrowIfCancellationRequested();
-            var reason = _last?.FindReasonAsync().GetAwaiter().GetResult() is { Length: > 0 } said ? said : e.Message;
+            var reason = _link.FindFailure() is { Length: > 0 } said ? said : e.Message;
             throw new RefusedException($"cannot reach Docker at {Destination}: {reason}", ExitCode.Unreachable);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

@@ -10,7 +10,7 @@ using Orchestrator.Model.Status;
 namespace Orchestrator.Cli.Migrating.Hosting;
 
 /// <summary>Implements `orc migrate`, which moves a Docker host or a Swarm into the cluster.</summary>
-internal sealed class MigrateCommand
+internal sealed class MigrateCommand(Func<string, IHostLink> reach)
 {
     private readonly Argument<string> _host = new Argument<string>("USER@HOST")
     {
@@ -39,9 +39,11 @@ internal sealed class MigrateCommand
     private readonly Option<TimeSpan> _timeout =
         OptionParsing.Duration("--timeout", StackJudge.UsualLimit, "with --move: time for each stack to come up [5m]");
 
-    public static Command Create(Shell shell)
+    public static Command Create(Shell shell) => Create(shell, destination => new SshLink(destination));
+
+    public static Command Create(Shell shell, Func<string, IHostLink> reach)
     {
-        var own = new MigrateCommand();
+        var own = new MigrateCommand(reach);
         var command = new Command("migrate", "Move a Docker host or a Swarm in: first write its stacks, then --move")
         {
             own._host, own._stacks, own._move, own._directory, own._ssh, own._nodes, own._names, own._timeout,
@@ -62,7 +64,7 @@ internal sealed class MigrateCommand
             throw new RefusedException($"there is no directory {path}; run this command without --move first");
         // The work blocks on ssh, and Ctrl-C must reach it meanwhile.
         await Task.Yield();
-        using var fleet = new DockerFleet();
+        using var fleet = new DockerFleet(reach);
         fleet.Connect(parse.GetRequiredValue(_host), ssh, cancellation);
         if (ssh.Keys.Union(nodes.Keys).Except(fleet.Names).FirstOrDefault() is { } unknown)
             throw new RefusedException(

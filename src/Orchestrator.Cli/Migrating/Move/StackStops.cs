@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Migrating.Docker;
-using Orchestrator.Cli.Setup;
 
 namespace Orchestrator.Cli.Migrating.Move;
 
@@ -18,7 +17,7 @@ internal sealed class StackStops(
         var names = stacks.Select(stack => stack.Plan.DockerStack).ToList();
         var inDocker = DockerStack.FindAll(survey).ToDictionary(stack => stack.Name);
         foreach (var stack in stacks)
-            await StopAsync(stack.Name, inDocker[stack.Plan.DockerStack], survey.Machines[0].Name, cancellation);
+            Stop(stack.Name, inDocker[stack.Plan.DockerStack], survey.Machines[0].Name);
         var (began, now) = (session.Time.GetTimestamp(), fleet.Survey());
         for (; FindActive(now, names) is { } active; now = fleet.Survey())
         {
@@ -47,7 +46,7 @@ internal sealed class StackStops(
             session.Out.Write(DescribeWayBack(stack.Name));
     }
 
-    private async Task StopAsync(string name, DockerStack stack, string manager, CancellationToken cancellation)
+    private void Stop(string name, DockerStack stack, string manager)
     {
         var stops = DockerStop.Of(stack, manager).ToList();
         if (stops.Count == 0)
@@ -60,8 +59,8 @@ internal sealed class StackStops(
         KeepUnnamedVolumes(stack, lines);
         foreach (var stop in stops)
         {
-            var destination = fleet.HostOf(stop.Machine).Destination;
-            lines[stop.Subject] = stop.WayBack(destination, await NeedsSudoAsync(destination, cancellation));
+            var host = fleet.HostOf(stop.Machine);
+            lines[stop.Subject] = stop.WayBack(host.Destination, NeedsSudo(host));
         }
         Save(name);
         session.Error.WriteLine($"stopping the stack {stack.Name} in Docker");
@@ -84,14 +83,11 @@ internal sealed class StackStops(
         }
     }
 
-    private async Task<bool> NeedsSudoAsync(string destination, CancellationToken cancellation)
+    private bool NeedsSudo(DockerHost host)
     {
-        if (!_needsSudo.TryGetValue(destination, out var needs))
-        {
-            var said = await new SshMachine(destination, _ => { })
-                .RunScriptAsync("docker version >/dev/null 2>&1 || echo sudo", [], cancellation);
-            _needsSudo[destination] = needs = said.Split('\n').Contains("sudo");
-        }
+        if (!_needsSudo.TryGetValue(host.Destination, out var needs))
+            _needsSudo[host.Destination] = needs =
+                host.Run("docker version >/dev/null 2>&1 || echo sudo").Split('\n').Contains("sudo");
         return needs;
     }
 

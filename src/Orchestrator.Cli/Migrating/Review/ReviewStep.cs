@@ -1,7 +1,6 @@
 using System.Net;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Migrating.Docker;
-using Orchestrator.Cli.Setup;
 using Orchestrator.Model;
 
 namespace Orchestrator.Cli.Migrating.Review;
@@ -22,9 +21,7 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
     {
         var nodes = (await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation)).Nodes;
         var survey = fleet.Survey();
-        var machines = new List<HostIdentity>();
-        foreach (var machine in survey.Machines)
-            machines.Add(await ExamineAsync(machine, cancellation));
+        var machines = survey.Machines.Select(Identify).ToList();
         var facts = new ReviewFacts(
             survey, NodeMatch.Choose(machines, nodes, chosen),
             (machine, path) => fleet.FilesOf(machine.Name).Examine(path), IsInRegistry);
@@ -44,10 +41,9 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
         return failed == 0;
     }
 
-    private async Task<HostIdentity> ExamineAsync(DockerMachine machine, CancellationToken cancellation)
+    private HostIdentity Identify(DockerMachine machine)
     {
-        var ssh = new SshMachine(fleet.HostOf(machine.Name).Destination, _ => { });
-        var words = (await ssh.RunScriptAsync(ListAddresses, [], cancellation)).Split([' ', '\n', '/']);
+        var words = fleet.HostOf(machine.Name).Run(ListAddresses).Split([' ', '\n', '/']);
         return new HostIdentity(machine.Name, machine.Info["Name"].Text, words);
     }
 
