@@ -20,5 +20,10 @@ internal sealed record DockerContainer(DockerMachine Machine, RequestJson Json)
     public RequestJson Image =>
         Machine.Images.FirstOrDefault(image => image["Id"].Text == Json["Image"].Text) ?? RequestJson.Parse([]);
 
+    /// <summary>Returns the request for a mount in the long form, which alone has options such as a subpath.</summary>
+    public RequestJson AskedMount(string target) =>
+        Host["Mounts"].Items.FirstOrDefault(mount => LinuxPaths.Resolve(mount["Target"].Text, "/") == target)
+        ?? RequestJson.Parse([]);
+
     public string Label(string name) => Config["Labels"].Map.GetValueOrDefault(name, "");
 }

@@ -108,7 +108,7 @@ internal sealed class DockerFleet(Func<string, IHostLink> reach) : IDisposable
         return named[..(named.LastIndexOf('@') + 1)] + address;
     }
 
-    private static DockerMachine Examine(string name, DockerHost host, IReadOnlyList<RequestJson> services)
+    private DockerMachine Examine(string name, DockerHost host, IReadOnlyList<RequestJson> services)
     {
         List<RequestJson> containers =
         [
@@ -117,11 +117,14 @@ internal sealed class DockerFleet(Func<string, IHostLink> reach) : IDisposable
         ];
         var images = containers.Select(container => container["Image"].Text)
             .Union(services.Select(service => service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].Text));
-        return new DockerMachine(name, host.Get("/info"))
+        var machine = new DockerMachine(name, host.Get("/info"))
         {
             Containers = containers, Volumes = host.Get("/volumes")["Volumes"].Items,
             Networks = host.Get("/networks").Items,
             Images = [.. images.Select(image => host.Find($"/images/{image}/json")).OfType<RequestJson>()],
         };
+        var paths = containers.SelectMany(json => DataMount.Of(new DockerContainer(machine, json)))
+            .Concat(services.SelectMany(service => DataMount.Of(service, machine))).Select(mount => mount.Written);
+        return machine with { RealPaths = FilesOf(name).Questions.Resolve([.. paths]) };
     }
 }

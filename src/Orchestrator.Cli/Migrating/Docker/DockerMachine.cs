@@ -17,6 +17,9 @@ internal sealed record DockerMachine(string Name, RequestJson Info)
     /// <summary>The inspections of the images that containers and services use.</summary>
     public IReadOnlyList<RequestJson> Images { get; init; } = [];
 
+    /// <summary>The mounted paths without their symbolic links, as far as the user may read these.</summary>
+    public IReadOnlyDictionary<string, string> RealPaths { get; init; } = new Dictionary<string, string>();
+
     public string SwarmId => Info["Swarm"]["NodeID"].Text;
 
     /// <summary>True if built images have a digest, too, so that a digest does not prove a registry.</summary>

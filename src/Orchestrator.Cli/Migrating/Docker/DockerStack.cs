@@ -25,6 +25,10 @@ internal sealed partial record DockerStack(
     /// <inheritdoc cref="Workload.Activity"/>
     public string Activity => DockerHost.Hash(string.Join('\n', Workloads.Select(workload => workload.Activity)));
 
+    /// <summary>Tells whether a workload of this stack becomes a service. What does not run stays behind.</summary>
+    public bool Moves(Workload workload) =>
+        IsSwarm || workload.IsRunning || (Kind == DockerStackKind.Compose && Workloads.Any(each => each.IsRunning));
+
     /// <summary>Finds all stacks. Their names do not depend on what runs, so they stay the same during a move.
     /// </summary>
     public static IReadOnlyList<DockerStack> FindAll(DockerSurvey survey)

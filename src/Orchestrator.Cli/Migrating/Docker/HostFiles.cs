@@ -24,6 +24,8 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
     private readonly Dictionary<string, HostPath> _paths = [];
     private bool _hasImage;
 
+    public PathQuestions Questions { get; } = new PathQuestions(host);
+
     public HostPath Examine(string path)
     {
         if (!_paths.TryGetValue(path, out var found))
@@ -137,6 +139,9 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
         while (tar.DataLeft > 0)
             content.Write(tar.ReadData());
         tar.DrainStream();
-        return new HostPath(HostPathKind.File) { Content = content.ToArray(), Mode = entry.Mode, Uid = entry.Uid };
+        return new HostPath(HostPathKind.File)
+        {
+            Content = content.ToArray(), Mode = entry.Mode, Uid = entry.Uid, Gid = entry.Gid,
+        };
     }
 }

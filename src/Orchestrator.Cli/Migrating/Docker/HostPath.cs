@@ -9,4 +9,6 @@ internal sealed record HostPath(HostPathKind Kind)
     public uint Mode { get; init; }
 
     public uint Uid { get; init; }
+
+    public uint Gid { get; init; }
 }

@@ -88,9 +88,18 @@ internal sealed class MoveRules(
                 + $"or false in {stack.PlanFile}"];
         if (data.Copy == false)
             return [];
-        return CheckWriters(data).Concat(
+        return CheckWriters(data).Concat(CheckSplit(data)).Concat(
             data.GoesToNode ? CheckUsers(stack, data).Concat(CheckPlace(stack, data)) : CheckFile(stack, data));
     }
+
+    // The stacks may have been written at different times, or the user has changed only one of their plans.
+    private IEnumerable<string> CheckSplit(PlannedData data) =>
+        from stack in stacks
+        from other in stack.Plan.Data
+        where data.GoesToNode && other.Copy == true && other.Machine == data.Machine && other.Place != data.Place
+            && DataPaths.IsWithin(other.Source, data.Source) && (other.GoesToNode || other.IsWritable)
+        select $"{other.Source} would be copied twice, to {data.Place} and by {stack.PlanFile} to {other.Place}; "
+            + "give both the same place, or have the stacks written again together";
 
     // A node keeps a project file that a container has changed, so Docker's file would not arrive.
     private IEnumerable<string> CheckFile(MovingStack stack, PlannedData data) =>

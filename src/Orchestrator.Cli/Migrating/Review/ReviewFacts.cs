@@ -11,4 +11,9 @@ internal sealed record ReviewFacts(
     Func<DockerMachine, string, bool> IsInRegistry)
 {
     public IReadOnlyList<DockerStack> Stacks { get; } = DockerStack.FindAll(Survey);
+
+    public HostData Data => field ??= new HostData(this);
+
+    /// <summary>Tells whether the user has a stack written, now or before.</summary>
+    public Func<DockerStack, bool> IsChosen { get; init; } = _ => true;
 }

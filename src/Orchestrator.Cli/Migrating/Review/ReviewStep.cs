@@ -22,9 +22,15 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
         var nodes = (await session.Api.ListNodesAsync(new ListNodesRequest(), cancellationToken: cancellation)).Nodes;
         var survey = fleet.Survey();
         var machines = survey.Machines.Select(Identify).ToList();
+        bool IsNamed(DockerStack stack) => names.Count == 0 || names.Contains(stack.Origin)
+            || names.Contains(renamed.GetValueOrDefault(stack.Origin, stack.Origin));
+        var written = directory.Stacks.Select(name => directory.ReadPlan(name).DockerStack).ToList();
         var facts = new ReviewFacts(
             survey, NodeMatch.Choose(machines, nodes, chosen),
-            (machine, path) => fleet.FilesOf(machine.Name).Examine(path), IsInRegistry);
+            (machine, path) => fleet.FilesOf(machine.Name).Examine(path), IsInRegistry)
+        {
+            IsChosen = stack => IsNamed(stack) || written.Contains(stack.Origin),
+        };
         if (names.Except(renamed.Values).Union(renamed.Keys).Except(
             facts.Stacks.Select(stack => stack.Name)).FirstOrDefault() is { } unknown)
             throw new RefusedException(
@@ -34,9 +40,8 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
                 : $"the data of {machine} will go to the node {match.Node}");
         var failed = facts.Stacks
             .Select(stack => stack with { Name = renamed.GetValueOrDefault(stack.Name, stack.Name) })
-            .Where(stack => names.Count == 0 || names.Contains(stack.Name) || names.Contains(stack.Origin))
-            .Count(stack => !Write(stack, facts));
-        foreach (var note in DescribeLeft(survey))
+            .Where(IsNamed).Count(stack => !Write(stack, facts));
+        foreach (var note in DescribeLeft(survey).Concat(facts.Data.DescribeLeft()))
             Say($"note: {note}");
         return failed == 0;
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.DockerSpecs;
@@ -11,16 +10,12 @@ namespace Orchestrator.Cli.Migrating.Review;
 /// <param name="projectDirectory">The directory of the project's own files on the Docker host, or null.</param>
 internal sealed class StackData(StackDraft draft, string? projectDirectory)
 {
-    private const uint OthersRead = 0x4;
+    private const uint OthersRead = 0x4, GroupWrite = 0x10;
     private readonly List<PlannedData> _planned = [];
 
-    /// <summary>The planned data. A directory takes the paths in it along, so these are not copied again.</summary>
-    public IReadOnlyList<PlannedData> Planned =>
-    [
-        .. _planned.Select(data =>
-            data.FileHash is null && _planned.Exists(outer => outer.Copy == true && IsAround(outer, data))
-            ? data with { Copy = false } : data),
-    ];
+    public IReadOnlyList<PlannedData> Planned => _planned;
+
+    private HostData Host => draft.Facts.Data;
 
     /// <summary>Plans the data of a workload.</summary>
     /// <param name="ignored">The paths in the container at which Compose has mounted secrets and configs.</param>
@@ -31,16 +26,17 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
         if (workload.Service is null
             && draft.Facts.Nodes[workload.Present[0].Machine.Name] is { IsSameMachine: true } own)
             service.Nodes.Add(own.Node);
-        foreach (var same in FindMounts(workload).GroupBy(use => use.Mount.Target))
-            foreach (var (mount, slot) in same)
+        foreach (var same in Host.UsesBy(workload).GroupBy(use => use.Mount.Target))
+            foreach (var use in same)
             {
                 var isInDoubt = workload.Present.Count == 0 && same.Count() > 1;
-                if (ignored.Contains(mount.Target))
-                    AddSecretFile(workload, mount);
-                else if (mount.IsPath)
-                    AddPath(workload, mount, service, isInDoubt);
+                if (ignored.Contains(use.Mount.Target))
+                    AddSecretFile(workload, use.Mount);
+                else if (use.Mount.IsPath)
+                    AddPath(use, service, isInDoubt);
                 else
-                    AddVolume(workload, mount, service, isInDoubt, same.Count() > 1 ? slot : null);
+                    AddVolume(use, service, isInDoubt);
+                DescribeSharers(use.Mount);
             }
         return service;
     }
@@ -53,29 +49,25 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
             && !_planned.Exists(data => (data.Machine, data.Source) == (machine.Name, source))
         select $"{machine.Name} has another volume {source}, which this stack does not use now; it is not copied";
 
-    /// <summary>Names the stack's volumes that none of its present containers mounts.</summary>
-    public IEnumerable<string> DescribeUnused() =>
-        from machine in draft.Facts.Survey.Machines
-        from volume in machine.Volumes
-        let label = draft.Stack.IsSwarm ? SwarmNames.StackLabel : DockerStack.ProjectLabel
-        where volume["Labels"].Map.GetValueOrDefault(label) == draft.Stack.Prefix && !volume["Options"].Exists
-            && !_planned.Exists(data => data.Source == volume["Name"].Text)
-        select $"no container uses the volume {volume["Name"].Text} on {machine.Name}, so it is not copied";
-
-    private static bool IsAround(PlannedData outer, PlannedData inner) => outer.Machine == inner.Machine
-        && outer.Source != inner.Source && DataPaths.IsPath(outer.Source)
-        && DataPaths.IsWithin(inner.Source, outer.Source);
-
-    private IEnumerable<(DataMount Mount, int Slot)> FindMounts(Workload workload) => workload.Present.Count > 0
-        ? workload.Present.SelectMany((container, index) => DataMount.Of(container).Select(mount => (mount, index + 1)))
-        : from machine in draft.Facts.Survey.Machines
-          from mount in DataMount.Of(workload.Service!, machine)
-          where !mount.IsPath || draft.Facts.Examine(machine, mount.Source).Kind != HostPathKind.Missing
-          select (mount, 1);
-
-    private void AddVolume(Workload workload, DataMount mount, ServiceData service, bool isInDoubt, int? slot)
+    private void DescribeSharers(DataMount mount)
     {
-        var name = mount.IsUnnamed ? NameVolume(workload, mount, service, slot) : draft.NameVolume(mount.Source);
+        var sharers = Host.FindSharers(mount).ToList();
+        var others = sharers.Select(use => use.Stack.Origin).Except([draft.Stack.Origin]).ToList();
+        if (others.Count > 0 && sharers.Exists(use => use.Mount.IsWritable))
+            draft.Notes.Add($"{mount.Source} is shared with {string.Join(", ", others)}; move these stacks together");
+    }
+
+    private void AddVolume(DataUse use, ServiceData service, bool isInDoubt)
+    {
+        var (workload, mount) = (use.Workload, use.Mount);
+        var name = draft.NameVolume(mount.Source);
+        if (mount.IsUnnamed)
+        {
+            (var written, name) = Host.NameUnnamed(use, draft.Stack.Name);
+            service.Mounts[mount.Target] = WriteMount("volume", draft.AddNewVolume(written), mount);
+        }
+        else if (mount.Written != mount.Source)
+            service.Mounts[mount.Target] = WriteMount("volume", draft.AddVolume(mount.Source), mount);
         var planned = Plan(workload, mount, name, isInDoubt ? null : true);
         if (!HasOneUser(workload, mount))
             service.Nodes.Add(planned.Node);
@@ -85,8 +77,7 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     private bool HasOneUser(Workload workload, DataMount mount) => workload.Present.Count == 1
         && !workload.Spec["Mode"]["Global"].Exists && workload.Spec["Mode"]["Replicated"]["Replicas"].Number <= 1
         && draft.Facts.Survey.Machines.Count(machine => machine.FindVolume(mount.Source) is not null) == 1
-        && draft.Facts.Stacks.SelectMany(stack => stack.Workloads).SelectMany(FindMounts)
-            .Count(other => other.Mount.Source == mount.Source) == 1;
+        && Host.Uses.Count(other => other.Mount.Source == mount.Source) == 1;
 
     // The loader reads these files from the project, so the move must bring their newest content.
     private void AddSecretFile(Workload workload, DataMount mount)
@@ -98,49 +89,71 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
             Plan(workload, mount, mount.Source, copy: false);
     }
 
-    // The cluster may start a replica without its unnamed volumes, so they get names.
-    private string NameVolume(Workload workload, DataMount mount, ServiceData service, int? slot)
+    private void AddPath(DataUse use, ServiceData service, bool isInDoubt)
     {
-        const string eachSlot = "{{.Task.Slot}}";
-        var last = string.Concat(mount.Target.Split('/').Last().Where(char.IsAsciiLetterOrDigit).Take(12));
-        var name = $"{draft.Stack.Name}_{workload.Name}-{last}-{DockerHost.Hash(mount.Target)[..4]}";
-        if (slot is not null && !workload.Spec["Mode"]["Global"].Exists)
-            name += $"-{eachSlot}";
-        service.Mounts[mount.Target] = WriteMount("volume", draft.AddNewVolume(name), mount);
-        return name.Replace(eachSlot, slot?.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
-    }
-
-    private void AddPath(Workload workload, DataMount mount, ServiceData service, bool isInDoubt)
-    {
-        var found = draft.Facts.Examine(mount.Machine, mount.Source);
-        var isInPlace = draft.Facts.Nodes[mount.Machine.Name].IsSameMachine;
-        if (found.Kind == HostPathKind.File && !isInPlace && !IsInDirectory(mount))
+        var (workload, mount) = (use.Workload, use.Mount);
+        if (draft.Facts.Nodes[mount.Machine.Name].IsSameMachine)
         {
-            if (found.Content is { } content && !NeedsOwner(mount, found))
-                AddProjectFile(workload, mount, new StackFile(content, found.Mode), service);
-            else
-                AddFileInVolume(workload, mount, service, isInDoubt);
+            Bind(use, mount.Written, service, copy: false);
             return;
         }
-        bool? copy = !isInPlace && found.Kind == HostPathKind.Directory;
-        if (!isInPlace && found.Kind is HostPathKind.Missing or HostPathKind.Special)
+        DescribeLink(mount);
+        var found = draft.Facts.Examine(mount.Machine, mount.Source);
+        if (found.Kind is HostPathKind.Missing or HostPathKind.Special)
+        {
             draft.Notes.Add($"service {workload.Name}: {mount.Source} is no file or directory, so it is not copied");
-        service.Nodes.Add(Plan(workload, mount, mount.Source, isInDoubt && copy.Value ? null : copy).Node);
-        service.Mounts[mount.Target] =
-            WriteMount("bind", Escape(mount.Source), mount).With(Json.One("x-orc-send", false));
+            Bind(use, mount.Source, service, copy: false);
+        }
+        else if (Host.FindOuter(mount) is { } outer)
+            AddPart(use, outer, service, isInDoubt);
+        else if (found.Kind == HostPathKind.Directory)
+            Bind(use, mount.Source, service, isInDoubt ? null : true);
+        else if (found.Content is { } content && !NeedsVolume(mount, found))
+            AddProjectFile(workload, mount, new StackFile(content, found.Mode), service);
+        else
+            AddFileInVolume(use, service, isInDoubt);
     }
 
-    private bool IsInDirectory(DataMount file) => draft.Stack.Workloads.SelectMany(FindMounts).Any(other =>
-        other.Mount.Source != file.Source && other.Mount.Overlaps(file.Machine.Name, file.Source));
-
-    // A project file belongs to the user who applies it.
-    private bool NeedsOwner(DataMount mount, HostPath file) => (file.Mode & OthersRead) == 0
-        || (file.Uid != 0 && draft.Stack.Workloads.SelectMany(FindMounts)
-            .Any(other => other.Mount.Source == mount.Source && other.Mount.IsWritable));
-
-    private void AddFileInVolume(Workload workload, DataMount mount, ServiceData service, bool isInDoubt)
+    private void DescribeLink(DataMount mount)
     {
-        var name = $"{draft.Stack.Name}_file-{DockerHost.Hash(mount.Source)[..8]}";
+        if (mount.Written != mount.Source)
+            draft.Notes.Add($"{mount.Written} leads to {mount.Source}, which is mounted in place of the link");
+        else if (!mount.Machine.RealPaths.ContainsKey(mount.Written))
+            draft.Notes.Add($"your user cannot resolve {mount.Written}; if it is a link, it gets a copy of its own");
+    }
+
+    // Each of the stacks lists the whole directory, so the first one that moves makes the only copy.
+    private void AddPart(DataUse use, DataUse outer, ServiceData service, bool isInDoubt)
+    {
+        var whole = outer.Mount.Source;
+        Bind(use, use.Mount.Source, service, copy: false);
+        Plan(use.Workload, use.Mount with { Source = whole }, whole, isInDoubt ? null : true);
+        if (outer.Stack.Origin != draft.Stack.Origin)
+            draft.Notes.Add($"{use.Mount.Source} is copied as a part of {whole}, which {outer.Stack.Origin} mounts");
+    }
+
+    private void Bind(DataUse use, string path, ServiceData service, bool? copy)
+    {
+        var mount = use.Mount;
+        service.Nodes.Add(Plan(use.Workload, mount, path, copy).Node);
+        service.Mounts[mount.Target] = WriteMount("bind", Escape(path), mount).With(Section(
+            ("x-orc-send", false),
+            ("bind", mount.Propagation.Length > 0 ? Json.One("propagation", mount.Propagation) : null))!);
+    }
+
+    // A project file belongs to one stack, and to the user who applies it. Only root can write to it in any case.
+    private bool NeedsVolume(DataMount mount, HostPath file)
+    {
+        if ((file.Mode & OthersRead) == 0 || !LinuxPaths.Here.CanStore(NameFile(mount), file.Mode))
+            return true;
+        var writers = Host.FindSharers(mount).Where(use => use.Mount.Source == mount.Source && use.Mount.IsWritable);
+        return writers.Any(use => file.Uid != 0 || (file.Mode & GroupWrite) != 0 || Host.IsOfSeveral(mount)
+            || use.Workload.Present.Any(container => container.Host.HasValue("CapDrop")));
+    }
+
+    private void AddFileInVolume(DataUse use, ServiceData service, bool isInDoubt)
+    {
+        var (workload, mount, name) = (use.Workload, use.Mount, Host.NameFileVolume(use, draft.Stack.Name));
         service.Mounts[mount.Target] = WriteMount("volume", draft.AddNewVolume(name), mount)
             .With(Json.One("volume", Section(("subpath", HostFiles.FileName), ("nocopy", true))));
         service.Nodes.Add(Plan(workload, mount, name, isInDoubt ? null : true).Node);
@@ -148,12 +161,13 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     }
 
     private string NameFile(DataMount mount) =>
-        projectDirectory is not null && DataPaths.IsWithin(mount.Source, projectDirectory)
-            ? mount.Source[projectDirectory.Length..].TrimStart('/') : $"files{mount.Source}";
+        projectDirectory is not null && DataPaths.IsWithin(mount.Written, projectDirectory)
+            ? mount.Written[projectDirectory.Length..].TrimStart('/') : $"files{mount.Written}";
 
     private void AddProjectFile(Workload workload, DataMount mount, StackFile file, ServiceData service)
     {
-        var (name, hash) = (NameFile(mount), DockerHost.Hash(file.Content));
+        var known = _planned.Find(data => data.Source == mount.Source && data.FileHash is not null);
+        var (name, hash) = (known?.Target ?? NameFile(mount), DockerHost.Hash(file.Content));
         service.Mounts[mount.Target] = WriteMount("bind", Escape($"./{name}"), mount);
         if (_planned.Find(data => data.Target == name && data.Machine != mount.Machine.Name) is { } first)
         {
@@ -163,6 +177,7 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
             return;
         }
         draft.Files[name] = file;
+        draft.Notes.Add($"{mount.Source} becomes a project file, which keeps its mode but not its owner");
         Plan(workload, mount, name, copy: true, hash);
     }
 
@@ -182,5 +197,6 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
 
     private static JsonObject WriteMount(string type, string source, DataMount mount) => Section(
         ("type", type), ("source", source), ("target", Escape(mount.Target)),
-        ("read_only", mount.IsWritable ? null : true))!;
+        ("read_only", mount.IsWritable ? null : true),
+        ("volume", mount.Subpath.Length > 0 ? Json.One("subpath", Escape(mount.Subpath)) : null))!;
 }

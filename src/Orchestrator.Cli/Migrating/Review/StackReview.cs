@@ -99,8 +99,7 @@ internal sealed record StackReview(
             MigrationPlan.PresentFormat, draft.Stack.Origin, draft.Stack.Settings, data.Planned, images.Planned,
                 addresses);
         draft.Notes.AddRange(addresses.Select(address => $"a port has the old machine's address {address}; change it"));
-        return new StackReview(plan, draft.Files,
-            [.. draft.Notes.Union(data.DescribeLeft()).Union(data.DescribeUnused())]);
+        return new StackReview(plan, draft.Files, [.. draft.Notes.Union(data.DescribeLeft())]);
     }
 
     private static IEnumerable<string> FindOldAddresses(StackDraft draft) =>

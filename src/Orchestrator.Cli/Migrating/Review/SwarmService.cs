@@ -54,7 +54,7 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
     private JsonArray WriteMounts(RequestJson mounts)
     {
         foreach (var mount in mounts.Items.Where(mount => data.Mounts.ContainsKey(mount["Target"].Text)))
-            mount.Ignore("Type", "Source", "ReadOnly", "Consistency", "VolumeOptions");
+            mount.Ignore("Type", "Source", "ReadOnly", "Consistency", "VolumeOptions", "BindOptions");
         var unchanged = mounts.Items.Where(mount => !data.Mounts.ContainsKey(mount["Target"].Text));
         return new JsonArray(
             [.. unchanged.Select(mount => ServiceSection.WriteMount(mount, AddVolume)), .. data.Mounts.Values]);

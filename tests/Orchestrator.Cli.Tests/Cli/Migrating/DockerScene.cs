@@ -27,6 +27,12 @@ internal sealed class DockerScene
     /// <summary>The files of both hosts by their paths. Null stands for a directory.</summary>
     public Dictionary<string, string?> Paths { get; } = [];
 
+    /// <summary>The real paths of those with symbolic links.</summary>
+    public Dictionary<string, string> Links { get; } = [];
+
+    /// <summary>The owner and the mode of all files.</summary>
+    public HostPath UsualFile { get; init; } = new HostPath(HostPathKind.File) { Mode = 0x1a4 };
+
     public JsonNode UsedImage { get; } = JsonNode.Parse(Image)!;
 
     public bool IsSameMachine { get; init; }
@@ -89,13 +95,18 @@ internal sealed class DockerScene
     public DockerSurvey Survey() =>
         new DockerSurvey([Examine("one"), Examine("two")]) { Services = [.. Services.Select(RequestJson.Of)] };
 
-    public (StackReview Review, StackSpec Spec) Review(string stack = "shop")
+    public ReviewFacts Facts()
     {
         var nodes = new Dictionary<string, NodeMatch>
         {
             ["one"] = new NodeMatch("a", IsSameMachine), ["two"] = new NodeMatch("b", IsSameMachine),
         };
-        var facts = new ReviewFacts(Survey(), nodes, (_, path) => Read(path), (_, _) => false);
+        return new ReviewFacts(Survey(), nodes, (_, path) => Read(path), (_, _) => false);
+    }
+
+    public (StackReview Review, StackSpec Spec) Review(string stack = "shop")
+    {
+        var facts = Facts();
         var review = StackReview.Of(facts.Stacks.Single(each => each.Name == stack), facts);
         Stream? Open(string path) =>
             review.Files.GetValueOrDefault(Path.GetRelativePath("/m", Path.GetFullPath(path, "/m")))
@@ -109,17 +120,21 @@ internal sealed class DockerScene
         if (!Paths.TryGetValue(path, out var text))
             return new HostPath(HostPathKind.Missing);
         return text is null ? new HostPath(HostPathKind.Directory)
-            : new HostPath(HostPathKind.File) { Content = Encoding.UTF8.GetBytes(text), Mode = 0x1a4 };
+            : UsualFile with { Content = Encoding.UTF8.GetBytes(text) };
     }
 
     private DockerMachine Examine(string name) => new DockerMachine(name, RequestJson.Parse([]))
     {
         Containers = [.. _containers.Where(each => each.Machine == name).Select(each => RequestJson.Of(each.Json))],
         Images = [RequestJson.Of(UsedImage)],
+        RealPaths = Paths.Keys.ToDictionary(path => path, path => Links.GetValueOrDefault(path, path)),
         Volumes =
         [
             .. Volumes.Where(each => each.Machine == name)
-                .Select(each => RequestJson.Of(new JsonObject { ["Name"] = each.Name, ["Driver"] = "local" })),
+                .Select(each => RequestJson.Of(new JsonObject
+                {
+                    ["Name"] = each.Name, ["Driver"] = "local", ["Mountpoint"] = $"/docker/{each.Name}/_data",
+                })),
         ],
     };
 }
