@@ -1,7 +1,7 @@
 namespace Orchestrator.Compose.Values;
 
 /// <summary>The names of signals and capabilities in the Linux kernel.</summary>
-internal static class KernelNames
+public static class KernelNames
 {
     private static readonly string[] s_signals =
     [

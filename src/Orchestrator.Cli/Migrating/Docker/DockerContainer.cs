@@ -20,6 +20,13 @@ internal sealed record DockerContainer(DockerMachine Machine, RequestJson Json)
     public RequestJson Image =>
         Machine.Images.FirstOrDefault(image => image["Id"].Text == Json["Image"].Text) ?? RequestJson.Parse([]);
 
+    public bool HasMachineName => Host["NetworkMode"].Text == "host" || Host["UTSMode"].Text == "host";
+
+    /// <summary>The published ports. Only a container with a process shows those that Docker has really opened.
+    /// </summary>
+    public RequestJson Ports => Json["State"]["Status"].Text is "running" or "paused"
+        ? Json["NetworkSettings"]["Ports"] : Host["PortBindings"];
+
     /// <summary>Returns the request for a mount in the long form, which alone has options such as a subpath.</summary>
     public RequestJson AskedMount(string target) =>
         Host["Mounts"].Items.FirstOrDefault(mount => LinuxPaths.Resolve(mount["Target"].Text, "/") == target)

@@ -26,5 +26,7 @@ internal sealed record DockerMachine(string Name, RequestJson Info)
     public bool HasContainerdStore => Info["DriverStatus"].Items
         .Any(pair => pair.Texts is ["driver-type", "io.containerd.snapshotter.v1"]);
 
+    public string UsualCgroupMode => Info["CgroupVersion"].Text == "2" ? "private" : "host";
+
     public RequestJson? FindVolume(string name) => Volumes.FirstOrDefault(volume => volume["Name"].Text == name);
 }

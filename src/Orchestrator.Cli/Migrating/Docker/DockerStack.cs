@@ -29,6 +29,11 @@ internal sealed partial record DockerStack(
     public bool Moves(Workload workload) =>
         IsSwarm || workload.IsRunning || (Kind == DockerStackKind.Compose && Workloads.Any(each => each.IsRunning));
 
+    /// <summary>Translates the mode "container:ID" of a namespace into "service:NAME".</summary>
+    public string NameOwner(string mode) => mode.Split(':', 2) is ["container", var id]
+        && Workloads.FirstOrDefault(other => other.Containers.Any(each => each.Id == id || each.Name == id)) is { } own
+            ? $"service:{own.Name}" : mode;
+
     /// <summary>Finds all stacks. Their names do not depend on what runs, so they stay the same during a move.
     /// </summary>
     public static IReadOnlyList<DockerStack> FindAll(DockerSurvey survey)

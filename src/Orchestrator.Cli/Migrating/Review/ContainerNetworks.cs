@@ -25,23 +25,11 @@ internal sealed class ContainerNetworks(StackDraft draft, Workload workload, Req
             ("networks", WriteNetworks())) ?? []);
     }
 
-    /// <summary>Translates "container:ID" into "service:NAME".</summary>
-    public static JsonNode? WriteOwner(DockerStack stack, string mode)
-    {
-        if (mode.Split(':', 2) is not ["container", var id])
-            return mode.Length > 0 ? mode : null;
-        var owner = stack.Workloads.FirstOrDefault(other =>
-            other.Containers.Any(each => each.Id == id || each.Name == id));
-        return owner is null ? mode : $"service:{owner.Name}";
-    }
+    public static JsonNode? WriteOwner(DockerStack stack, string mode) =>
+        mode.Length > 0 ? stack.NameOwner(mode) : null;
 
-    // Clients know the port that Docker has chosen, so it stays. Only a running container shows it.
-    private List<string> FindPorts()
-    {
-        var asked = host["PortBindings"].Entries.SelectMany(WritePorts).ToList();
-        var given = _container.Json["NetworkSettings"]["Ports"].Entries.SelectMany(WritePorts).ToList();
-        return given.Count > 0 ? given : asked;
-    }
+    // Clients know the port that Docker has chosen, so it stays.
+    private IEnumerable<string> FindPorts() => _container.Ports.Entries.SelectMany(WritePorts);
 
     private static IEnumerable<string> WritePorts((string Name, RequestJson Value) port) =>
         from binding in port.Value.Items
