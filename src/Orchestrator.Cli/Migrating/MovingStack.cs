@@ -1,6 +1,6 @@
 using Orchestrator.Model;
 
-namespace Orchestrator.Cli.Migrating.Move;
+namespace Orchestrator.Cli.Migrating;
 
 /// <summary>A stack as the user has reviewed it.</summary>
 /// <param name="Directory">The path that its directory has on the nodes.</param>
