@@ -54,8 +54,6 @@ internal sealed class ContainerNetworks(StackDraft draft, Workload workload, Req
                 .Concat(FindLinkNames(name)).Where(IsOwnAlias).Distinct();
             networks[name == "bridge" || network is null ? "default" : draft.AddNetwork(network)] =
                 Section(("aliases", Json.List(aliases.Select(Escape)))) ?? [];
-            if (endpoint["IPAMConfig"]["IPv4Address"].Text is { Length: > 0 } address)
-                draft.Notes.Add($"service {workload.Name}: the fixed address {address} is not carried over");
             if (network?["Driver"].Text is "macvlan" or "ipvlan")
                 draft.Notes.Add(
                     $"service {workload.Name}: network {name} will not be part of the machine's own network");

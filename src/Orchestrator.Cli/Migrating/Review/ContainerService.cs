@@ -11,24 +11,17 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
 {
     private const long UsualShmBytes = 64 << 20;
     private readonly DockerContainer _container = workload.Present[0];
-
-    // Only the fields that this class reads count as carried over, so it needs settings that nothing else has read.
-    private readonly RequestJson _host = RequestJson.Of(workload.Present[0].Json.Copy("HostConfig")!);
+    private readonly RequestJson _host = workload.Present[0].Host;
 
     public JsonObject Write(string image)
     {
-        var service = Section(("image", Escape(image)))!.With(WriteProcess()).With(WriteIsolation())
+        return Section(("image", Escape(image)))!.With(WriteProcess()).With(WriteIsolation())
             .With(WriteLimits()).With(new ContainerNetworks(draft, workload, _host).Write()).With(Section(
                 ("volumes", WriteMounts()), ("tmpfs", Json.List(_host["Tmpfs"].Map.Select(WriteTmpfs))),
                 ("depends_on",
                     Json.Map(Dependencies(_container), each => each.Service, each => WriteCondition(each.Condition))),
                 ("restart", WriteRestart(_host["RestartPolicy"])), ("logging", WriteLogging(_host["LogConfig"])),
                 ("deploy", WriteDeploy(draft.Stack, workload, data, replicas: 1))) ?? []);
-        _host.Ignore(
-            "Binds", "Mounts", "VolumesFrom", "ConsoleSize", "MaskedPaths", "ReadonlyPaths", "CgroupnsMode",
-            "ContainerIDFile", "PublishAllPorts");
-        draft.Notes.AddRange(_host.FindUnread().Select(path => $"service {workload.Name}: {path} is not carried over"));
-        return service;
     }
 
     /// <summary>A program such as RabbitMQ finds its files by the host name, which Docker has made up.</summary>
@@ -36,7 +29,7 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
     {
         var container = workload.Present[0];
         var (name, mode) = (container.Config["Hostname"], container.Host["NetworkMode"].Text);
-        if (mode == "host" || mode.StartsWith("container:", StringComparison.Ordinal))
+        if (container.HasMachineName || mode.StartsWith("container:", StringComparison.Ordinal))
             return null;
         var writes = workload.Present.Count == 1 && DataMount.Of(container).Any(mount => mount.IsWritable);
         return writes || !container.Id.StartsWith(name.Text, StringComparison.Ordinal) ? Word(name) : null;
@@ -77,7 +70,7 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
             ("hostname", WriteHostname(workload)), ("domainname", Word(config["Domainname"])),
             ("tty", Switch(config["Tty"])), ("stdin_open", Switch(config["OpenStdin"])),
             ("stop_signal", Differs("StopSignal") ? Word(config["StopSignal"]) : null),
-            ("stop_grace_period", config["StopTimeout"].Number > 0 ? $"{config["StopTimeout"].Number}s" : null),
+            ("stop_grace_period", config["StopTimeout"] is { Exists: true, Number: >= 0 and var s } ? $"{s}s" : null),
             ("healthcheck", Differs("Healthcheck") ? ServiceSection.WriteCheck(config["Healthcheck"]) : null)) ?? [];
     }
 
@@ -85,10 +78,11 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
 
     private JsonObject WriteIsolation()
     {
-        if (_host["Runtime"].Text is not ("" or "runc" or "runsc"))
-            _host.MarkUnread("Runtime");
+        var sharesCgroups = _host["CgroupnsMode"].Text == "host" && _container.Machine.UsualCgroupMode != "host";
         return Section(
             ("runtime", _host["Runtime"].Text == "runsc" ? Word(_host["Runtime"]) : null),
+            ("cgroup", sharesCgroups ? "host" : null), ("annotations", Pairs(_host["Annotations"].Map)),
+            ("gpus", _host["DeviceRequests"].Items.Any(gpus => gpus["Count"].Number < 0) ? "all" : null),
             ("init", Switch(_host["Init"])), ("read_only", Switch(_host["ReadonlyRootfs"])),
             ("privileged", Switch(_host["Privileged"])), ("cap_add", Words(_host["CapAdd"])),
             ("cap_drop", Words(_host["CapDrop"])), ("group_add", Words(_host["GroupAdd"])),
@@ -121,6 +115,7 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
         ("memswap_limit", Count(_host["MemorySwap"])), ("pids_limit", Count(_host["PidsLimit"])),
         ("shm_size", _host["ShmSize"].Number == UsualShmBytes ? null : Count(_host["ShmSize"])),
         ("oom_score_adj", Count(_host["OomScoreAdj"])),
+        ("blkio_config", Section(("weight", Count(_host["BlkioWeight"])))),
             ("ulimits", ServiceSection.WriteUlimits(_host["Ulimits"]))) ?? [];
 
     private JsonArray WriteMounts()
@@ -133,8 +128,7 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
 
     private JsonObject? WriteMount(RequestJson mount)
     {
-        var asked = _host["Mounts"].Items.FirstOrDefault(other => other["Target"].Text == mount["Destination"].Text)
-            ?? RequestJson.Parse([]);
+        var asked = _container.AskedMount(mount["Destination"].Text);
         var volume = _container.Machine.FindVolume(mount["Name"].Text);
         return Section(
             ("type", Word(mount["Type"])),
@@ -142,7 +136,8 @@ internal sealed class ContainerService(StackDraft draft, Workload workload, Serv
                 : draft.AddVolume(volume["Name"].Text, volume["Driver"].Text, volume["Options"].Map)),
             ("target", Word(mount["Destination"])), ("read_only", mount["RW"].IsTrue ? null : true),
             ("volume", Section(("subpath", Word(asked["VolumeOptions"]["Subpath"])))),
-            ("tmpfs", Section(("size", Count(asked["TmpfsOptions"]["SizeBytes"])))),
+            ("tmpfs", Section(
+                ("size", Count(asked["TmpfsOptions"]["SizeBytes"])), ("mode", Octal(asked["TmpfsOptions"]["Mode"])))),
             ("bind", Section(
                 ("propagation", mount["Propagation"].Text == "rprivate" ? null : Word(mount["Propagation"])))));
     }

@@ -57,11 +57,18 @@ internal sealed record OwnProject(
             return (null, loaded.Errors[0].ToString());
         if (read.Keys.FirstOrDefault(DataPaths.IsPath) is { } far)
             return (null, $"they need {far}, which is outside of {directory}");
-        if (ProjectDifference.Find(stack, loaded.Spec) is { } difference)
+        if (FindOtherService(stack, loaded.Spec) is { } difference)
             return (null, difference);
         List<string> Relative(string[] paths) => [.. paths.Select(path => LinuxPaths.Relative(path, directory))];
         if (Relative(variableFiles) is not ([] or [VariablesFile]) and var named)
             read[VariablesFile] = new StackFile([.. named.SelectMany(path => read[path].Content.Append((byte)'\n'))]);
         return (new OwnProject(directory, Relative(composeFiles), read, profiles, loaded.Spec), "");
+    }
+
+    private static string? FindOtherService(DockerStack stack, StackSpec spec)
+    {
+        var (written, present) = (spec.Services.Select(each => each.Name), stack.Workloads.Select(each => each.Name));
+        return written.Except(present).Select(name => $"service {name} has no container")
+            .Concat(present.Except(written).Select(name => $"they have no active service {name}")).FirstOrDefault();
     }
 }

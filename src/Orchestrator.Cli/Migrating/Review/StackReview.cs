@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Orchestrator.Cli.Migrating.Comparing;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
@@ -14,23 +15,32 @@ internal sealed record StackReview(
 {
     public const string ChangesFile = "compose.migrated.yaml";
 
+    private IReadOnlyList<Difference> Differences { get; init; } = [];
+
+    private string? Error { get; init; }
+
     /// <summary>Prefers the own files of a Compose project, and otherwise writes one from what runs.</summary>
     public static StackReview Of(DockerStack stack, ReviewFacts facts)
     {
+        var generated = Generate(new StackDraft(stack, facts));
         if (stack.Kind != DockerStackKind.Compose)
-            return Generate(new StackDraft(stack, facts));
+            return generated;
         var (project, obstacle) = OwnProject.Read(stack, facts);
         if (project is not null)
         {
-            var review = Amend(new StackDraft(stack, facts), project);
-            if (review.Load(stack.Name).Errors is not [var error, ..])
-                return review;
-            obstacle = error.ToString();
+            var amended = Amend(new StackDraft(stack, facts), project);
+            if (amended.FindDrawback(generated) is not { } drawback)
+                return amended;
+            obstacle = drawback;
         }
-        var draft = new StackDraft(stack, facts);
-        draft.Notes.Add($"compose.yaml describes the containers; the project's own files are not used: {obstacle}");
-        return Generate(draft);
+        var note = $"compose.yaml describes the containers; the project's own files are not used: {obstacle}";
+        return generated with { Notes = [note, .. generated.Notes] };
     }
+
+    // A difference that both have is a limit of the cluster. Any other is an edit, or a variable from a shell.
+    private string? FindDrawback(StackReview other) => Error ?? Differences.Except(other.Differences)
+        .Where(each => !each.IsIntended)
+        .Select(each => $"service {each.Service} runs with another value of {each.Field}").FirstOrDefault();
 
     private static StackReview Generate(StackDraft draft)
     {
@@ -99,7 +109,16 @@ internal sealed record StackReview(
             MigrationPlan.PresentFormat, draft.Stack.Origin, draft.Stack.Settings, data.Planned, images.Planned,
                 addresses);
         draft.Notes.AddRange(addresses.Select(address => $"a port has the old machine's address {address}; change it"));
-        return new StackReview(plan, draft.Files, [.. draft.Notes.Union(data.DescribeLeft())]);
+        return new StackReview(plan, draft.Files, [.. draft.Notes.Union(data.DescribeLeft())]).Compare(draft.Stack);
+    }
+
+    private StackReview Compare(DockerStack stack)
+    {
+        var loaded = Load(stack.Name);
+        if (loaded.Spec is null)
+            return this with { Error = loaded.Errors[0].ToString() };
+        var found = StackComparison.Of(stack, new MovingStack(Plan, loaded.Spec, loaded.Directory));
+        return this with { Differences = found, Notes = [.. Notes.Union(found.Select(each => each.ToString()))] };
     }
 
     private static IEnumerable<string> FindOldAddresses(StackDraft draft) =>

@@ -42,7 +42,9 @@ internal sealed class DockerScene
     {
         var json = JsonNode.Parse($$$"""
             {"Id":"{{{DockerHost.Hash(machine + name)}}}","Name":"/{{{name}}}","Image":"{{{UsedImage["Id"]}}}",
-             "State":{"Running":true,"StartedAt":"2026-01-01T00:00:00Z"},"HostConfig":{"NetworkMode":"default"},
+             "State":{"Running":true,"StartedAt":"2026-01-01T00:00:00Z"},
+             "HostConfig":{"NetworkMode":"default","RestartPolicy":{"Name":"always"} },
+             "NetworkSettings":{"Networks":{"bridge":{} } },
              "Config":{"Image":"app:1","Env":["PATH=/bin"],"Cmd":["run"],"Labels":{} },"Mounts":[]}
             """)!;
         foreach (var parts in mounts.Select(mount => mount.Split(':')))
