@@ -17,11 +17,12 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
     public const string FileName = "data";
 
     private const string Image = "orc-migrate-reader", Mounted = $"/{FileName}";
-    private const int EmptyTarBytes = 1024;
+    private const int EmptyTarBytes = 1024, Deleted = 2;
 
     // Go's file modes have a bit for each kind of file.
     private const long DirectoryBit = 1L << 31, SpecialBits = (1 << 27) | (1 << 26) | (1 << 25) | (1 << 24);
     private readonly Dictionary<string, HostPath> _paths = [];
+    private readonly Dictionary<string, IReadOnlyList<ChangedPath>?> _changes = [];
     private bool _hasImage;
 
     public PathQuestions Questions { get; } = new PathQuestions(host);
@@ -40,17 +41,34 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
             return new HostPath(HostPathKind.Missing);
         try
         {
-            var stat = Stat(reader);
-            if ((stat["mode"].Number & DirectoryBit) != 0)
-                return new HostPath(HostPathKind.Directory);
-            if ((stat["mode"].Number & SpecialBits) != 0)
-                return new HostPath(HostPathKind.Special);
-            return stat["size"].Number > FileLimits.BytesMost ? new HostPath(HostPathKind.File) : ReadFile(reader);
+            return ReadInside(reader, Mounted);
         }
         finally
         {
             host.Remove($"/containers/{reader}");
         }
+    }
+
+    /// <summary>Returns what a container has at a path.</summary>
+    public HostPath ReadInside(string container, string path)
+    {
+        var archive = $"/containers/{container}/archive?path={Uri.EscapeDataString(path)}";
+        var stat = Stat(archive);
+        if ((stat["mode"].Number & DirectoryBit) != 0)
+            return new HostPath(HostPathKind.Directory);
+        if ((stat["mode"].Number & SpecialBits) != 0)
+            return new HostPath(HostPathKind.Special);
+        return stat["size"].Number > FileLimits.BytesMost ? new HostPath(HostPathKind.File) : ReadFile(archive);
+    }
+
+    /// <summary>Returns the paths in which a container differs from its image, or null if Docker cannot tell.</summary>
+    public IReadOnlyList<ChangedPath>? ListChanges(string container)
+    {
+        if (_changes.TryGetValue(container, out var known))
+            return known;
+        var (status, answer) = host.Try(HttpMethod.Get, $"/containers/{container}/changes");
+        return _changes[container] = status != HttpStatusCode.OK ? null
+            : [.. answer.Items.Select(each => new ChangedPath(each["Path"].Text, each["Kind"].Number == Deleted))];
     }
 
     /// <summary>Passes a volume, a directory or a file on as a tar.</summary>
@@ -60,8 +78,9 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
             ?? throw new RefusedException($"{host.Destination}: {Text.OneLine(source)} is gone");
         try
         {
-            var path = (Stat(reader)["mode"].Number & DirectoryBit) != 0 ? $"{Mounted}/." : Mounted;
-            using var tar = host.Open(HttpMethod.Get, $"/containers/{reader}/archive?path={path}");
+            var archive = $"/containers/{reader}/archive?path={Mounted}";
+            var isDirectory = (Stat(archive)["mode"].Number & DirectoryBit) != 0;
+            using var tar = host.Open(HttpMethod.Get, isDirectory ? $"{archive}/." : archive);
             await receive(await tar.Content.ReadAsStreamAsync(cancellation));
         }
         catch (HttpIOException)
@@ -86,9 +105,9 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
             host.Remove($"/images/{Image}");
     }
 
-    private RequestJson Stat(string reader)
+    private RequestJson Stat(string archive)
     {
-        using var head = host.Open(HttpMethod.Head, $"/containers/{reader}/archive?path={Mounted}");
+        using var head = host.Open(HttpMethod.Head, archive);
         return head.Headers.TryGetValues("X-Docker-Container-Path-Stat", out var values)
             ? RequestJson.Parse(Convert.FromBase64String(values.First()))
             : throw new RefusedException($"{host.Destination}: Docker does not say what kind of file it has");
@@ -128,9 +147,9 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
         _hasImage = true;
     }
 
-    private HostPath ReadFile(string reader)
+    private HostPath ReadFile(string archive)
     {
-        using var answer = host.Open(HttpMethod.Get, $"/containers/{reader}/archive?path={Mounted}");
+        using var answer = host.Open(HttpMethod.Get, archive);
         using var stream = answer.Content.ReadAsStreamAsync().GetAwaiter().GetResult();
         var tar = new TarReader(stream);
         if (tar.Next() is not { Size: <= FileLimits.BytesMost } entry)

@@ -1,6 +1,4 @@
 using Orchestrator.Cli.Migrating.Docker;
-using Orchestrator.Compose;
-using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 
@@ -27,40 +25,23 @@ internal sealed record OwnProject(
 
     private static (OwnProject? Project, string Obstacle) Read(DockerStack stack, ReviewFacts facts, string[] profiles)
     {
-        var newest = stack.Containers.MaxBy(each => each.Json["Created"].Text, StringComparer.Ordinal)!;
-        var directory = newest.Label($"{DockerStack.ProjectLabel}.working_dir");
-        string[] Listed(string label) =>
-        [
-            .. newest.Label($"{DockerStack.ProjectLabel}.{label}").Split(',', StringSplitOptions.RemoveEmptyEntries)
-                .Select(path => LinuxPaths.Resolve(path, directory)),
-        ];
-        if (!DataPaths.IsPath(directory) || Listed("config_files") is not [_, ..] composeFiles)
+        var reader = new ProjectReader(stack, facts);
+        var (directory, composeFiles, read) = (reader.Directory, reader.ComposeFiles, reader.Files);
+        if (!reader.IsNamed)
             return (null, "its containers do not name them");
         if (LinuxPaths.ParentOf(composeFiles[0]) != directory)
             return (null, $"{composeFiles[0]} is not in the project's directory {directory}");
-        var read = new Dictionary<string, StackFile>();
-        Stream? Open(string path)
-        {
-            var whole = LinuxPaths.Here.FromLoader(path, directory);
-            if (facts.Examine(newest.Machine, whole) is not { Content: { } content } file)
-                return null;
-            read[LinuxPaths.Relative(whole, directory)] = new StackFile(content, file.Mode);
-            return new MemoryStream(content);
-        }
-        var variableFiles = Listed("environment_file");
-        var start = LinuxPaths.Here.ToLoader(directory);
-        var loaded = ComposeLoader.Load(new ComposeRequest(start, Open, new Dictionary<string, string>())
-        {
-            Files = composeFiles, EnvFiles = variableFiles, Profiles = profiles, StackName = stack.Prefix,
-        });
+        var loaded = reader.Load(profiles, []);
         if (loaded.Spec is null)
             return (null, loaded.Errors[0].ToString());
         if (read.Keys.FirstOrDefault(DataPaths.IsPath) is { } far)
             return (null, $"they need {far}, which is outside of {directory}");
         if (FindOtherService(stack, loaded.Spec) is { } difference)
             return (null, difference);
+        if (ContainerFiles.FindOtherContent(stack, loaded.Spec, facts) is { } file)
+            return (null, file);
         List<string> Relative(string[] paths) => [.. paths.Select(path => LinuxPaths.Relative(path, directory))];
-        if (Relative(variableFiles) is not ([] or [VariablesFile]) and var named)
+        if (Relative(reader.VariableFiles) is not ([] or [VariablesFile]) and var named)
             read[VariablesFile] = new StackFile([.. named.SelectMany(path => read[path].Content.Append((byte)'\n'))]);
         return (new OwnProject(directory, Relative(composeFiles), read, profiles, loaded.Spec), "");
     }

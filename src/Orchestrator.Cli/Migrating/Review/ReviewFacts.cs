@@ -16,4 +16,10 @@ internal sealed record ReviewFacts(
 
     /// <summary>Tells whether the user has a stack written, now or before.</summary>
     public Func<DockerStack, bool> IsChosen { get; init; } = _ => true;
+
+    /// <inheritdoc cref="HostFiles.ListChanges"/>
+    public required Func<DockerContainer, IReadOnlyList<ChangedPath>?> ListChanges { get; init; }
+
+    /// <inheritdoc cref="HostFiles.ReadInside"/>
+    public required Func<DockerContainer, string, HostPath> ReadInside { get; init; }
 }

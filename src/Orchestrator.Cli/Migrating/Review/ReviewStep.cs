@@ -30,6 +30,8 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
             (machine, path) => fleet.FilesOf(machine.Name).Examine(path), IsInRegistry)
         {
             IsChosen = stack => IsNamed(stack) || written.Contains(stack.Origin),
+            ListChanges = container => fleet.FilesOf(container.Machine.Name).ListChanges(container.Id),
+            ReadInside = (container, path) => fleet.FilesOf(container.Machine.Name).ReadInside(container.Id, path),
         };
         if (names.Except(renamed.Values).Union(renamed.Keys).Except(
             facts.Stacks.Select(stack => stack.Name)).FirstOrDefault() is { } unknown)
@@ -42,6 +44,8 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
             .Select(stack => stack with { Name = renamed.GetValueOrDefault(stack.Name, stack.Name) })
             .Where(IsNamed).Count(stack => !Write(stack, facts));
         foreach (var note in DescribeLeft(survey).Concat(facts.Data.DescribeLeft()))
+            Say($"note: {note}");
+        foreach (var note in directory.Stacks.Count > 0 ? SurroundingNotes.OfAll : [])
             Say($"note: {note}");
         return failed == 0;
     }

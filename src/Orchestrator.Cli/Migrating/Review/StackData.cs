@@ -83,6 +83,9 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     private void AddSecretFile(Workload workload, DataMount mount)
     {
         var name = NameFile(mount);
+        if ((draft.Facts.Examine(mount.Machine, mount.Source).Mode & OthersRead) == 0)
+            draft.Notes.Add($"service {workload.Name}: {mount.Target} gets the owner and the mode that the compose "
+                + "file names; without them, each user of the container can read it");
         if (draft.Files.GetValueOrDefault(name) is { } file)
             Plan(workload, mount, name, copy: true, DockerHost.Hash(file.Content));
         else

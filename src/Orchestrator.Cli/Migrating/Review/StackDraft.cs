@@ -72,6 +72,15 @@ internal sealed class StackDraft(DockerStack stack, ReviewFacts facts)
         return Section(("file", $"./configs/{key}"), ("template_driver", Word(spec["Templating"]["Name"])))!;
     });
 
+    /// <summary>Declares a secret or config whose file only the user may read.</summary>
+    public string AddFile(SecretKind kind, string name, byte[] content) =>
+        Declare(kind == SecretKind.Secret ? _secrets : _configs, name, key =>
+        {
+            var path = $"{(kind == SecretKind.Secret ? "secrets" : "configs")}/{key}";
+            Files[path] = new StackFile(content, (uint)(UnixFileMode.UserRead | UnixFileMode.UserWrite));
+            return Json.One("file", $"./{path}");
+        });
+
     private static bool Joins(Workload workload, string network) =>
         (workload.Service is { } service && Workload.AttachmentsOf(service).Any(each => each["Target"].Text == network))
         || workload.Containers.SelectMany(container => container.Json["NetworkSettings"]["Networks"].Entries)

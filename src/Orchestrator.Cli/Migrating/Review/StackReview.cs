@@ -4,6 +4,7 @@ using Orchestrator.Cli.Migrating.Comparing;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
+using Orchestrator.DockerSpecs;
 using Orchestrator.Model.Specs;
 using static Orchestrator.DockerSpecs.ComposeValues;
 
@@ -45,6 +46,8 @@ internal sealed record StackReview(
     private static StackReview Generate(StackDraft draft)
     {
         var (data, images, services) = (new StackData(draft, null), new StackImages(draft), new JsonObject());
+        var outline = draft.Stack.Kind == DockerStackKind.Compose
+            ? new ProjectReader(draft.Stack, draft.Facts).LoadOutline() : null;
         foreach (var workload in draft.Stack.Workloads)
         {
             if (draft.Stack.Kind == DockerStackKind.Containers && !workload.IsRunning)
@@ -53,8 +56,9 @@ internal sealed record StackReview(
                 continue;
             }
             var (own, image) = (data.Add(workload, []), images.Add(workload));
-            services[workload.Name] = workload.Service is null ? new ContainerService(draft, workload, own).Write(image)
+            var service = workload.Service is null ? new ContainerService(draft, workload, own).Write(image)
                 : new SwarmService(draft, workload, own).Write(image);
+            services[workload.Name] = service.With(ContainerFiles.Carry(draft, workload, outline));
         }
         draft.Files["compose.yaml"] = StackFile.Of(ComposeText.Of(draft.Write(services)));
         return Finish(draft, data, images);
@@ -109,16 +113,16 @@ internal sealed record StackReview(
             MigrationPlan.PresentFormat, draft.Stack.Origin, draft.Stack.Settings, data.Planned, images.Planned,
                 addresses);
         draft.Notes.AddRange(addresses.Select(address => $"a port has the old machine's address {address}; change it"));
-        return new StackReview(plan, draft.Files, [.. draft.Notes.Union(data.DescribeLeft())]).Compare(draft.Stack);
-    }
-
-    private StackReview Compare(DockerStack stack)
-    {
-        var loaded = Load(stack.Name);
-        if (loaded.Spec is null)
-            return this with { Error = loaded.Errors[0].ToString() };
-        var found = StackComparison.Of(stack, new MovingStack(Plan, loaded.Spec, loaded.Directory));
-        return this with { Differences = found, Notes = [.. Notes.Union(found.Select(each => each.ToString()))] };
+        var loaded = Load(draft);
+        var differences = loaded.Spec is null ? []
+            : StackComparison.Of(draft.Stack, new MovingStack(plan, loaded.Spec, loaded.Directory));
+        ContainerFiles.DescribeLeft(draft, loaded.Spec);
+        var notes = draft.Notes.Union(data.DescribeLeft()).Union(differences.Select(each => each.ToString()))
+            .Union(SurroundingNotes.Of(draft.Stack, draft.Facts));
+        return new StackReview(plan, draft.Files, [.. notes])
+        {
+            Differences = differences, Error = loaded.Errors is [var first, ..] ? first.ToString() : null,
+        };
     }
 
     private static IEnumerable<string> FindOldAddresses(StackDraft draft) =>
@@ -129,11 +133,11 @@ internal sealed record StackReview(
         where address is not ("" or "0.0.0.0" or "::" or "::1") && !address.StartsWith("127.", StringComparison.Ordinal)
         select address;
 
-    private ComposeResult Load(string stack)
+    private static ComposeResult Load(StackDraft draft)
     {
-        var (paths, directory) = (LinuxPaths.Here, $"/migration/{stack}");
+        var (paths, directory) = (LinuxPaths.Here, $"/migration/{draft.Stack.Name}");
         Stream? Open(string path) =>
-            Files.GetValueOrDefault(LinuxPaths.Relative(paths.FromLoader(path, directory), directory)) is { } file
+            draft.Files.GetValueOrDefault(LinuxPaths.Relative(paths.FromLoader(path, directory), directory)) is { } file
                 ? new MemoryStream(file.Content) : null;
         var request = new ComposeRequest(paths.ToLoader(directory), Open, new Dictionary<string, string>());
         return ComposeLoader.Load(request);

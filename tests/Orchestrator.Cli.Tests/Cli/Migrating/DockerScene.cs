@@ -27,6 +27,9 @@ internal sealed class DockerScene
     /// <summary>The files of both hosts by their paths. Null stands for a directory.</summary>
     public Dictionary<string, string?> Paths { get; } = [];
 
+    /// <summary>The files that each container has outside of its mounts.</summary>
+    public Dictionary<string, string> Written { get; } = [];
+
     /// <summary>The real paths of those with symbolic links.</summary>
     public Dictionary<string, string> Links { get; } = [];
 
@@ -103,7 +106,11 @@ internal sealed class DockerScene
         {
             ["one"] = new NodeMatch("a", IsSameMachine), ["two"] = new NodeMatch("b", IsSameMachine),
         };
-        return new ReviewFacts(Survey(), nodes, (_, path) => Read(path), (_, _) => false);
+        return new ReviewFacts(Survey(), nodes, (_, path) => Read(path), (_, _) => false)
+        {
+            ListChanges = _ => [.. Written.Keys.Select(path => new ChangedPath(path))],
+            ReadInside = (_, path) => UsualFile with { Content = Encoding.UTF8.GetBytes(Written[path]) },
+        };
     }
 
     public (StackReview Review, StackSpec Spec) Review(string stack = "shop")
