@@ -16,6 +16,9 @@ internal sealed record OwnProject(
 {
     public const string VariablesFile = ".env";
 
+    /// <summary>The services that take their images only from a registry.</summary>
+    public IReadOnlyList<string> FromRegistry { get; init; } = [];
+
     /// <summary>Returns the project, or the reason why its files do not describe what runs.</summary>
     public static (OwnProject? Project, string Obstacle) Read(DockerStack stack, ReviewFacts facts)
     {
@@ -43,7 +46,8 @@ internal sealed record OwnProject(
         List<string> Relative(string[] paths) => [.. paths.Select(path => LinuxPaths.Relative(path, directory))];
         if (Relative(reader.VariableFiles) is not ([] or [VariablesFile]) and var named)
             read[VariablesFile] = new StackFile([.. named.SelectMany(path => read[path].Content.Append((byte)'\n'))]);
-        return (new OwnProject(directory, Relative(composeFiles), read, profiles, loaded.Spec), "");
+        var project = new OwnProject(directory, Relative(composeFiles), read, profiles, loaded.Spec);
+        return (project with { FromRegistry = loaded.FromRegistry }, "");
     }
 
     private static string? FindOtherService(DockerStack stack, StackSpec spec)

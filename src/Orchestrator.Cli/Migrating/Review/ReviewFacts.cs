@@ -22,4 +22,7 @@ internal sealed record ReviewFacts(
 
     /// <inheritdoc cref="HostFiles.ReadInside"/>
     public required Func<DockerContainer, string, HostPath> ReadInside { get; init; }
+
+    /// <summary>Returns the reason why the cluster cannot pull an image, or null.</summary>
+    public required Func<string, string?> FindPullObstacle { get; init; }
 }

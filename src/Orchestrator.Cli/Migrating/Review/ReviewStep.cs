@@ -30,6 +30,7 @@ internal sealed class ReviewStep(Session session, DockerFleet fleet, MigrationDi
             (machine, path) => fleet.FilesOf(machine.Name).Examine(path), IsInRegistry)
         {
             IsChosen = stack => IsNamed(stack) || written.Contains(stack.Origin),
+            FindPullObstacle = new PullTrials(session, cancellation).FindObstacle,
             ListChanges = container => fleet.FilesOf(container.Machine.Name).ListChanges(container.Id),
             ReadInside = (container, path) => fleet.FilesOf(container.Machine.Name).ReadInside(container.Id, path),
         };

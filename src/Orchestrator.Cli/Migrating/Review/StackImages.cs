@@ -18,20 +18,31 @@ internal sealed class StackImages(StackDraft draft)
     {
         var written = workload.Service is null ? workload.Present[0].Config["Image"].Text
             : workload.Spec["TaskTemplate"]["ContainerSpec"]["Image"].Text;
-        if (written.Contains('@') || Find(workload, written) is not var (machine, image))
+        if (Find(workload, written) is not var (machine, image))
             return written;
         var id = image["Id"].Text;
-        if (workload.Present.Any(container => container.Json["Image"].Text != id))
+        if (!written.Contains('@') && workload.Present.Any(container => container.Json["Image"].Text != id))
             draft.Notes.Add($"service {workload.Name} runs different images; all replicas get that of {machine.Name}");
         var isId = id.Contains(written, StringComparison.Ordinal) && written.Length >= ShortIdLength;
         var name = ImageReference.Parse(isId ? $"{draft.Stack.Name}-{workload.Name}".ToLowerInvariant() : written);
-        if (FindDigest(machine, image, name) is { } digest)
-            return $"{written}@{digest}";
-        var isTagged = image["RepoTags"].Texts.Select(ImageReference.Complete).Contains(
+        var pinned = written.Contains('@') ? written
+            : FindDigest(machine, image, name) is { } digest ? $"{written}@{digest}" : null;
+        if (pinned is not null && CanPull(workload, pinned))
+            return pinned;
+        // A copy under the registry's tag would hide that tag from all stacks of the cluster.
+        var isTagged = pinned is null && image["RepoTags"].Texts.Select(ImageReference.Complete).Contains(
             ImageReference.Complete(written));
         var own = isTagged ? written : $"{name.ShortName}:{string.Concat(id.Split(':')[^1].Take(ShortIdLength))}";
         _planned.Add(new PlannedImage(machine.Name, id, draft.Facts.Nodes[machine.Name].Node, own));
         return own;
+    }
+
+    private bool CanPull(Workload workload, string image)
+    {
+        var obstacle = draft.Facts.FindPullObstacle(image);
+        if (obstacle is not null)
+            draft.Notes.Add($"service {workload.Name}: the cluster cannot pull its image, so it is copied: {obstacle}");
+        return obstacle is null;
     }
 
     private (DockerMachine Machine, RequestJson Image)? Find(Workload workload, string written)

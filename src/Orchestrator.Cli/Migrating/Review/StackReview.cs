@@ -74,8 +74,12 @@ internal sealed record StackReview(
         {
             var spec = project.Spec.Services.First(service => service.Name == workload.Name);
             var own = data.Add(workload, [.. spec.Container.Secrets.Select(file => file.Target)]);
+            var image = images.Add(workload);
+            var missesImage = spec.Container.PullPolicy == "never"
+                || (project.FromRegistry.Contains(spec.Name) && !image.Contains('@'));
             services[workload.Name] = Section(
-                ("image", Escape(images.Add(workload))), ("hostname", ContainerService.WriteHostname(workload)),
+                ("image", Escape(image)), ("pull_policy", missesImage ? "missing" : null),
+                ("hostname", ContainerService.WriteHostname(workload)),
                 ("volumes", new JsonArray([.. own.Mounts.Values])),
                 ("deploy", ContainerService.WriteDeploy(draft.Stack, workload, own, spec.Replicas)));
         }

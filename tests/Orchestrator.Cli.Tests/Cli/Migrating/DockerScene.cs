@@ -38,6 +38,8 @@ internal sealed class DockerScene
 
     public JsonNode UsedImage { get; } = JsonNode.Parse(Image)!;
 
+    public string? PullObstacle { get; init; }
+
     public bool IsSameMachine { get; init; }
 
     /// <param name="mounts">Each has the form SOURCE:TARGET.</param>
@@ -108,6 +110,7 @@ internal sealed class DockerScene
         };
         return new ReviewFacts(Survey(), nodes, (_, path) => Read(path), (_, _) => false)
         {
+            FindPullObstacle = _ => PullObstacle,
             ListChanges = _ => [.. Written.Keys.Select(path => new ChangedPath(path))],
             ReadInside = (_, path) => UsualFile with { Content = Encoding.UTF8.GetBytes(Written[path]) },
         };

@@ -65,6 +65,21 @@ public sealed class StackReviewTests
         Assert.Equal(copies, review.Plan.Images.Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_image_that_the_cluster_cannot_pull_is_copied(bool isPinned)
+    {
+        var pulled = $"app@sha256:{new string('a', 64)}";
+        var scene = new DockerScene { PullObstacle = "gone", UsedImage = { ["RepoDigests"] = new JsonArray(pulled) } };
+        scene.AddContainer("one", "web")["Config"]!["Image"] = isPinned ? pulled : "app:1";
+
+        var (review, spec) = scene.Review("containers-one");
+
+        Assert.Equal("app:0123456789ab", spec.Services[0].Container.Image);
+        Assert.Equal("app:0123456789ab", review.Plan.Images.Single().Name);
+    }
+
     [Fact]
     public void Only_the_volume_that_the_task_uses_is_copied()
     {
