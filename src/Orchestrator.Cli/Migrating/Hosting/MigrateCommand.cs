@@ -74,6 +74,7 @@ internal sealed class MigrateCommand(Func<string, IHostLink> reach)
         if (moves)
             return await MoveAsync(new MoveStep(session, fleet, directory), directory, parse, cancellation);
         var isWhole = await new ReviewStep(session, fleet, directory).RunAsync(names, nodes, renamed, cancellation);
+        await new MoveStep(session, fleet, directory).ForecastAsync(names, cancellation);
         session.Out.WriteLine(directory.Stacks.Count == 0 ? "Docker runs nothing that could move."
             : "Review the files, and then run the same command with --move.");
         return isWhole ? ExitCode.Done : ExitCode.Failed;

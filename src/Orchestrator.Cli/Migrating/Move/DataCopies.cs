@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
-using Grpc.Core;
 using Orchestrator.Cli.Calls;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Cli.Volumes;
 using Orchestrator.Model;
-using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Cli.Migrating.Move;
 
@@ -12,20 +10,6 @@ namespace Orchestrator.Cli.Migrating.Move;
 internal sealed class DataCopies(
     Session session, DockerFleet fleet, MigrationDirectory directory, MoveProgress progress)
 {
-    /// <summary>Asks the nodes whether they would take the directories. It can run before the stop.</summary>
-    public async Task CheckDirectoriesAsync(IReadOnlyList<MovingStack> stacks, CancellationToken cancellation)
-    {
-        var planned = stacks.SelectMany(stack => stack.Plan.Data);
-        foreach (var data in planned.Where(data => data.GoesToNode && DataPaths.IsPath(data.Target)))
-        {
-            using var call = session.Api.RestoreVolume(cancellationToken: cancellation);
-            var start = new SnapshotVolumeRequest { Name = data.Target, Node = data.Node, OnlyChecks = true };
-            await call.RequestStream.WriteAsync(new RestoreVolumeRequest { Start = start }, cancellation);
-            await call.RequestStream.CompleteAsync();
-            await call.ResponseStream.ReadAllAsync(cancellation).CountAsync(cancellation);
-        }
-    }
-
     /// <param name="rules">The rules that have just allowed the move.</param>
     public async Task RunAsync(IReadOnlyList<MovingStack> stacks, MoveRules rules, CancellationToken cancellation)
     {

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Migrating.Comparing;
 using Orchestrator.Cli.Migrating.Docker;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -14,7 +15,7 @@ internal sealed class MoveRules(
     private readonly IReadOnlyList<DockerStack> _inDocker = DockerStack.FindAll(survey);
 
     public IEnumerable<string> FindObstacles() => stacks
-        .SelectMany(stack => CheckDocker(stack).Concat(CheckCluster(stack))
+        .SelectMany(stack => CheckDocker(stack).Concat(CheckCluster(stack)).Concat(CheckNeeds(stack))
             .Concat(stack.Plan.Data.SelectMany(data => CheckData(stack, data))).Select(text =>
                 $"stack {stack.Name}: {text}"))
         .Distinct();
@@ -31,6 +32,21 @@ internal sealed class MoveRules(
     /// <summary>Returns the cluster's copy of the data, or null.</summary>
     public ClusterVolume? FindCopy(PlannedData data) =>
         cluster.Volumes.FirstOrDefault(volume => (volume.Name, volume.Hostname) == (data.Target, data.Node));
+
+    /// <summary>Returns the nodes on which the service may get a replica, once its data has arrived.</summary>
+    public IEnumerable<Node> FindCandidates(MovingStack stack, ServiceSpec service)
+    {
+        var holders = stack.Plan.Data.Where(data => data.GoesToNode && data.Services.Contains(service.Name)).ToList();
+        return cluster.Nodes.Where(node => (service.Replicas > 0 || service.Mode == ServiceMode.Global)
+            && FindNode(node.Hostname) is not null && FindBroken(service, node) is null
+            && (holders.Count == 0 || holders.Exists(data => data.Node == node.Hostname)));
+    }
+
+    /// <summary>Compares the stack as it is now, because its files and its containers may have been changed.</summary>
+    public IEnumerable<string> DescribeDifferences(MovingStack stack) =>
+        FindInDocker(stack) is { } now && now.Workloads.Any(workload => workload.IsRunning)
+            ? StackComparison.Of(now, stack).Where(each => !each.IsIntended)
+                .Select(each => $"stack {stack.Name}: {each}").Distinct() : [];
 
     private DockerStack? FindInDocker(string name) => _inDocker.FirstOrDefault(other => other.Name == name);
 
@@ -52,8 +68,43 @@ internal sealed class MoveRules(
             .. from job in now.Workloads
                where job.IsJob && job.IsRunning
                select $"the job {job.Name} runs in Docker; wait for its end",
+            .. CheckHealth(stack, now),
         ];
     }
+
+    // Docker only marks such a container, but the cluster gives it no traffic, and replaces it.
+    private static IEnumerable<string> CheckHealth(MovingStack stack, DockerStack now) =>
+        from workload in now.Workloads
+        where workload.Present.Select(container => container.Json["State"])
+            .Any(state => (state["Status"].Text, state["Health"]["Status"].Text) == ("running", "unhealthy"))
+        where stack.Spec.Services.Any(service => service.Name == workload.Name && service.Replicas > 0)
+            && !StackComparison.Of(now, stack).Any(each =>
+                each.Service == workload.Name && each.Field.StartsWith("Healthcheck.", StringComparison.Ordinal))
+        select $"service {workload.Name} is unhealthy in Docker, and would not come up; cure it, correct its health "
+            + "check in the compose file, or write `healthcheck: {disable: true}`";
+
+    // The servers plan each stack alone, and without the data that will tie it to a node.
+    private IEnumerable<string> CheckNeeds(MovingStack stack)
+    {
+        foreach (var service in stack.Spec.Services)
+        {
+            if (service.Reservations is { } needed && FindCandidates(stack, service).ToList() is [_, ..] nodes
+                && !nodes.Exists(node => IsLargeEnough(node.Description, needed)))
+                yield return $"service {service.Name} reserves more than {nodes[0].Hostname} has; reserve less, or "
+                    + "choose another node";
+            foreach (var other in stacks.Where(other => other.Name != stack.Name))
+                if (other.Spec.Services.SelectMany(each => each.Ports)
+                    .FirstOrDefault(port => service.Ports.Any(own => Collide(own, port))) is { } taken)
+                    yield return $"stack {other.Name} publishes the port {Ports.Name(taken)}, too; change one of them";
+        }
+    }
+
+    private static bool IsLargeEnough(NodeDescription node, Resources needed) =>
+        needed.MemoryBytes <= node.MemoryBytes && needed.NanoCpus <= node.NanoCpus
+        && needed.Generic.All(each => each.Value <= node.GenericResources.GetValueOrDefault(each.Key));
+
+    private static bool Collide(PortSpec one, PortSpec other) => one.PublishedLast + other.PublishedLast == 0
+        && Ports.Overlap(one, other) && (one.Mode, other.Mode) != (PortMode.Host, PortMode.Host);
 
     private IEnumerable<string> CheckCluster(MovingStack stack)
     {

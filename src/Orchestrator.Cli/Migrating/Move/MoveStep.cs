@@ -26,8 +26,7 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
         try
         {
             var copies = new DataCopies(session, fleet, directory, _progress);
-            await PrepareAsync(stacks, (await CheckAsync(stacks, cancellation)).Survey, cancellation);
-            await copies.CheckDirectoriesAsync(stacks, cancellation);
+            await PrepareAsync(stacks, await ApproveAsync(stacks, cancellation), cancellation);
             await stopping.RunAsync(stacks, (await CheckAsync(stacks, cancellation)).Survey, cancellation);
             var (_, before) = await CheckAsync(stacks, cancellation);
             await copies.RunAsync(stacks, before, cancellation);
@@ -43,12 +42,51 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
         }
     }
 
+    /// <summary>Prints the warnings and the refusals that a move would give now. It changes nothing.</summary>
+    /// <param name="names">The stacks, by their names in Docker or in the cluster; all if it is empty.</param>
+    public async Task ForecastAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        var (survey, cluster) = (fleet.Survey(), await ReadClusterAsync(cancellation));
+        ForgetRemoved(cluster);
+        List<MovingStack> stacks =
+        [
+            .. directory.Stacks.Except(_progress.Done).Where(name => TryLoad(name).Spec is not null).Select(Read)
+                .Where(stack => names.Count == 0 || names.Intersect([stack.Name, stack.Plan.DockerStack]).Any()),
+        ];
+        var forecast = new MoveForecast(session, fleet, survey, new MoveRules(stacks, survey, cluster, _progress));
+        await AskAsync(forecast, stacks, mayRead: false, cancellation);
+        forecast.Warnings.ForEach(warning => session.Out.WriteLine($"note: {Text.OneLine(warning)}"));
+        forecast.Obstacles.ForEach(obstacle => session.Out.WriteLine($"edit: {Text.OneLine(obstacle)}"));
+    }
+
+    private async Task<DockerSurvey> ApproveAsync(List<MovingStack> stacks, CancellationToken cancellation)
+    {
+        var (survey, rules) = await CheckAsync(stacks, cancellation);
+        var forecast = new MoveForecast(session, fleet, survey, rules);
+        await AskAsync(forecast, stacks, mayRead: true, cancellation);
+        session.Warn(stacks.SelectMany(rules.DescribeDifferences).Concat(forecast.Warnings));
+        return forecast.Obstacles.Count == 0 ? survey
+            : throw new RefusedException(string.Join('\n', forecast.Obstacles.Select(Text.OneLine)));
+    }
+
+    private async Task AskAsync(
+        MoveForecast forecast, List<MovingStack> stacks, bool mayRead, CancellationToken cancellation)
+    {
+        await forecast.AskNodesAsync(stacks, mayRead, cancellation);
+        foreach (var stack in stacks)
+            await forecast.AskServersAsync(stack, Load(stack.Name), cancellation);
+    }
+
+    private void ForgetRemoved(ClusterFacts cluster)
+    {
+        _progress.Applied.IntersectWith(cluster.Stacks.Select(stack => stack.Name));
+        _progress.Done.IntersectWith(cluster.Stacks.Select(stack => stack.Name));
+    }
+
     // A stack that has moved may have been changed in the cluster since, so it is not applied again.
     private async Task<List<MovingStack>> ChooseAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
-        var present = (await ReadClusterAsync(cancellation)).Stacks.Select(stack => stack.Name).ToList();
-        _progress.Applied.IntersectWith(present);
-        _progress.Done.IntersectWith(present);
+        ForgetRemoved(await ReadClusterAsync(cancellation));
         foreach (var name in names.Intersect(_progress.Done))
         {
             var origin = directory.ReadPlan(name).DockerStack;
@@ -68,10 +106,12 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
         return new MovingStack(plan, files.Spec!, files.Directory);
     }
 
+    private ComposeResult TryLoad(string stack) => directory.Load(
+        stack, () => session.Api.GetClusterInfo(new GetClusterInfoRequest()).Settings?.TraefikLabels ?? "");
+
     private ComposeResult Load(string stack)
     {
-        var loaded = directory.Load(
-            stack, () => session.Api.GetClusterInfo(new GetClusterInfoRequest()).Settings?.TraefikLabels ?? "");
+        var loaded = TryLoad(stack);
         return loaded.Spec is not null ? loaded : throw new RefusedException(
             string.Join('\n', loaded.Errors.Select(error => $"stack {stack}: {Text.OneLine(error.ToString())}")),
                 ExitCode.Usage);
@@ -136,10 +176,6 @@ internal sealed class MoveStep(Session session, DockerFleet fleet, MigrationDire
                 _progress.Copies[place] = _progress.Copies[place] with { WasApplied = true };
             stopping.Save(name);
             var files = Load(name);
-            // The loader warns that the cluster may not know an external volume, but the copy has told it.
-            var copied = stack.Spec.Volumes.Where(volume =>
-                stack.Plan.Data.Any(data => data.GoesToNode && data.Target == volume.ExternalName));
-            session.Warn(files.Warnings.Where(warning => !copied.Any(each => warning.Field == $"volumes.{each.Name}")));
             var request = new ApplyStackRequest
             {
                 Spec = files.Spec, RequestId = Session.NewRequestId(), FromRegistry = { files.FromRegistry },
