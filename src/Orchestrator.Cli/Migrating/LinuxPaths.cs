@@ -34,5 +34,5 @@ internal sealed record LinuxPaths(bool IsOnWindows)
 
     /// <summary>Tells whether this machine can keep a file with its name and its right to be executed.</summary>
     public bool CanStore(string name, uint mode) => !IsOnWindows
-        || (!((UnixFileMode)mode).HasFlag(UnixFileMode.UserExecute) && !name.AsSpan().ContainsAny("\\:*?\"<>|"));
+        || (!((UnixFileMode)mode).HasFlag(UnixFileMode.UserExecute) && !name.Any("\\:*?\"<>|".Contains));
 }

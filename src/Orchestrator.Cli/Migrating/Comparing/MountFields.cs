@@ -53,7 +53,7 @@ internal sealed class MountFields(MovingStack stack, ServiceSpec service, Docker
         var place = PlaceOf(data);
         if (!DataPaths.IsPath(place))
             subpath = data.IsPath ? HostFiles.FileName : data.Subpath;
-        return Describe(place, subpath, isReadOnly, propagation);
+        return Describe(place, subpath, isReadOnly, data.Propagation);
     }
 
     // Several machines may have the source, and a single copy may stand for all of them.

@@ -63,9 +63,17 @@ internal sealed class NetworkFields(DockerStack origin, StackSpec stack, Service
         AddAliases(fields, id, endpoint["Aliases"].Texts.Append(container.Name));
         fields.AddOthers($"the network {id}: ", endpoint, s_assigned);
         fields.Add($"the network {id}: Driver", network["Driver"].Text, "bridge", "overlay");
+        if (endpoint["MacAddress"].Text is var address && IsChosen(address))
+            fields.Add("MacAddress", address);
         if (name != "bridge")
             fields.AddOthers($"the network {id}: ", network["Options"], s_usualOptions);
     }
+
+    // Docker's own addresses begin with 02:42. From release 28 on, they are random ones of the private ranges.
+    private bool IsChosen(string address) =>
+        int.TryParse(container.Machine.Info["ServerVersion"].Text.Split('.')[0], out var release) && release < 28
+            ? !address.StartsWith("02:42:", StringComparison.Ordinal)
+            : address is not [_, '2' or '6' or 'a' or 'e', ..];
 
     private string NameInCluster(string name)
     {

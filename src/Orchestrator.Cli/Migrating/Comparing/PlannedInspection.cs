@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Orchestrator.Display;
 using Orchestrator.DockerSpecs;
 using Orchestrator.Model;
 

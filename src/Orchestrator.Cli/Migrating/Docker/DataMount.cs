@@ -42,7 +42,7 @@ internal sealed record DataMount(DockerMachine Machine, string Source, string Ta
     private DataMount WithOptions(RequestJson asked, RequestJson shown) => this with
     {
         Subpath = IsPath ? "" : $"{Subpath}/{asked["VolumeOptions"]["Subpath"].Text}".Trim('/'),
-        Propagation = shown["Propagation"].Text is "rprivate" or "private" ? "" : shown["Propagation"].Text,
+        Propagation = !IsPath || shown["Propagation"].Text == "rprivate" ? "" : shown["Propagation"].Text,
     };
 
     private static DataMount? FindPath(DockerMachine machine, string written, string target, bool isWritable)

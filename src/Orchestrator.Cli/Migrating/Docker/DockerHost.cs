@@ -111,6 +111,10 @@ internal sealed class DockerHost : IDisposable
         {
             return _client.SendAsync(request, end, stop).GetAwaiter().GetResult();
         }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new RefusedException($"{Destination}: Docker's answer has more than {AnswerBytesMost >> 20} MiB");
+        }
         catch (HttpRequestException e)
         {
             stop.ThrowIfCancellationRequested();

@@ -66,9 +66,15 @@ internal sealed class HostFiles(DockerHost host) : IDisposable
     {
         if (_changes.TryGetValue(container, out var known))
             return known;
-        var (status, answer) = host.Try(HttpMethod.Get, $"/containers/{container}/changes");
-        return _changes[container] = status != HttpStatusCode.OK ? null
-            : [.. answer.Items.Select(each => new ChangedPath(each["Path"].Text, each["Kind"].Number == Deleted))];
+        try
+        {
+            return _changes[container] = host.Get($"/containers/{container}/changes").Items
+                .Select(each => new ChangedPath(each["Path"].Text, each["Kind"].Number == Deleted)).ToList();
+        }
+        catch (RefusedException e) when (e.ExitCode != ExitCode.Unreachable)
+        {
+            return _changes[container] = null;
+        }
     }
 
     /// <summary>Passes a volume, a directory or a file on as a tar.</summary>

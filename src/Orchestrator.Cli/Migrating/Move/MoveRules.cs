@@ -103,8 +103,8 @@ internal sealed class MoveRules(
         needed.MemoryBytes <= node.MemoryBytes && needed.NanoCpus <= node.NanoCpus
         && needed.Generic.All(each => each.Value <= node.GenericResources.GetValueOrDefault(each.Key));
 
-    private static bool Collide(PortSpec one, PortSpec other) => one.PublishedLast + other.PublishedLast == 0
-        && Ports.Overlap(one, other) && (one.Mode, other.Mode) != (PortMode.Host, PortMode.Host);
+    private static bool Collide(PortSpec one, PortSpec other) =>
+        one.PublishedLast + other.PublishedLast == 0 && Ports.Clash(one, other, sameService: false);
 
     private IEnumerable<string> CheckCluster(MovingStack stack)
     {

@@ -54,7 +54,10 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
     private JsonArray WriteMounts(RequestJson mounts)
     {
         foreach (var mount in mounts.Items.Where(mount => data.Mounts.ContainsKey(mount["Target"].Text)))
-            mount.Ignore("Type", "Source", "ReadOnly", "Consistency", "VolumeOptions", "BindOptions");
+            mount.Ignore("Type", "Source", "ReadOnly", "Consistency", "VolumeOptions");
+        // The comparison with a container names those of its options that do not move.
+        foreach (var mount in workload.Present.Count > 0 ? mounts.Items : [])
+            mount.Ignore("BindOptions");
         var unchanged = mounts.Items.Where(mount => !data.Mounts.ContainsKey(mount["Target"].Text));
         return new JsonArray(
             [.. unchanged.Select(mount => ServiceSection.WriteMount(mount, AddVolume)), .. data.Mounts.Values]);
