@@ -56,7 +56,7 @@ public sealed class StackComparisonTests
     [Theory]
     [InlineData("cap_add: [net_admin]", "CapAdd", """["CAP_NET_ADMIN"]""")]
     [InlineData("cpus: 0.5", "CpuQuota", "50000")]
-    [InlineData("tmpfs: ['/t:size=1m,mode=0700']", "Tmpfs", """{"/t":"rw,mode=700,size=1024k"}""")]
+    [InlineData("tmpfs: ['/t:size=1m,mode=0700,noexec']", "Tmpfs", """{"/t":"noexec,rw,mode=700,size=1024k"}""")]
     [InlineData("security_opt: [no-new-privileges]", "SecurityOpt", """["no-new-privileges:true"]""")]
     public void Another_spelling_is_no_difference(string key, string name, string value)
     {
