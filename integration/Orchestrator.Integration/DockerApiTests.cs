@@ -33,6 +33,10 @@ public sealed class DockerApiTests
     public Task A_Swarm_and_Compose_projects_move_in_with_all_their_rows() =>
         RunScriptAsync("migrate.sh", $"/tmp/orc-migrate-{Guid.NewGuid():N}"[..25]);
 
+    [Fact, Slow(Part.Peers)]
+    public Task Containers_with_random_options_are_equal_after_a_move_or_the_difference_was_named() =>
+        RunScriptAsync("random-moves.sh", $"/tmp/orc-random-{Guid.NewGuid():N}"[..25]);
+
     private static Task RunAsync(string name) => RunScriptAsync("run.sh", name);
 
     private static async Task RunScriptAsync(string script, params string[] arguments)
