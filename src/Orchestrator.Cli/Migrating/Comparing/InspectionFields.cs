@@ -13,21 +13,21 @@ internal sealed class InspectionFields(FieldSet fields, DockerStack stack, Docke
     private const long UsualCpuPeriod = 100_000, UsualShmBytes = 64 << 20;
 
     // These concern only Docker's client or a build.
-    private static readonly string[] s_withoutEffect =
+    private static readonly string[] WithoutEffect =
     [
         "AttachStdin", "AttachStdout", "AttachStderr", "StdinOnce", "ArgsEscaped", "OnBuild", "Shell", "ConsoleSize",
         "ContainerIDFile", "Isolation",
     ];
 
     // These are requests, and the images, mounts and networks that have come of them count instead.
-    private static readonly string[] s_requests =
+    private static readonly string[] Requests =
     [
         "Image", "Volumes", "Binds", "Mounts", "Tmpfs", "VolumesFrom", "VolumeDriver", "ExposedPorts", "PortBindings",
         "PublishAllPorts", "Links",
     ];
 
-    private static readonly string[] s_ownLabels = ["com.docker.compose.", "com.docker.swarm.", "com.docker.stack."];
-    private readonly List<string> _taken = [.. s_withoutEffect, .. s_requests];
+    private static readonly string[] OwnLabels = ["com.docker.compose.", "com.docker.swarm.", "com.docker.stack."];
+    private readonly List<string> _taken = [.. WithoutEffect, .. Requests];
 
     public void Add(RequestJson inspection)
     {
@@ -65,7 +65,7 @@ internal sealed class InspectionFields(FieldSet fields, DockerStack stack, Docke
         fields.Add("the command", Json.List(words).ToJsonString());
         fields.AddPairs("the variable ", Take(config, "Env").Variables);
         fields.AddPairs("the label ", Take(config, "Labels").Map.Where(label =>
-            !s_ownLabels.Any(start => label.Key.StartsWith(start, StringComparison.Ordinal))));
+            !OwnLabels.Any(start => label.Key.StartsWith(start, StringComparison.Ordinal))));
         fields.Add("WorkingDir", LinuxPaths.Resolve(Take(config, "WorkingDir").Text, "/"), "/");
         var signal = Take(config, "StopSignal").Text;
         fields.Add("StopSignal", KernelNames.Signal(signal) ?? signal, "SIGTERM");

@@ -9,13 +9,13 @@ namespace Orchestrator.Cli.Migrating.Comparing;
 internal sealed class NetworkFields(DockerStack origin, StackSpec stack, ServiceSpec service, DockerContainer container)
 {
     // Docker chooses these at each start, or makes them from the aliases.
-    private static readonly string[] s_assigned =
+    private static readonly string[] Assigned =
     [
         "NetworkID", "EndpointID", "Gateway", "IPAddress", "IPPrefixLen", "IPv6Gateway", "GlobalIPv6Address",
         "GlobalIPv6PrefixLen", "MacAddress", "DNSNames", "Aliases", "Links",
     ];
 
-    private static readonly string[] s_usualOptions =
+    private static readonly string[] UsualOptions =
     [
         "encrypted", "com.docker.network.enable_ipv4", "com.docker.network.enable_ipv6",
         "com.docker.network.driver.overlay.vxlanid_list",
@@ -61,12 +61,12 @@ internal sealed class NetworkFields(DockerStack origin, StackSpec stack, Service
         var (id, network) = (NameInCluster(name), FindNetwork(name));
         fields.Add($"the network {id}", Describe(network));
         AddAliases(fields, id, endpoint["Aliases"].Texts.Append(container.Name));
-        fields.AddOthers($"the network {id}: ", endpoint, s_assigned);
+        fields.AddOthers($"the network {id}: ", endpoint, Assigned);
         fields.Add($"the network {id}: Driver", network["Driver"].Text, "bridge", "overlay");
         if (endpoint["MacAddress"].Text is var address && IsChosen(address))
             fields.Add("MacAddress", address);
         if (name != "bridge")
-            fields.AddOthers($"the network {id}: ", network["Options"], s_usualOptions);
+            fields.AddOthers($"the network {id}: ", network["Options"], UsualOptions);
     }
 
     // Docker's own addresses begin with 02:42. From release 28 on, they are random ones of the private ranges.

@@ -16,7 +16,7 @@ internal static class ContainerFiles
     private const uint Permissions = 0x1ff;
 
     // Docker makes these as places for its own mounts.
-    private static readonly string[] s_mountPoints = ["/sbin/docker-init", "/usr/sbin/docker-init"];
+    private static readonly string[] MountPoints = ["/sbin/docker-init", "/usr/sbin/docker-init"];
 
     /// <summary>Names a secret or config that a container lacks, or has with another content.</summary>
     public static string? FindOtherContent(DockerStack stack, StackSpec spec, ReviewFacts facts) =>
@@ -73,7 +73,7 @@ internal static class ContainerFiles
             return [];
         }
         var mounted = container.Json["Mounts"].Items.Select(mount => mount["Destination"].Text)
-            .Concat(container.Host["Tmpfs"].Names).Concat(carried).Concat(s_mountPoints).Select(DataPaths.Normalize)
+            .Concat(container.Host["Tmpfs"].Names).Concat(carried).Concat(MountPoints).Select(DataPaths.Normalize)
             .SelectMany(path => new[] { path, path.Replace("/var/run/", "/run/", StringComparison.Ordinal) });
         return changes.Select(each => each.Path).Except(changes.Select(each => LinuxPaths.ParentOf(each.Path)))
             .Except(mounted);
