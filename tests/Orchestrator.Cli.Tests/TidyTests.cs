@@ -91,7 +91,7 @@ public sealed class TidyTests
             "AgentChannel", "ClientSession", "EngineChannel", "EngineRelay", "ForwardAuthStep", "Joiner",
             "NetworkProbe", "PeerConnection", "ServerChannel", "ServerClients",
             // This client speaks only through the user's ssh.
-            "DockerHost",
+            "DockerHost", "SshLink",
         ];
         const string making = @"new (SocketsHttpHandler|HttpClient)\b|HttpClient \w+ = new";
         var makers = Sources().Where(file => file.StartsWith(Path.Combine(Root, "src"), StringComparison.Ordinal))
