@@ -10,13 +10,13 @@ namespace Orchestrator.DockerApi.BuildKit;
 
 /// <summary>Lists files of a client's directory, and fetches those whose content the builder does not have. Paths are
 /// never opened here, so a link cannot lead anywhere.</summary>
-internal sealed class FileTransfer(BuildJobs jobs, ClientSession session, string directory) : IDisposable
+/// <param name="place">Names the directory among the known files. Without a name, all content is fetched.</param>
+internal sealed class FileTransfer(BuildJobs jobs, ClientSession session, string directory, string? place) : IDisposable
 {
     private const int FilesMost = 2_000_000, ArrivingMost = 64;
     private const long BytesMost = 64L << 30, GrowthMost = 64 << 20;
     private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(5);
 
-    private readonly string _place = $"{session.ProjectKey} {directory}";
     private readonly Dictionary<ByteString, ContextFile> _files = [];
     private readonly Dictionary<uint, FileFacts> _wanted = [];
     private readonly Dictionary<uint, FileArrival> _arriving = [];
@@ -32,7 +32,8 @@ internal sealed class FileTransfer(BuildJobs jobs, ClientSession session, string
         RepeatedHeaders.Add(headers, RepeatedHeaders.Wanted, paths);
         RepeatedHeaders.Add(headers, RepeatedHeaders.Ignored, rules.Lines);
         using var call = session.ReadFiles(headers, cancellation);
-        jobs.Files.MakeRoom(_place);
+        if (place is not null)
+            jobs.Files.MakeRoom(place);
         for (var index = 0u; (await ReadAsync(call)).File is { } file; index++)
             List(index < FilesMost ? index : throw TooLarge($"{FilesMost} files"), file, rules);
         // The client stops reading requests while nobody reads its answers.
@@ -79,8 +80,8 @@ internal sealed class FileTransfer(BuildJobs jobs, ClientSession session, string
             _hardLinks.Add((facts.Path, facts.Link));
             return;
         }
-        var known = isRegular && jobs.Files.Find(_place,
-            facts) is { } old && jobs.Builder.Has(old) ? old : (Digest?)null;
+        var known = isRegular && place is not null && jobs.Files.Find(place, facts) is { } old && jobs.Builder.Has(old)
+            ? old : (Digest?)null;
         _files[facts.Path] = new ContextFile(
             facts.Path.Memory, mode, isRegular ? facts.Size : 0, known, isRegular ? default : facts.Link.Memory)
         {
@@ -114,8 +115,8 @@ internal sealed class FileTransfer(BuildJobs jobs, ClientSession session, string
             throw new BuildException($"the client cannot read {ContextPaths.Shown(facts.Path.ToByteArray())}");
         var content = arrival.Complete();
         _files[facts.Path] = _files[facts.Path] with { Content = content, Size = arrival.Bytes };
-        if (arrival.Bytes == facts.Size)
-            jobs.Files.Note(_place, facts, content);
+        if (place is not null && arrival.Bytes == facts.Size)
+            jobs.Files.Note(place, facts, content);
         _wanted.Remove(index);
         _arriving.Remove(index);
         arrival.Dispose();

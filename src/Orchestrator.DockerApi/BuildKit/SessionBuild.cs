@@ -53,7 +53,9 @@ internal sealed class SessionBuild(
         await progress.ShowAsync($"[internal] load build context {context}".TrimEnd(), "transferring context:",
             async () =>
         {
-            using var transfer = new FileTransfer(jobs, await SessionOfAsync(directory, cancellation), directory);
+            var owner = await SessionOfAsync(directory, cancellation);
+            var place = $"{owner.ProjectKey} {directory} {options.GetValueOrDefault($"sharedkey:localdir:{context}")}";
+            using var transfer = new FileTransfer(jobs, owner, directory, place);
             files = await transfer.RunAsync(isAll ? [] : paths, rules, cancellation);
             return transfer.Bytes;
         });
@@ -106,10 +108,12 @@ internal sealed class SessionBuild(
         IgnoreRules.Parse(
         ReadText(await FetchAsync(directory, [IgnoreFile], cancellation), IgnoreFile) ?? "", IgnoreFile);
 
+    // A client does not say in which directory a Dockerfile is, so its name, size and time do not identify it.
     private async Task<IReadOnlyCollection<ContextFile>> FetchAsync(
         string directory, string[] paths, CancellationToken cancellation)
     {
-        using var transfer = new FileTransfer(jobs, await SessionOfAsync(directory, cancellation), directory);
+        using var transfer =
+            new FileTransfer(jobs, await SessionOfAsync(directory, cancellation), directory, place: null);
         return await transfer.RunAsync(paths, IgnoreRules.None, cancellation);
     }
 
