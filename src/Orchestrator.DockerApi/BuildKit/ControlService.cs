@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Orchestrator.DockerApi.Images;
 using Orchestrator.Engine.Building;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Oci;
@@ -42,14 +43,30 @@ internal sealed class ControlService(BuildJobs jobs, MachineUseCases machine, Im
     public override async Task Prune(
         CachePruning request, IServerStreamWriter<CacheRecord> responseStream, ServerCallContext context)
     {
-        // Steps have no labels or types, so a filter matches nothing.
-        if (request.Filters.Any(filter => filter.Length > 0))
+        var filters = new CacheFilters([.. request.Filters.SelectMany(all =>
+            all.Replace("==", "=", StringComparison.Ordinal).Split(',', StringSplitOptions.RemoveEmptyEntries))]);
+        if (filters.Warning is { } warning)
+        {
+            // The id is the only text of this answer that clients print.
+            await responseStream.WriteAsync(new CacheRecord { Id = $"warning: {warning}" }, context.CancellationToken);
             return;
+        }
         var prune = new CachePrune(TimeSpan.FromTicks(Math.Max(0, request.KeepNs) / TimeSpan.NanosecondsPerTick))
         {
             KeepsShared = !request.All, KeepBytes = Math.Max(request.KeepBytes, request.MostBytes),
+            OnlyMounts = filters.OnlyMounts,
         };
         var (_, bytes) = await Task.Run(() => builder.Cache.Prune(prune), context.CancellationToken);
-        await responseStream.WriteAsync(new CacheRecord { Id = "steps", Bytes = bytes }, context.CancellationToken);
+        var removed = new CacheRecord { Id = filters.OnlyMounts ? "mounts" : "steps", Bytes = bytes };
+        await responseStream.WriteAsync(removed, context.CancellationToken);
     }
+
+    public override Task ListenBuildHistory(
+        NoFields request, IServerStreamWriter<NoFields> responseStream, ServerCallContext context) =>
+        throw Missing("this engine keeps no history of builds; `docker history IMAGE` lists the steps of an image");
+
+    public override Task<NoFields> DiskUsage(NoFields request, ServerCallContext context) =>
+        throw Missing("this engine does not list its build cache; `docker system df` shows its size");
+
+    private static RpcException Missing(string advice) => new(new Status(StatusCode.Unimplemented, advice));
 }

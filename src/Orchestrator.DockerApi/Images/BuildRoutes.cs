@@ -18,7 +18,10 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
 {
     private const int DockerfileBytesMost = (4 << 20) + 1;
     private static readonly string[] s_ignored =
-        ["squash", "cpushares", "cpusetcpus", "cpusetmems", "memswap", "cgroupparent", "ulimits", "outputs"];
+    [
+        "squash", "cpushares", "cpusetcpus", "cpusetmems", "memswap", "cgroupparent", "ulimits", "outputs",
+        "securityopt",
+    ];
 
     public IEnumerable<ApiRoute> All =>
     [
@@ -94,15 +97,15 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
             (call.Query.Filters.Select(filter => filter.Split('=', 2)).ToList(), machine.Images.Clock);
         var ageMs = filters.Where(filter => filter[0] == "until")
             .Select(filter => clock.GetUtcNow().ToUnixTimeMilliseconds() - LocalTimes.ParseMs(filter[1], clock));
+        var others = new CacheFilters([.. filters.Where(f => f[0] != "until").Select(f => string.Join('=', f))]);
         var prune = new CachePrune(TimeSpan.FromMilliseconds(ageMs.FirstOrDefault()))
         {
-            KeepsShared = !call.Query.IsOn("all"),
+            KeepsShared = !call.Query.IsOn("all"), OnlyMounts = others.OnlyMounts,
             KeepBytes = Math.Max(call.Query.Number("keep-storage") ?? 0, call.Query.Number("reserved-space") ?? 0),
         };
-        // Steps have no labels, so other filters match nothing.
-        var (_, bytes) = filters.TrueForAll(f => f[0] == "until") ? await Task.Run(() => builder.Cache.Prune(prune))
-            : default;
-        await call.AnswerAsync(new JsonObject { ["CachesDeleted"] = null, ["SpaceReclaimed"] = bytes });
+        var (_, bytes) = others.Warning is null ? await Task.Run(() => builder.Cache.Prune(prune)) : default;
+        await call.AnswerAsync(
+            new JsonObject { ["CachesDeleted"] = null, ["SpaceReclaimed"] = bytes, ["Warning"] = others.Warning });
     }
 
     [GeneratedRegex("^(.*?:[0-9]+): (?:ONBUILD )?(?i:RUN) (.*): ended with exit code ([0-9]{1,3})(.*)",
