@@ -36,6 +36,7 @@ internal static class BuildCommand
             var request = options.Read(parse);
             var exports = Flag.Each(parse, output, o => BuildExport.IsFormat(o) ? null : BuildExport.Parse(o))
                 .OfType<BuildExport>().ToList();
+            session.Warn(options.FindWarnings(parse).Concat(exports.SelectMany(export => export.Warnings)));
             request.Options.Tags.Add([.. exports.SelectMany(export => export.Names).Except(request.Options.Tags)]);
             var pushes = parse.GetValue(push) || exports.Exists(export => export.Pushes);
             if (pushes && request.Options.Tags.Count == 0)

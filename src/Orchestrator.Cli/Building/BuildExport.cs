@@ -11,6 +11,15 @@ internal sealed record BuildExport(string Type, string? Destination, IReadOnlyLi
     private static readonly string[] s_usual =
         ["tar=true", "store=true", "unpack=true", "oci-mediatypes=true", "compression=gzip", "rewrite-timestamp=true"];
 
+    // Without these settings, the result has the same files and goes to the same place.
+    private static readonly string[] s_withoutEffect =
+    [
+        "compression", "compression-level", "force-compression", "oci-mediatypes", "oci-artifact", "unpack", "store",
+        "annotation", "annotation-index", "annotation-manifest", "rewrite-timestamp", "name-canonical",
+    ];
+
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <summary>Tells whether the value is a form for the command's own output, as with all other commands.</summary>
     public static bool IsFormat(string text) => text is "table" or "json";
 
@@ -21,7 +30,8 @@ internal sealed record BuildExport(string Type, string? Destination, IReadOnlyLi
             return new(text == "-" ? "tar" : "local", text, [], Pushes: false);
         var fields = Fields(text).Except(s_usual).Select(field => field.Split('=', 2))
             .ToLookup(field => field[0], field => field.ElementAtOrDefault(1) ?? "true");
-        if (fields.FirstOrDefault(field => field.Key is not ("type" or "dest" or "name" or "push")) is { } other)
+        var further = fields.Where(field => field.Key is not ("type" or "dest" or "name" or "push")).ToList();
+        if (further.Find(field => !s_withoutEffect.Contains(field.Key.Split('.')[0])) is { } other)
             throw new FormatException(
                 $"{other.Key}={other.Last()} is not supported; expected type, dest, name or push");
         var type = fields["type"].LastOrDefault() is { } named && s_types.Contains(named) ? named
@@ -29,7 +39,10 @@ internal sealed record BuildExport(string Type, string? Destination, IReadOnlyLi
         return new(
             type, DestinationOf(type, fields["dest"].LastOrDefault()),
             [.. fields["name"].SelectMany(n => n.Split(','))],
-            type == "registry" || fields["push"].LastOrDefault() is "true" or "1");
+            type == "registry" || fields["push"].LastOrDefault() is "true" or "1")
+        {
+            Warnings = further.ConvertAll(field => $"{field.Key}={field.Last()} has no effect in --output"),
+        };
     }
 
     private static string? DestinationOf(string type, string? destination) => (type, destination) switch

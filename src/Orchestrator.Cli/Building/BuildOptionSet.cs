@@ -70,14 +70,14 @@ internal sealed class BuildOptionSet
             NoCache = parse.GetValue(_noCache),
             NoCacheStages = { (parse.GetValue(_noCacheFilter) ?? []).SelectMany(Parts) },
             Pull = parse.GetValue(_pull),
-            CacheFrom = { Flag.Each(parse, _cacheFrom, CacheImage) },
+            CacheFrom = { Flag.Each(parse, _cacheFrom, c => IsForeignCache(c) ? null : CacheImage(c)).OfType<string>() },
             Network = parse.GetValue(_network) is { } network and not "default" ? network : "",
             ExtraHosts = { Flag.Each(parse, _hosts, Host) },
             ShmBytes = parse.GetValue(_shm) ?? 0,
             MemoryBytes = parse.GetValue(_memory) ?? 0,
             Cpus = CpusOf(parse),
             Isolation = parse.GetValue(_isolation) ?? Isolation.None,
-            InlineCache = Flag.Each(parse, _cacheTo, CacheTarget).ToList().Count > 0,
+            InlineCache = parse.GetValue(_cacheTo)?.Any(IsInline) == true,
         };
         if (parse.GetValue(_timeout) is { } timeout)
             options.StepTimeoutMs = timeout;
@@ -96,6 +96,15 @@ internal sealed class BuildOptionSet
             Contexts = Flag.Each(parse, _contexts, NamedContext).Reverse().DistinctBy(c => c.Name).ToDictionary(),
             SshSockets = Flag.Each(parse, _ssh, BuildSecrets.ReadSsh).Reverse().DistinctBy(s => s.Id).ToDictionary(),
         };
+    }
+
+    /// <summary>The warnings leave out the values, because the settings of a cache can contain a token.</summary>
+    public IEnumerable<string> FindWarnings(ParseResult parse)
+    {
+        if (parse.GetValue(_cacheFrom)?.Any(IsForeignCache) == true)
+            yield return "--cache-from has no effect with another cache than an image";
+        if (parse.GetValue(_cacheTo)?.All(IsInline) == false)
+            yield return "--cache-to has no effect with another cache than inline";
     }
 
     /// <summary>Turns the inline cache on if the build argument BUILDKIT_INLINE_CACHE is 1, as Docker does.</summary>
@@ -122,11 +131,6 @@ internal sealed class BuildOptionSet
             : throw new FormatException("expected IMAGE or type=registry,ref=IMAGE");
     }
 
-    /// <summary>Reads the value of `--cache-to`. Only "inline" and "type=inline" are supported.</summary>
-    /// <exception cref="FormatException">The value is a different one.</exception>
-    public static string CacheTarget(string text) => text is "inline" or "type=inline" ? text
-        : throw new FormatException("expected inline, because only the image itself can contain the cache");
-
     /// <summary>Reads "HOST:ADDRESS" or "HOST=ADDRESS".</summary>
     /// <exception cref="FormatException">The value is malformed.</exception>
     public static string Host(string text)
@@ -135,6 +139,11 @@ internal sealed class BuildOptionSet
         return at > 0 && at < text.Length - 1 ? $"{text[..at]}={text[(at + 1)..].Trim('[', ']')}"
             : throw new FormatException("expected HOST:ADDRESS");
     }
+
+    private static bool IsInline(string cache) => cache == "inline" || Parts(cache).Contains("type=inline");
+
+    private static bool IsForeignCache(string cache) =>
+        Parts(cache).Any(field => field.Split('=') is ["type", not "registry"]);
 
     private double CpusOf(ParseResult parse)
     {

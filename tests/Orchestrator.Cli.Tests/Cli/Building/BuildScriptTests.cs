@@ -60,9 +60,28 @@ public sealed class BuildScriptTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--squash", "--squash is not supported")]
-    [InlineData("--provenance=mode=max", "--provenance=mode=max is not supported")]
-    [InlineData("--output=type=image,compression=zstd", "compression=zstd is not supported")]
+    [InlineData("--squash", "--squash has no effect")]
+    [InlineData("--rm=false", "--rm=false has no effect")]
+    [InlineData("--provenance=mode=max", "--provenance has no effect")]
+    [InlineData("--ulimit=nofile=9", "--ulimit has no effect")]
+    [InlineData("--cache-from=type=gha,token=hunter2", "--cache-from has no effect")]
+    [InlineData("--cache-to=type=gha,token=hunter2", "--cache-to has no effect")]
+    [InlineData("--output=type=image,compression=zstd", "compression=zstd has no effect")]
+    public async Task An_option_without_effect_gives_one_warning(string option, string warning)
+    {
+        await using var builder = await FakeBuilder.StartAsync();
+
+        var result = await builder.OrcAsync(["build", option, _directory]);
+
+        Assert.True(result.ExitCode == 0, result.Error);
+        Assert.Contains(warning, Assert.Single(result.Error.Split('\n'), line => line.Contains("no effect")));
+        Assert.DoesNotContain("hunter2", result.Error);
+    }
+
+    [Theory]
+    [InlineData("--check", "--check is not supported")]
+    [InlineData("--call=outline", "--call=outline is not supported")]
+    [InlineData("--output=type=image,push-by-digest=true", "push-by-digest=true is not supported")]
     [InlineData("--output=type=local", "needs dest")]
     [InlineData("--unheard=1", "'--unheard'")]
     public async Task Other_options_are_refused_by_name(string option, string error)
