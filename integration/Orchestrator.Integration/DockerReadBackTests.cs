@@ -26,7 +26,7 @@ public sealed class DockerReadBackTests
         OpenStdin true
         StopSignal "SIGINT" | "15"
         StopTimeout 0 | 25
-        ExposedPorts {"53/udp":{},"80/tcp":{}}
+        ExposedPorts {"53/udp":{},"80/tcp":{}} | {"9010-9050/tcp":{}}
         Volumes {"/unnamed":{}}
         Healthcheck {"Test":["CMD","true"],"Interval":2000000000,"Retries":2} | {"Test":["NONE"]}
         HostConfig.Binds ["data:/data:ro","/tmp:/host"] | ["/tmp:/host:rw,z"]
@@ -56,6 +56,11 @@ public sealed class DockerReadBackTests
         HostConfig.ShmSize 1048576
         HostConfig.Memory 67108864
         HostConfig.MemoryReservation 33554432
+        HostConfig.MemorySwappiness 0 | 40
+        HostConfig.OomKillDisable true | false
+        HostConfig.BlkioWeight 300
+        HostConfig.BlkioDeviceWriteBps [{"Path":"/dev/null","Rate":1000}]
+        HostConfig.BlkioDeviceReadIOps [{"Path":"/dev/null","Rate":10}]
         HostConfig.NanoCpus 500000000
         HostConfig.CpuShares 512
         HostConfig.CpusetCpus "0"

@@ -86,6 +86,9 @@ public sealed class RequestJson
     /// <summary>Tells whether a field has another value than its zero. The field does not count as read.</summary>
     public bool HasValue(string name) => ByName.GetValueOrDefault(name) is { IsSet: true };
 
+    /// <summary>Returns the same value for a check. What the check reads does not count as read here.</summary>
+    public RequestJson Peek() => new(_value, _path);
+
     public void MarkUnread(string name) => _read.Remove(name);
 
     public string OneOf(params string[] accepted) => Text.Length == 0 || accepted.Contains(Text) ? Text

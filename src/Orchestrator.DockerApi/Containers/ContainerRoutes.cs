@@ -35,6 +35,8 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
         foreach (var volume in MountRequest.ReadVolumes(body).Where(v => v.Labels.Count + v.Options.Count > 0))
             machine.Volumes.Create(volume.Name, volume.Labels, volume.Options);
         var warnings = body.Warnings().Concat(IsolationConflicts.Warnings(spec.Container));
+        if (SentHostConfig.SwappinessOf(body["HostConfig"]) == 0)
+            warnings = warnings.Append("HostConfig.MemorySwappiness is not supported and has no effect");
         var answer = Json.One("Warnings", Json.List(warnings));
         var made = machine.Lifecycle.CreateAsync(call.Query["name"], spec);
         answer["Id"] = (await ExplainTakenAsync(machine, call, made)).Id;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
@@ -22,8 +21,7 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
         {
             Container = ReadProcess(), AutoRemove = _host["AutoRemove"].IsTrue, StdinOnce = body["StdinOnce"].IsTrue,
             VolumesFrom = { _host["VolumesFrom"].Texts }, Log = ReadLog(_host["LogConfig"]),
-            ExposedPorts =
-                { body["ExposedPorts"].Entries.Select(p => ContainerWords.Target(PortRequest.Parse(p.Name))) },
+            ExposedPorts = { body["ExposedPorts"].Entries.Select(port => PortRequest.ReadExposed(port.Name)) },
             TerminalSize = ReadSize(_host["ConsoleSize"]), DockerHostConfig = SentHostConfig.Keep(_host),
             VariableOrder = { body["Env"].Texts.Select(text => text.Split('=')[0]).Distinct() },
             UnsetVariables = { body["Env"].Texts.Where(text =>

@@ -1,3 +1,4 @@
+using Orchestrator.Engine.Containers;
 using Orchestrator.Model;
 
 namespace Orchestrator.DockerApi.Containers;
@@ -19,7 +20,9 @@ internal static class LimitRequest
         Take(host["MemoryReservation"], value => changes.MemoryReservationBytes = Math.Max(0, value));
         Take(host["PidsLimit"], value => changes.Pids = Math.Max(0, value));
         Take(host["CpuShares"], value => changes.CpuShares = Math.Max(0, value));
-        Take(host["BlkioWeight"], _ => changes.BlkioWeight = host["BlkioWeight"].SmallNumber);
+        // An unread weight gives a warning, whereas the kernel would fail the start.
+        if (host.HasValue("BlkioWeight") && DiskWeights.AreSupported())
+            Take(host["BlkioWeight"], _ => changes.BlkioWeight = host["BlkioWeight"].SmallNumber);
         if (host["CpusetCpus"].Text is { Length: > 0 } cpus)
             changes.CpusetCpus = cpus;
         if (host["CpusetMems"].Text is { Length: > 0 } memories)

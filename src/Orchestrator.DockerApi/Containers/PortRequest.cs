@@ -13,7 +13,15 @@ internal static class PortRequest
             .SelectMany(port => port.Value.Items.Select(binding => Bind(Parse(port.Name), binding))).Distinct()
             .ToList();
         return !host["PublishAllPorts"].IsTrue ? bound
-            : bound.Concat(exposed.Select(Parse).ExceptBy(bound.Select(ContainerWords.Target), ContainerWords.Target));
+            : bound.Concat(exposed.SelectMany(Expand)
+                .ExceptBy(bound.Select(ContainerWords.Target), ContainerWords.Target));
+    }
+
+    /// <summary>Adds the protocol. A range such as 9010-9050 stays one entry, because clients compare it.</summary>
+    public static string ReadExposed(string text)
+    {
+        var (first, last) = ParseRange(text);
+        return (first < last.Target ? $"{first}-" : "") + ContainerWords.Target(last);
     }
 
     public static PortSpec Parse(string text) =>
@@ -23,6 +31,16 @@ internal static class PortRequest
         $"{text}/tcp".ToLowerInvariant().Split('/') is [var number, ("tcp" or "udp" or "sctp") and var protocol, ..]
         && ushort.TryParse(number, out var target)
             ? new() { Target = target, Protocol = Enum.Parse<Protocol>(protocol, true), Mode = PortMode.Host } : null;
+
+    private static (int First, PortSpec Last) ParseRange(string text) =>
+        text.Split('-', 2) is [var start, var end] && ushort.TryParse(start, out var first)
+        && TryParse(end) is { } last && first <= last.Target ? (first, last) : (Parse(text).Target, Parse(text));
+
+    private static IEnumerable<PortSpec> Expand(string exposed)
+    {
+        var (first, last) = ParseRange(exposed);
+        return Enumerable.Range(first, last.Target - first + 1).Select(port => new PortSpec(last) { Target = port });
+    }
 
     private static PortSpec Bind(PortSpec port, RequestJson binding)
     {

@@ -18,14 +18,22 @@ internal static class SentHostConfig
         "Annotations", "CapAdd", "CapDrop", "CgroupParent", "CgroupnsMode", "DeviceCgroupRules", "Devices", "Dns",
         "DnsOptions", "DnsSearch", "ExtraHosts", "GroupAdd", "IpcMode", "LogConfig", "PidMode", "Runtime",
         "SecurityOpt", "StorageOpt", "Sysctls", "UTSMode", "Ulimits", "UsernsMode", "VolumeDriver", "VolumesFrom",
+        "BlkioWeightDevice", "BlkioDeviceReadBps", "BlkioDeviceWriteBps", "BlkioDeviceReadIOps", "BlkioDeviceWriteIOps",
+        "OomKillDisable", "KernelMemory", "KernelMemoryTCP", "CpuRealtimePeriod", "CpuRealtimeRuntime", "CpuCount",
+        "CpuPercent", "Cgroup", "ContainerIDFile",
     ];
 
     // The options of a network file system or of a log driver can contain a password.
     private static readonly string[] s_onlyForRoot = ["Mounts", "LogConfig", "Annotations"];
 
     public static string Keep(RequestJson host) => Json.Map(
-        s_merged.Where(name => host.Copy(name) is not null).Concat(s_fixed.Where(host.HasValue)), name => name,
-        host.Copy).ToJsonString();
+        s_merged.Where(name => host.Copy(name) is not null).Concat(s_fixed.Where(host.HasValue))
+            .Concat(SwappinessOf(host) >= 0 ? ["MemorySwappiness"] : []),
+        name => name, host.Copy).ToJsonString();
+
+    /// <summary>Returns -1 if none is set. Unlike in other fields, 0 is a setting.</summary>
+    public static long SwappinessOf(RequestJson host) =>
+        host.Peek()["MemorySwappiness"] is { Exists: true } sent ? sent.Number : -1;
 
     public static JsonObject Show(LocalSpec spec, SocketRights rights)
     {

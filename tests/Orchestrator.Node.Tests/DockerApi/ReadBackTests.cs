@@ -35,6 +35,41 @@ public sealed class ReadBackTests
         Assert.DoesNotContain("hunter2", (await lab.AskAsync("GET /containers/sent/json", client: service)).Text);
     }
 
+    [Theory]
+    [InlineData("MemorySwappiness", "0")]
+    [InlineData("MemorySwappiness", "40")]
+    [InlineData("OomKillDisable", "true")]
+    [InlineData("BlkioDeviceWriteBps", """[{"Path":"/dev/null","Rate":1000}]""")]
+    public async Task A_setting_without_effect_gives_a_warning_and_is_shown_again(string name, string value)
+    {
+        await using var lab = await DockerLab.OpenAsync();
+
+        var made = await lab.DoAsync(
+            "POST /containers/create?name=sent",
+            $$"""{"Image":"busybox:1","Cmd":["true"],"HostConfig":{"{{name}}":{{value}} } }""");
+
+        Assert.Contains(name, $"{Assert.Single(made["Warnings"]!.AsArray())}");
+        Assert.Equal(value, (await lab.DoAsync("GET /containers/sent/json"))["HostConfig"]![name]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task A_container_with_a_range_of_ports_and_a_disk_weight_runs_on_each_kernel()
+    {
+        await using var lab = await DockerLab.OpenAsync();
+        var made = await lab.DoAsync("POST /containers/create?name=sent", """
+            {"Image":"busybox:1","Cmd":["sleep","999"],"ExposedPorts":{"9010-9012/tcp":{}},
+             "HostConfig":{"BlkioWeight":300,"PublishAllPorts":true}}
+            """);
+
+        await lab.DoAsync("POST /containers/sent/start");
+
+        var shown = await lab.DoAsync("GET /containers/sent/json");
+        Assert.NotNull(shown["Config"]!["ExposedPorts"]!["9010-9012/tcp"]);
+        Assert.Equal(3, shown["NetworkSettings"]!["Ports"]!.AsObject().Count);
+        Assert.Equal($"{made}".Contains("BlkioWeight") ? 0 : 300, (int?)shown["HostConfig"]!["BlkioWeight"]);
+        await lab.DoAsync("DELETE /containers/sent?force=1");
+    }
+
     [Fact]
     public async Task A_wait_ends_with_the_run_although_the_container_restarts()
     {
