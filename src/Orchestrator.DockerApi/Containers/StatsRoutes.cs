@@ -16,6 +16,8 @@ internal sealed class StatsRoutes(MachineUseCases machine, TimeProvider clock)
     private async Task MeasureAsync(DockerCall call)
     {
         var (container, streams) = (machine.Find(call), call.Query.IsOn("stream", usual: true));
+        if (call.Query.IsOn("stream") && call.Query.IsOn("one-shot"))
+            throw DockerException.Invalid("cannot have stream=true and one-shot=true");
         var sample = Measure(container, null);
         if (!streams && !call.Query.IsOn("one-shot"))
             sample = await MeasureNextAsync(container, sample, call.Left);
@@ -36,23 +38,39 @@ internal sealed class StatsRoutes(MachineUseCases machine, TimeProvider clock)
         return new()
         {
             ["id"] = container.Id, ["name"] = "/" + container.Name, ["os_type"] = "linux",
-            ["read"] = DockerJson.Time(clock.GetUtcNow().ToUnixTimeMilliseconds()),
+            // Clients recognize a container that does not run by the missing time.
+            ["read"] = DockerJson.Time(stats.Running ? clock.GetUtcNow().ToUnixTimeMilliseconds() : 0),
             ["preread"] = last?["read"]!.DeepClone() ?? DockerJson.Time(0),
             ["cpu_stats"] = ShowCpu(stats.CpuNs, details, clock.GetElapsedTime(0)),
             ["precpu_stats"] = last?["cpu_stats"]!.DeepClone() ?? ShowCpu(0, UsageDetails.None, TimeSpan.Zero),
-            ["pids_stats"] = Json.One("current", stats.Pids),
+            ["pids_stats"] = Json.One("current", Math.Max(stats.Pids, details.Threads))
+                .With(details.MaxThreads > 0 ? Json.One("limit", details.MaxThreads) : []),
             ["memory_stats"] = new JsonObject
             {
                 // Clients subtract the inactive file cache themselves.
                 ["usage"] = details.MemoryBytes, ["limit"] = stats.MemoryLimitBytes,
+                ["max_usage"] = details.PeakMemoryBytes, ["failcnt"] = details.MemoryFailures,
                 ["stats"] = Json.Map(details.Memory, part => part.Key, part => part.Value),
             },
             ["networks"] = Json.Map(details.Interfaces, device => device.Key, device => ShowTraffic(device.Value)),
-            ["blkio_stats"] = Json.One("io_service_bytes_recursive", new JsonArray(
-                new JsonObject { ["op"] = "read", ["value"] = stats.ReadBytes },
-                new JsonObject { ["op"] = "write", ["value"] = stats.WrittenBytes })),
+            ["blkio_stats"] = ShowDisks(details), ["num_procs"] = 0, ["storage_stats"] = new JsonObject(),
         };
     }
+
+    // Only the scheduler CFQ, which current kernels lack, has filled the empty lists.
+    private static JsonObject ShowDisks(UsageDetails details) => new()
+    {
+        ["io_service_bytes_recursive"] = Json.List(details.DiskBytes, Show),
+        ["io_serviced_recursive"] = Json.List(details.DiskOperations, Show),
+        ["io_queue_recursive"] = Json.List(), ["io_service_time_recursive"] = Json.List(),
+        ["io_wait_time_recursive"] = Json.List(), ["io_merged_recursive"] = Json.List(),
+        ["io_time_recursive"] = Json.List(), ["sectors_recursive"] = Json.List(),
+    };
+
+    private static JsonObject Show(DiskCounter counter) => new()
+    {
+        ["major"] = counter.Major, ["minor"] = counter.Minor, ["op"] = counter.Operation, ["value"] = counter.Value,
+    };
 
     private static JsonObject ShowTraffic(long[] counters) => new JsonObject
     {
@@ -67,7 +85,8 @@ internal sealed class StatsRoutes(MachineUseCases machine, TimeProvider clock)
         {
             ["total_usage"] = usedNs, ["usage_in_usermode"] = details.UserNs,
             ["usage_in_kernelmode"] = details.KernelNs,
-        },
+        }.With(details.ProcessorNs is [] ? []
+            : Json.One("percpu_usage", new JsonArray([.. details.ProcessorNs.Select(time => (JsonNode)time)]))),
         ["throttling_data"] = new JsonObject
         {
             ["periods"] = details.Periods, ["throttled_periods"] = details.ThrottledPeriods,

@@ -60,6 +60,14 @@ public sealed class ContainerCgroup
             KernelNs = isSplit ? ReadLong("cpuacct", "cpuacct.usage_sys") : Field(cpu, "system_usec") * 1000,
             Periods = Field(cpu, "nr_periods"), ThrottledPeriods = Field(cpu, "nr_throttled"),
             ThrottledNs = Field(cpu, "throttled_time") + (Field(cpu, "throttled_usec") * 1000),
+            ProcessorNs = [.. Lines(_group.FilePath("cpuacct", "cpuacct.usage_percpu"))
+                .SelectMany(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Select(time => long.Parse(time, CultureInfo.InvariantCulture))],
+            PeakMemoryBytes = ReadLong("memory", IsUnifiedMemory ? "memory.peak" : "memory.max_usage_in_bytes"),
+            MemoryFailures = IsUnifiedMemory ? Field(_group.FilePath("memory", "memory.events"), "oom")
+                : ReadLong("memory", "memory.failcnt"),
+            Threads = ReadLong("pids", "pids.current"), MaxThreads = ReadLong("pids", "pids.max"),
+            DiskBytes = [.. Disks("bytes", "io_service_bytes")], DiskOperations = [.. Disks("ios", "io_serviced")],
         };
     }
 
@@ -90,17 +98,15 @@ public sealed class ContainerCgroup
 
     private (long Read, long Written) BlockIo()
     {
-        if (_layout.Find("io") is { IsUnified: true })
-        {
-            var fields = Lines(_group.FilePath("io", "io.stat")).SelectMany(l => l.Split(' ')).Select(f => f.Split('=')).Where(f => f.Length == 2).ToList();
-            return (Sum(fields, "rbytes"), Sum(fields, "wbytes"));
-        }
-        var all = Lines(_group.FilePath("blkio", "blkio.throttle.io_service_bytes")).Select(l => l.Split(' ')).Where(f => f.Length == 3).Select(f => f[1..]).ToList();
-        return (Sum(all, "Read"), Sum(all, "Write"));
+        var bytes = Disks("bytes", "io_service_bytes")
+            .ToLookup(counter => counter.Operation, counter => counter.Value, StringComparer.OrdinalIgnoreCase);
+        return (bytes["read"].Sum(), bytes["write"].Sum());
     }
 
-    private static long Sum(IEnumerable<string[]> fields, string name) =>
-        fields.Where(f => f[0] == name).Sum(f => long.Parse(f[1], CultureInfo.InvariantCulture));
+    private IEnumerable<DiskCounter> Disks(string unit, string fileOfVersion1) =>
+        _layout.Find("io") is { IsUnified: true }
+            ? DiskCounter.ParseVersion2(Lines(_group.FilePath("io", "io.stat")), unit)
+            : DiskCounter.ParseVersion1(Lines(_group.FilePath("blkio", $"blkio.throttle.{fileOfVersion1}")));
 
     private static (long Received, long Sent) Traffic(int pid)
     {

@@ -19,4 +19,21 @@ public sealed record UsageDetails(
     public long ThrottledPeriods { get; init; }
 
     public long ThrottledNs { get; init; }
+
+    /// <summary>The time on each processor. Only cgroup version 1 counts it.</summary>
+    public IReadOnlyList<long> ProcessorNs { get; init; } = [];
+
+    public long PeakMemoryBytes { get; init; }
+
+    /// <summary>Counts how often the memory has reached its limit.</summary>
+    public long MemoryFailures { get; init; }
+
+    public long Threads { get; init; }
+
+    /// <summary>The limit of threads, or 0 for none.</summary>
+    public long MaxThreads { get; init; }
+
+    public IReadOnlyList<DiskCounter> DiskBytes { get; init; } = [];
+
+    public IReadOnlyList<DiskCounter> DiskOperations { get; init; } = [];
 }
