@@ -24,7 +24,9 @@ public sealed class RequestJson
     public string Text => Has(JsonValueKind.String, "a string") ? Decode(() => _value.GetString()!) : "";
 
     public long Number => !Has(JsonValueKind.Number, "a number") ? 0
-        : _value.TryGetInt64(out var number) ? number : throw Refuse("a whole number");
+        : _value.TryGetInt64(out var number) ? number : throw RefuseNumber("a whole number");
+
+    public long NaturalNumber => Number >= 0 ? Number : throw RefuseNumber("0 or more");
 
     public decimal Fraction => !Has(JsonValueKind.Number, "a number") ? 0
         : _value.TryGetDecimal(out var number) ? number : throw Refuse("a smaller number");
@@ -118,7 +120,12 @@ public sealed class RequestJson
 
     // A value of the wrong type is not repeated, because it could contain a password.
     private bool Has(JsonValueKind kind, string expected) => Exists && (_value.ValueKind == kind ? true
-        : throw Refuse($"a JSON {_value.ValueKind.ToString().ToLowerInvariant()}", expected));
+        : throw RefuseType(_value.ValueKind.ToString().ToLowerInvariant(), expected));
+
+    private JsonTypeException RefuseType(string type, string expected) =>
+        new(type is "true" or "false" ? "bool" : type, Refuse($"a JSON {type}", expected).Message);
+
+    private JsonTypeException RefuseNumber(string expected) => new("number", Refuse(expected).Message);
 
     private string PathOf(string name) => _path.Length > 0 ? $"{_path}.{name}" : name;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Orchestrator.Engine;
 using Orchestrator.Model;
 
 namespace Orchestrator.Local;
@@ -21,7 +22,8 @@ internal static class LocalChecks
         if (spec is { AutoRemove: true, Restart.Policy: not LocalRestartPolicy.Never and not 0 })
             throw LocalRefusal.Invalid("--rm and a restart policy cannot be used together; leave one of them out");
         if (spec.Container.Mounts.GroupBy(m => m.Target.TrimEnd('/')).FirstOrDefault(g => g.Count() > 1) is { } twice)
-            throw LocalRefusal.Invalid($"two mounts have the target {twice.Key}; remove one of them");
+            throw LocalRefusal.Invalid($"two mounts have the target {twice.Key}; remove one of them")
+                .Because(RefusalCause.DuplicateMount, twice.Key);
     }
 
     private static void CheckNetwork(LocalSpec spec)

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
 
@@ -72,11 +73,13 @@ internal static class LocalNetworks
             return;
         var network = dataPlane.Networks.Networks.FirstOrDefault(n =>
             n.Network.Id == name && BridgeNetworks.IsKey(name))
-            ?? throw LocalRefusal.Invalid($"address {text}: only user defined bridge networks have chosen addresses");
+            ?? throw LocalRefusal.Invalid($"address {text}: only user defined bridge networks have chosen addresses")
+                .Because(RefusalCause.BadEndpoint, BridgeNetworks.NameOf(name));
         var subnet = network.Network.Subnet;
         if (!IPAddress.TryParse(text, out var address) || !subnet.Contains(address)
             || address.Equals(network.Gateway) || address.Equals(subnet.BaseAddress))
-            throw LocalRefusal.Invalid($"invalid address {text}: expected one of {subnet} after {network.Gateway}");
+            throw LocalRefusal.Invalid($"invalid address {text}: expected one of {subnet} after {network.Gateway}")
+                .Because(RefusalCause.BadEndpoint, BridgeNetworks.NameOf(name));
     }
 
     public static string IdOf(string network) => network is "" or "bridge" or "default" ? MachineNetwork.Id : network;

@@ -74,7 +74,9 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
             return begin.Count switch
             {
                 1 => begin[0],
-                0 => throw LocalRefusal.NotFound($"there is no container \"{name}\" on this machine; `orc ps -a` lists them"),
+                0 => throw LocalRefusal.NotFound(
+                    $"there is no container \"{name}\" on this machine; `orc ps -a` lists them")
+                    .Because(RefusalCause.MissingContainer, name),
                 _ => throw LocalRefusal.Invalid(
                     $"the ids of {begin.Count} containers begin with \"{name}\"; use a longer part: "
                         + $"{string.Join(", ", begin.Select(r => $"{r.Id[..12]} ({r.Name})"))}"),
@@ -162,7 +164,8 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
         var other = Find(mode[prefix.Length..]);
         return other.IsRunning && other.Container?.Record.Process is { } process ? (other.Record, process.Pid)
             : throw LocalRefusal.Conflict(
-                $"container {other.Name} does not run, so its {what} cannot be joined; start it first");
+                $"container {other.Name} does not run, so its {what} cannot be joined; start it first")
+                .Because(RefusalCause.NamespaceOwnerStopped, what);
     }
 
     // As in Docker, the container's own mounts have precedence over those at the same path from the other container.
@@ -257,7 +260,9 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
         {
             var chosen = name.Length > 0 ? name.TrimStart('/') : RandomName.Choose(IsTaken);
             if (!NamePattern().IsMatch(chosen))
-                throw LocalRefusal.Invalid($"name \"{name}\": expected a letter or digit, then letters, digits, _ . and -");
+                throw LocalRefusal.Invalid(
+                    $"name \"{name}\": expected a letter or digit, then letters, digits, _ . and -")
+                    .Because(RefusalCause.BadContainerName, name);
             if (IsTaken(chosen))
                 throw new LocalRefusal(
                     LocalRefusalKind.NameTaken,
@@ -295,13 +300,16 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
                     $"no free port was found on this machine for the container's port {port.Target}");
         var shown = $"port {(port.HostIp.Length > 0 ? port.HostIp + ":" : "")}{Ports.Name(decided)}";
         if (cluster.UserOf(port.Protocol, decided.Published) is { } user)
-            throw LocalRefusal.Conflict($"{shown} cannot be published: {user}; publish another port");
+            throw LocalRefusal.Conflict($"{shown} cannot be published: {user}; publish another port")
+                .Because(RefusalCause.PortInUse);
         if (IsTaken())
             throw new LocalRefusal(
                 LocalRefusalKind.PortTaken,
                 $"{shown} is published already, by a container or a service; publish another port");
         return await around.IsFreeAsync(port.Protocol, port.HostIp, decided.Published) ? decided
-            : throw LocalRefusal.Conflict($"{shown} cannot be published: a program of this machine uses it, or the address is not this machine's");
+            : throw LocalRefusal.Conflict(
+                $"{shown} cannot be published: a program of this machine uses it, or the address is not this machine's")
+                .Because(RefusalCause.PortInUse);
     }
 
     [GeneratedRegex(@"^[a-zA-Z0-9][a-zA-Z0-9_.-]*\z")]

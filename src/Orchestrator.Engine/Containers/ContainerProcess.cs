@@ -16,7 +16,9 @@ public sealed record ContainerProcess(IReadOnlyList<string> Arguments, IReadOnly
         var command = options.Command is { Count: > 0 } given ? given : options.Entrypoint is { Count: > 0 } ? [] : image.Cmd;
         IReadOnlyList<string> arguments = [.. options.Entrypoint ?? image.Entrypoint, .. command];
         if (arguments.Count == 0)
-            throw new ContainerException("there is no command to run: neither the image nor the service names an entrypoint or a command");
+            throw new ContainerException(
+                "there is no command to run: neither the image nor the service names an entrypoint or a command")
+                .Because(RefusalCause.MissingCommand);
         var workingDirectory = options.WorkingDirectory.Length > 0 ? options.WorkingDirectory : image.WorkingDir.Length > 0 ? image.WorkingDir : "/";
         if (!workingDirectory.StartsWith('/'))
             throw new ContainerException($"working directory \"{workingDirectory}\" is not absolute");

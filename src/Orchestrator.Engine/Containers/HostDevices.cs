@@ -43,7 +43,8 @@ internal static class HostDevices
     private static IEnumerable<HostDevice> Of(DeviceMapping mapping)
     {
         var status = FileSystem.Status(Path.Exists(mapping.Source) ? Resolved(mapping.Source) : mapping.Source)
-            ?? throw new ContainerException($"device \"{mapping.Source}\" does not exist on this machine");
+            ?? throw new ContainerException($"device \"{mapping.Source}\" does not exist on this machine")
+                .Because(RefusalCause.MissingDevice, mapping.Source);
         if (status.Kind == FileKind.Directory)
             return In(mapping.Source, mapping.Target, mapping.Permissions, []);
         return [Device(mapping.Target, status, mapping.Permissions)

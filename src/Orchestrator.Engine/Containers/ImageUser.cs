@@ -29,7 +29,9 @@ public sealed record ImageUser(uint Uid, uint Gid, IReadOnlyList<uint> Additiona
         foreach (var fields in Lines(passwd, 6))
             if ((fields[0] == name || (numeric && fields[2] == name)) && TryId(fields[2], out var id) && TryId(fields[3], out var gid))
                 return (fields[0], id, gid, fields[5].Length == 0 ? "/" : fields[5]);
-        return numeric ? (null, uid, 0, "/") : throw new ContainerException($"user \"{user}\": the image has no user \"{name}\" in /etc/passwd");
+        return numeric ? (null, uid, 0, "/") : throw new ContainerException(
+            $"user \"{user}\": the image has no user \"{name}\" in /etc/passwd")
+            .Because(RefusalCause.MissingUser, name);
     }
 
     private static uint FindGroup(string user, string name, string? group)

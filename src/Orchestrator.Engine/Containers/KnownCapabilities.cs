@@ -1,7 +1,7 @@
 namespace Orchestrator.Engine.Containers;
 
 /// <summary>The names of all capabilities in capabilities(7), in the order of their numbers in the kernel.</summary>
-internal static class KnownCapabilities
+public static class KnownCapabilities
 {
     public static IReadOnlyList<string> All { get; } =
     [

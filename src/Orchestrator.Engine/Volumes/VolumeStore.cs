@@ -163,7 +163,7 @@ public sealed partial class VolumeStore(string root, long poolBytes = 0)
     {
         if (!NamePattern().IsMatch(name))
             throw new ContainerException($"volume \"{name}\": a name has up to 255 letters, digits, _, . and -, and "
-                + "begins with a letter or digit");
+                + "begins with a letter or digit").Because(RefusalCause.BadVolumeName, name);
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}\z")]

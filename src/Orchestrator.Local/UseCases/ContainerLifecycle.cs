@@ -1,3 +1,4 @@
+using Orchestrator.Engine;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 
@@ -83,7 +84,8 @@ internal sealed class ContainerLifecycle(LocalTable table)
         if (text.Length == 0)
             return null;
         return Signals.TryParse(text, out var signal) ? signal : throw LocalRefusal.Invalid(
-            $"signal \"{text}\" is no signal; expected a name such as TERM or a number from 1 to 64");
+            $"signal \"{text}\" is no signal; expected a name such as TERM or a number from 1 to 64")
+            .Because(RefusalCause.BadSignal, text);
     }
 
     private async Task<LocalContainer> ChangeAsync(string name, Func<LocalRunner, Task> change)

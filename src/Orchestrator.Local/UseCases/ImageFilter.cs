@@ -1,4 +1,5 @@
 using Orchestrator.Dockerfiles.Matching;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Images;
 using Orchestrator.Oci;
 
@@ -26,7 +27,8 @@ internal sealed class ImageFilter(LocalFilters filters, Func<string, StoredImage
 
     public static bool IsTrue(string dangling) => dangling is "true" or "1"
         || (dangling is "false" or "0" ? false
-            : throw LocalRefusal.Invalid($"filter \"dangling={dangling}\": expected true or false"));
+            : throw LocalRefusal.Invalid($"filter \"dangling={dangling}\": expected true or false")
+                .Because(RefusalCause.BadFilterValue, $"dangling=[{dangling}]"));
 
     private static long CreatedMs(StoredImage image) => image.Config.Created?.ToUnixTimeMilliseconds() ?? 0;
 

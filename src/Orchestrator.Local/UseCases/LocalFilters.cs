@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orchestrator.Engine;
 
 namespace Orchestrator.Local.UseCases;
 
@@ -14,7 +15,8 @@ internal sealed class LocalFilters
         _filters = filters.Select(f => f.Split('=', 2)).ToLookup(f => f[0], Value);
         if (_filters.FirstOrDefault(f => !accepted.Contains(f.Key.TrimEnd('!'))) is { } unknown)
             throw LocalRefusal.Invalid(
-                $"filter \"{unknown.Key}\" is unknown; accepted: {string.Join(", ", accepted)}");
+                $"filter \"{unknown.Key}\" is unknown; accepted: {string.Join(", ", accepted)}")
+                .Because(RefusalCause.UnknownFilter, unknown.Key);
         // Check the times now. Otherwise a malformed time would cause no error if there is no object to compare it
         // with.
         foreach (var time in _filters["until"])

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Engine;
 using Orchestrator.Units;
 
 namespace Orchestrator.Local.UseCases;
@@ -19,6 +20,7 @@ internal static class LocalTimes
             text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             ? time.ToUnixTimeMilliseconds()
             : throw LocalRefusal.Invalid(
-                $"time \"{text}\": expected a duration such as 24h, or a time such as 2026-01-31T12:00:00Z");
+                $"time \"{text}\": expected a duration such as 24h, or a time such as 2026-01-31T12:00:00Z")
+                .Because(RefusalCause.BadTime, text);
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Google.Protobuf;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Images.Checking;
 using Orchestrator.Model;
@@ -253,7 +254,8 @@ internal sealed class MachineImages(
         ImageReference.TryParse(text, out var reference, out var error) ? reference : throw LocalRefusal.Invalid(error);
 
     private StoredImage Find(string name) => ImageNames.Find(images, name)
-        ?? throw LocalRefusal.NotFound($"there is no image \"{name}\" on this machine; `orc image ls` lists them");
+        ?? throw LocalRefusal.NotFound($"there is no image \"{name}\" on this machine; `orc image ls` lists them")
+            .Because(RefusalCause.MissingImage, name);
 
     private LocalImage Show(StoredImage image) => new()
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Networks;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
@@ -54,7 +55,8 @@ internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
         {
             if (UsersOf(network) is [_, ..] users)
                 throw LocalRefusal.Conflict(
-                    $"network {network.Name} has active endpoints: {string.Join(", ", users)}; stop them first");
+                    $"network {network.Name} has active endpoints: {string.Join(", ", users)}; stop them first")
+                    .Because(RefusalCause.NetworkInUse);
             _plane.Bridges.Save(_plane.Bridges.All.Where(other => other.Id != network.Id));
         });
         table.Around.Events.Tell("network", "destroy", network.Id, ("name", network.Name), ("type", "bridge"));
@@ -81,7 +83,7 @@ internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
         if (List().Any(network => network.Name == name))
             throw new LocalRefusal(LocalRefusalKind.NameTaken, $"network with name {name} already exists");
         if (NetworkNames.Error(name) is { } error)
-            throw LocalRefusal.Invalid(error);
+            throw LocalRefusal.Invalid(error).Because(RefusalCause.BadNetworkName, name);
     }
 
     // The cluster's networks have the identifiers above that of the machine's network.
@@ -110,9 +112,11 @@ internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
     {
         if (!IPNetwork.TryParse(text, out var subnet) || subnet.PrefixLength is < PrefixLeast or > PrefixMost
             || subnet.BaseAddress.GetAddressBytes() is not [> 0 and < 224 and not 127, _, _, _])
-            throw LocalRefusal.Invalid($"invalid subnet \"{text}\": expected IPv4, /{PrefixLeast} to /{PrefixMost}");
+            throw LocalRefusal.Invalid($"invalid subnet \"{text}\": expected IPv4, /{PrefixLeast} to /{PrefixMost}")
+                .Because(RefusalCause.BadSubnet);
         return taken.FindAll(other => MachineNetwork.Overlap(other, subnet)) is [var used, ..]
-            ? throw LocalRefusal.Conflict($"subnet {subnet} overlaps with {used}, which this machine uses") : subnet;
+            ? throw LocalRefusal.Conflict($"subnet {subnet} overlaps with {used}, which this machine uses")
+                .Because(RefusalCause.SubnetInUse) : subnet;
     }
 
     private static void CheckRange(BridgeNetwork network)
@@ -122,9 +126,11 @@ internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
             return;
         if (!IPNetwork.TryParse(text, out var range) || range.BaseAddress.AddressFamily != AddressFamily.InterNetwork
             || !subnet.Contains(range.BaseAddress) || range.PrefixLength < subnet.PrefixLength)
-            throw LocalRefusal.Invalid($"invalid ip-range \"{text}\": expected a part of the subnet {subnet}");
+            throw LocalRefusal.Invalid($"invalid ip-range \"{text}\": expected a part of the subnet {subnet}")
+                .Because(RefusalCause.BadSubnet);
         if (PartOf(network).Addresses() is [])
-            throw LocalRefusal.Invalid($"ip-range {text} has no address for a container; choose a larger one");
+            throw LocalRefusal.Invalid($"ip-range {text} has no address for a container; choose a larger one")
+                .Because(RefusalCause.BadSubnet);
     }
 
     private static NodePart PartOf(BridgeNetwork network) =>
@@ -134,6 +140,7 @@ internal sealed class MachineNetworks(LocalTable table, TimeProvider clock)
     {
         var first = PartOf(network).Gateway;
         if (gateway.Length > 0 && gateway != first.ToString())
-            throw LocalRefusal.Invalid($"gateway is {gateway}; expected {first}, the first address of the subnet");
+            throw LocalRefusal.Invalid($"gateway is {gateway}; expected {first}, the first address of the subnet")
+                .Because(RefusalCause.BadSubnet);
     }
 }

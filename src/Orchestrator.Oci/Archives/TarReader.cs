@@ -232,7 +232,7 @@ public sealed class TarReader(Stream stream)
         for (var at = 0; at < BlockSize;)
         {
             if (_start == _end && !TryFill())
-                return at == 0 && endAllowed ? null : throw Malformed("cut off");
+                return at == 0 && endAllowed ? null : throw CutOff();
             var count = Math.Min(BlockSize - at, _end - _start);
             _buffer.AsSpan(_start, count).CopyTo(block.AsSpan(at));
             _start += count;
@@ -245,7 +245,7 @@ public sealed class TarReader(Stream stream)
     private void Fill()
     {
         if (!TryFill())
-            throw Malformed("cut off");
+            throw CutOff();
     }
 
     private bool TryFill()
@@ -254,6 +254,8 @@ public sealed class TarReader(Stream stream)
         _end = stream.Read(_buffer);
         return _end > 0;
     }
+
+    private InvalidDataException CutOff() => new(Malformed("cut off").Message, new EndOfStreamException());
 
     private InvalidDataException Malformed(string what) => new($"malformed tar at byte {Position}: {what}");
 
