@@ -22,7 +22,10 @@ internal sealed class BuildKitServer(MachineUseCases machine, ImageBuilder build
     private Task<WebApplication>? _app;
 
     public IEnumerable<ApiRoute> Routes =>
-        [new ApiRoute("POST /grpc", ServeAsync), new ApiRoute("POST /session", HoldSessionAsync)];
+    [
+        new ApiRoute("POST /grpc", ServeAsync).Rewording((refusal, _) => DockerException.Failed(refusal.Message)),
+        new ApiRoute("POST /session", HoldSessionAsync),
+    ];
 
     public async ValueTask DisposeAsync()
     {

@@ -11,6 +11,23 @@ internal sealed record ApiRoute(string Pattern, Func<DockerCall, Task> Handle, R
         : request.Length > start.Length + end.Length && request.StartsWith(start, StringComparison.Ordinal)
             && request.EndsWith(end, StringComparison.Ordinal) ? request[start.Length..^end.Length] : null;
 
+    /// <summary>Docker gives one cause other words or another status on some routes.</summary>
+    /// <param name="reword">Gets each refusal and the name of the object. It returns null to keep the refusal.</param>
+    public ApiRoute Rewording(Func<DockerException, string, DockerException?> reword) => this with
+    {
+        Handle = async call =>
+        {
+            try
+            {
+                await Handle(call);
+            }
+            catch (Exception e) when (DockerException.Of(e) is { } refusal && reword(refusal, call.Name) is { } other)
+            {
+                throw other;
+            }
+        },
+    };
+
     public static ApiRoute Unsupported(string pattern, string advice) =>
         new(pattern, _ => throw DockerException.Unsupported(advice), RouteAccess.OwnStack);
 }

@@ -16,7 +16,8 @@ internal static class ContainerLookup
 
     /// <summary>Refuses replicas, because the cluster would undo the change.</summary>
     public static LocalContainer FindLocal(this MachineUseCases machine, string name) =>
-        machine.Containers.Find(name) is var found && !machine.Containers.IsReplica(found.Id) ? found
+        name.Length == 0 ? throw DockerException.Invalid("invalid name or ID supplied: \"\"; name a container")
+        : machine.Containers.Find(name) is var found && !machine.Containers.IsReplica(found.Id) ? found
         : throw DockerException.Conflict(
             $"container {found.Name} is a replica, which the cluster manages; change its service instead");
 }

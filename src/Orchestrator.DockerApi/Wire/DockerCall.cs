@@ -41,7 +41,15 @@ internal sealed class DockerCall(HttpContext http)
     {
         using var body = new MemoryStream();
         await Request.Body.CopyToAsync(body, Left);
-        return RequestJson.Parse(body.ToArray());
+        try
+        {
+            return RequestJson.Parse(body.ToArray());
+        }
+        catch (JsonException e)
+        {
+            var words = IsCutOff(body.ToArray()) ? "unexpected EOF" : "invalid character";
+            throw DockerException.Invalid($"invalid JSON: {words}: {e.Message}");
+        }
     }
 
     /// <summary>Lifts the limits of JSON bodies, because an archive can be large and come from a slow pipe.</summary>
@@ -112,11 +120,26 @@ internal sealed class DockerCall(HttpContext http)
     public async Task<Stream> UpgradeToHttp2Async()
     {
         if (Request.Headers.Upgrade != "h2c")
-            throw DockerException.Invalid("expected the header \"Upgrade: h2c\"");
+            throw DockerException.Invalid("no upgrade proto in request: expected the header \"Upgrade: h2c\"");
         var stream = Connection.Hijack();
         await stream.WriteAsync(
             "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"u8.ToArray(), Left);
         return stream;
+    }
+
+    private static bool IsCutOff(byte[] json)
+    {
+        var reader = new Utf8JsonReader(json, isFinalBlock: false, default);
+        try
+        {
+            while (reader.Read())
+                continue;
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
     }
 
     private static ReadOnlyMemory<byte> Encode(JsonNode node)

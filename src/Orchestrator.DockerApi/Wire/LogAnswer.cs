@@ -6,6 +6,8 @@ namespace Orchestrator.DockerApi.Wire;
 /// <summary>Sends the log of a container or a service in the form that the request asks for.</summary>
 internal sealed class LogAnswer(DockerCall call, bool hasTerminal) : IDisposable
 {
+    public const string NoStream = "Bad parameters: you must choose at least one stream: stdout or stderr";
+
     private readonly OutputFrames _frames = new(call.Response.Body, hasTerminal, call.Left);
     private readonly bool _output = call.Query.IsOn("stdout"), _errors = call.Query.IsOn("stderr");
     private readonly bool _times = call.Query.IsOn("timestamps"), _details = call.Query.IsOn("details");
@@ -17,8 +19,10 @@ internal sealed class LogAnswer(DockerCall call, bool hasTerminal) : IDisposable
         UntilNs = call.Query.UnixNanoseconds("until"),
     };
 
-    public Task BeginAsync() => _output || _errors ? call.BeginAsync(call.StreamType(hasTerminal))
-        : throw DockerException.Invalid("choose at least one stream: stdout or stderr");
+    public bool HasStream => _output || _errors;
+
+    public Task BeginAsync() =>
+        HasStream ? call.BeginAsync(call.StreamType(hasTerminal)) : throw DockerException.Invalid(NoStream);
 
     public Task WriteAsync(LogEntry line, string details = "")
     {
