@@ -26,7 +26,8 @@ internal sealed class ArchiveRoutes(MachineUseCases machine)
 
     private PathStatus Describe(DockerCall call)
     {
-        var path = call.Query["path"] is { Length: > 0 } text ? text : throw DockerException.Invalid("path is missing");
+        var path = call.Query["path"] is { Length: > 0 } text ? text
+            : throw DockerException.Invalid("bad parameter: path cannot be empty");
         var found = machine.Copies.FindStatus(machine.Find(call).Id, path)
             ?? throw DockerException.NotFound($"Could not find the file {path} in container {call.Name}");
         var isEntered = found.LeadsToDirectory && path is [.., '/'] or [.., '/', '.'];
@@ -61,9 +62,9 @@ internal sealed class ArchiveRoutes(MachineUseCases machine)
     private async Task CopyInAsync(DockerCall call)
     {
         if (!Describe(call).LeadsToDirectory)
-            throw DockerException.Invalid($"{call.Query["path"]} is not a directory");
-        if (IsReadOnly(machine.Find(call), call.Query["path"]))
-            throw DockerException.Forbidden($"{call.Query["path"]} is marked read-only");
+            throw DockerException.Failed($"extraction point is not a directory: {call.Query["path"]}");
+        if (FindReadOnly(machine.Find(call), call.Query["path"]) is { } place)
+            throw DockerException.Failed($"{place} is marked read-only: {call.Query["path"]}");
         await using var tar = ArchiveCompression.Decompress(call.OpenArchive());
         var path = call.Query["path"];
         await (call.Query.IsOn("copyUIDGID")
@@ -72,9 +73,10 @@ internal sealed class ArchiveRoutes(MachineUseCases machine)
     }
 
     // The kernel refuses this only while the container runs.
-    private static bool IsReadOnly(Model.LocalContainer container, string path) => container.Mounts
+    private static string? FindReadOnly(Model.LocalContainer container, string path) => container.Mounts
         .Where(mount => $"/{path.Trim('/')}/".StartsWith($"{mount.Target.TrimEnd('/')}/", StringComparison.Ordinal))
-        .MaxBy(mount => mount.Target.Length)?.ReadOnly == true;
+        .MaxBy(mount => mount.Target.Length) is { } inner ? (inner.ReadOnly ? "mounted volume" : null)
+        : container.Spec.Container.ReadOnly ? "container rootfs" : null;
 
     private static List<FileChange> WithoutMountPoints(IReadOnlyList<FileChange> changes)
     {

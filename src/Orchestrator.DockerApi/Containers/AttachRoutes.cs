@@ -18,7 +18,7 @@ internal sealed class AttachRoutes(MachineUseCases machine)
     {
         var container = machine.FindLocal(call.Name);
         if (container.State == LocalState.LocalPaused)
-            throw DockerException.Conflict($"container {container.Name} is paused; unpause it first");
+            throw DockerException.Conflict($"container {container.Name} is paused, unpause the container first");
         await call.Request.Body.CopyToAsync(Stream.Null, call.Left);
         var keys = container.Spec.Container.Tty ? DetachKeys.Parse(call.Query["detachKeys"]) : null;
         var withInput = call.Query.IsOn("stdin") && container.Spec.Container.StdinOpen;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Images;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine;
 using Orchestrator.Local;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -15,7 +16,8 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
 {
     public IEnumerable<ApiRoute> All =>
     [
-        new("POST /containers/create", CreateAsync), new("GET /containers/json", ListAsync, OwnStack),
+        new ApiRoute("POST /containers/create", CreateAsync).Rewording((refusal, _) => RewordCreation(refusal)),
+        new("GET /containers/json", ListAsync, OwnStack),
         new("GET /containers/*/json", InspectAsync, OwnStack), new("GET /containers/*/logs", LogsAsync, OwnStack),
         new("GET /containers/*/top", TopAsync),
     ];
@@ -23,14 +25,16 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
     private async Task CreateAsync(DockerCall call)
     {
         var body = await call.ReadAsync();
+        CreateRequest.Check(body);
         var name = body["Image"].Text is { Length: > 0 } text ? text : throw body["Image"].Refuse("an image");
-        var image = machine.Containers.FindImage(name);
-        if (image is null || ImagePlatforms.Parse(call.Query.Platform)?.Accepts(image.Platform) == false)
-            throw ImageJson.Missing(name);
+        var image = machine.Containers.FindImage(name) ?? throw ImageJson.Missing(name);
+        if (ImagePlatforms.Parse(call.Query.Platform)?.Accepts(image.Platform) == false)
+            throw DockerException.NotFound($"image with reference {name} was found but does not match the specified "
+                + $"platform: wanted {call.Query.Platform}, actual: {image.Platform}");
         var spec = new CreateRequest(body, image, KeyOf).ToSpec();
-        if (spec.Container.Mounts.FirstOrDefault(m =>
-            m is { Type: MountType.Bind, CreateHostPath: false } && !Path.Exists(m.Source)) is { } bind)
-            throw DockerException.Invalid($"invalid mount: bind source path does not exist: {bind.Source}");
+        if (spec.Container.PidMode.Split(':', 2) is [_, var owner]
+            && LinkRequest.FindName(owner, machine.Containers) is null)
+            throw DockerException.Invalid($"No such container: {owner}");
         LinkRequest.Resolve(spec, machine.Containers);
         foreach (var volume in MountRequest.ReadVolumes(body).Where(v => v.Labels.Count + v.Options.Count > 0))
             machine.Volumes.Create(volume.Name, volume.Labels, volume.Options);
@@ -42,6 +46,13 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
         answer["Id"] = (await ExplainTakenAsync(machine, call, made)).Id;
         await call.AnswerAsync(answer, HttpStatusCode.Created);
     }
+
+    private static DockerException? RewordCreation(DockerException refusal) => refusal.Reason?.Cause switch
+    {
+        RefusalCause.MissingContainer => refusal.With(HttpStatusCode.BadRequest),
+        RefusalCause.BadEndpoint => refusal.After($"invalid config for network {refusal.Reason.Subject}"),
+        _ => null,
+    };
 
     /// <summary>Uses Docker's words for a taken name, because tools search for them.</summary>
     public static async Task<LocalContainer> ExplainTakenAsync(
@@ -70,13 +81,26 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
     private Task ListAsync(DockerCall call)
     {
         var limit = (int)(call.Query.Number("limit", -1, int.MaxValue) ?? 0);
-        string[] states = ["created", "running", "paused", "restarting", "removing", "exited", "dead"];
-        if (Array.Find(call.Query.Filters, f => f.Split('=', 2) is ["status", var s] && !states.Contains(s)) is { } bad)
-            throw DockerException.Invalid($"invalid filter '{bad}': expected {string.Join(", ", states)}");
+        CheckFilters(call.Query);
         var found = Filter(call, call.Query.IsOn("all") || limit > 0);
         var (shown, withSize) = (new ContainerJson(machine, call.Rights), call.Query.IsOn("size"));
         return call.AnswerAsync(Json.List(found.Take(limit > 0 ? limit : found.Count),
             container => shown.Summarize(container, clock).With(withSize ? shown.Measure(container) : [])));
+    }
+
+    private static void CheckFilters(RequestQuery query)
+    {
+        query.CheckFilter("status", ["created", "running", "paused", "restarting", "removing", "exited", "dead"],
+            state => DockerException.Invalid($"invalid filter 'status={state}'"));
+        query.CheckFilter("health", ["starting", "healthy", "unhealthy", "none"],
+            health => DockerException.Invalid($"unrecognized filter value for health: {health}"));
+        query.CheckSwitchFilter("is-task");
+        DockerException.ThrowFirst(query.FilterValues("exited").Where(code => !int.TryParse(code, out _))
+            .Select(code => $"invalid filter 'exited={code}': expected a number"));
+        foreach (var name in (string[])["publish", "expose"])
+            foreach (var range in query.FilterValues(name))
+                if (range.Split('-').Any(port => PortRequest.TryParse(port) is null))
+                    throw DockerException.Failed($"error while looking up for {name} {range}: expected a port");
     }
 
     // The state is compared here, because Docker calls a container "created" after a failed start.
@@ -107,7 +131,7 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
     private Task TopAsync(DockerCall call)
     {
         if (call.Query["ps_args"] is not ("" or "-ef" or "aux" or "-aux"))
-            throw DockerException.Invalid("options of ps are not supported; the columns are always the same");
+            throw DockerException.Failed("ps: error: options are not supported; the columns are always the same");
         var top = machine.Processes.Get(machine.FindRunning(call).Id);
         return call.AnswerAsync(new JsonObject
         {

@@ -14,6 +14,14 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
 {
     private readonly RequestJson _host = body["HostConfig"];
 
+    /// <summary>Refuses what Docker refuses. It has to come before <see cref="ToSpec"/>.</summary>
+    public static void Check(RequestJson body)
+    {
+        DockerException.ThrowFirst(CreateFaults.Find(body.Peek()));
+        if (body["HostConfig"]["Binds"].Texts.SelectMany(MountFaults.OfBind).FirstOrDefault() is { } fault)
+            throw DockerException.Failed(fault);
+    }
+
     public LocalSpec ToSpec()
     {
         RefuseMissingFeatures();
@@ -57,11 +65,14 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
     // A warning is not enough for these, because the container would be less isolated or lack its devices.
     private void RefuseMissingFeatures()
     {
-        _host["Runtime"].OneOf("orc-runtime", "runc", IsolationLevels.UserRuntime, IsolationLevels.SandboxRuntime);
+        if (_host["Isolation"].Text.ToLowerInvariant() is not ("" or "default")
+            && IsolationLevels.Parse(_host["Isolation"].Text) is null)
+            throw DockerException.Failed(
+                $"Invalid isolation: \"{_host["Isolation"].Text}\" - expected default, user or sandbox");
         _host["UsernsMode"].OneOf("host");
         _host["VolumeDriver"].OneOf("local");
         if (_host["DeviceRequests"].Items.Count > 0)
-            throw DockerException.Invalid("could not select device driver: only services get GPUs; use --device here");
+            throw DockerException.Failed("could not select device driver: only services get GPUs; use --device here");
     }
 
     private ContainerSpec ReadProcess() => new()
@@ -87,9 +98,9 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
         Dns = { _host["Dns"].Texts }, DnsSearch = { _host["DnsSearch"].Texts },
         DnsOptions = { _host["DnsOptions"].Texts }, OomScoreAdj = _host["OomScoreAdj"].SmallNumber,
         SecurityOptions = { _host["SecurityOpt"].Items.Select(ReadSecurityOption) },
-        PidMode = _host["PidMode"].Text, UtsMode = _host["UTSMode"].OneOf("host"),
-        IpcMode = _host["IpcMode"].OneOf("host", "private", "shareable") == "host" ? "host" : "",
-        CgroupMode = _host["CgroupnsMode"].OneOf("host", "private") == "host" ? "host" : "",
+        PidMode = _host["PidMode"].Text, UtsMode = _host["UTSMode"].Text,
+        IpcMode = _host["IpcMode"].Text == "host" ? "host" : "",
+        CgroupMode = _host["CgroupnsMode"].Text == "host" ? "host" : "",
         Annotations = { _host["Annotations"].Map }, DeviceRules = { _host["DeviceCgroupRules"].Texts },
         Ulimits = { _host["Ulimits"].Items.Select(ReadUlimit) },
         Devices = { _host["Devices"].Items.Select(ReadDevice) },
@@ -116,9 +127,12 @@ internal sealed class CreateRequest(RequestJson body, ImageConfig image, Func<st
 
     private static string ReadSecurityOption(RequestJson option) => option.Text.Split(['=', ':'], 2) switch
     {
-        ["no-new-privileges", ..] or ["seccomp", "unconfined" or "builtin" or ['{', ..]] => option.Text,
+        ["no-new-privileges"] => option.Text,
+        ["no-new-privileges", var value] when value is "0" or "1" || bool.TryParse(value, out _) => option.Text,
+        ["seccomp", "unconfined" or "builtin" or ['{', ..]] => option.Text,
         ["apparmor", "unconfined" or "docker-default"] or ["label", "disable"] => option.Text,
-        _ => throw option.Refuse("no-new-privileges, seccomp=PROFILE, apparmor=unconfined or label=disable"),
+        var parts => throw DockerException.Failed($"invalid --security-opt {parts.Length}: \"{option.Text}\"; "
+            + "expected no-new-privileges, seccomp=PROFILE, apparmor=unconfined or label=disable"),
     };
 
     private static Ulimit ReadUlimit(RequestJson limit) =>

@@ -24,7 +24,7 @@ internal sealed class DetachKeys(byte[] keys)
             "DEL" => (byte)0x7F,
             [.., (>= 'a' and <= 'z') or '@' or (>= '[' and <= '_')] when name[..^1] == Control =>
                 (byte)(name[^1] & ControlMask),
-            _ => throw DockerException.Invalid($"invalid detach keys ({text}): expected keys such as ctrl-p,q"),
+            _ => throw DockerException.Failed($"Invalid escape keys ({text}) provided: expected keys such as ctrl-p,q"),
         })]);
     }
 

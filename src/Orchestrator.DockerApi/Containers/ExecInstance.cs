@@ -31,10 +31,11 @@ internal sealed class ExecInstance(string containerId, RequestJson body, TimePro
 
     public bool IsExpired => _session is null && clock.GetElapsedTime(_changed) > s_kept;
 
-    public void Start(ContainerCommands commands)
+    public void Start(string id, ContainerCommands commands)
     {
         if (Interlocked.Exchange(ref _wasStarted, true))
-            throw DockerException.Conflict("this exec instance has already been started");
+            throw DockerException.Conflict(
+                $"Error: Exec command {id} {(HasEnded ? "has already run" : "is already running")}");
         _session = commands.StartById(containerId, Options);
         if (_size is not null)
             _session.Resize(_size.Columns, _size.Rows);

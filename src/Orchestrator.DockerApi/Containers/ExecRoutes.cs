@@ -24,11 +24,11 @@ internal sealed class ExecRoutes(MachineUseCases machine, TimeProvider clock)
     {
         var (body, container) = (await call.ReadAsync(), machine.FindRunning(call));
         if (container.State == LocalState.LocalPaused)
-            throw DockerException.Conflict($"container {container.Name} is paused; unpause it first");
+            throw DockerException.Conflict($"Container {call.Name} is paused, unpause the container before exec");
         if (body["Privileged"].IsTrue && !container.Spec.Container.Privileged)
             throw body["Privileged"].Refuse("false, because a command gets the rights of its container");
         if (body["Cmd"].Texts is [])
-            throw body["Cmd"].Refuse("a command");
+            throw DockerException.Invalid("No exec command specified");
         MakeRoom();
         var id = RandomNumberGenerator.GetHexString(64, lowercase: true);
         _instances[id] = new(container.Id, body, clock);
@@ -50,7 +50,7 @@ internal sealed class ExecRoutes(MachineUseCases machine, TimeProvider clock)
     {
         var (body, instance) = (await call.ReadAsync(), Find(call));
         var (detaches, isRaw) = (body["Detach"].IsTrue, body["Tty"].IsTrue);
-        instance.Start(machine.Commands);
+        instance.Start(call.Name, machine.Commands);
         if (detaches)
         {
             ReportEndAsync(call.Name, instance, instance.RunAsync(null, null)).Detach();

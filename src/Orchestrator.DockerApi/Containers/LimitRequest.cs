@@ -39,7 +39,7 @@ internal static class LimitRequest
     private static LocalRestart? ReadRestart(RequestJson restart) => restart["Name"].Text.Length == 0 ? null : new()
     {
         Attempts = restart["MaximumRetryCount"].SmallNumber,
-        Policy = restart["Name"].OneOf("no", "always", "unless-stopped", "on-failure") switch
+        Policy = restart["Name"].Text switch
         {
             "always" => LocalRestartPolicy.Always,
             "unless-stopped" => LocalRestartPolicy.UnlessStopped,

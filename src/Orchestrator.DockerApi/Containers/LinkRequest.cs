@@ -22,7 +22,7 @@ internal static class LinkRequest
                     : throw DockerException.Invalid($"could not get container for {name}: No such container: {name}"));
     }
 
-    private static string? FindName(string name, AllContainers containers)
+    public static string? FindName(string name, AllContainers containers)
     {
         try
         {

@@ -6,9 +6,10 @@ namespace Orchestrator.DockerApi.Containers;
 /// <summary>Reads the mounts of a new container, which Docker accepts in four fields.</summary>
 internal static class MountRequest
 {
-    private static readonly string[] s_propagations = ["private", "rprivate", "shared", "rshared", "slave", "rslave"];
-    private static readonly string[] s_options =
-        ["ro", "rw", "nocopy", "z", "Z", "cached", "delegated", "consistent", .. s_propagations];
+    public static string[] Propagations { get; } = ["private", "rprivate", "shared", "rshared", "slave", "rslave"];
+
+    public static string[] Modes { get; } =
+        ["ro", "rw", "nocopy", "z", "Z", "cached", "delegated", "consistent", .. Propagations];
 
     public static IEnumerable<MountSpec> Read(RequestJson body)
     {
@@ -47,21 +48,17 @@ internal static class MountRequest
             [var from, var to, var flags] => (from, to, flags.Split(',', StringSplitOptions.RemoveEmptyEntries)),
             _ => throw bind.Refuse("SOURCE:TARGET[:OPTIONS]"),
         };
-        if (options.Except(s_options).Any())
-            throw bind.Refuse($"a mode among {string.Join(", ", s_options)}");
         return new()
         {
             Type = source.StartsWith('/') ? MountType.Bind : MountType.Volume, Source = source, Target = target,
             ReadOnly = options.Contains("ro"), NoCopy = options.Contains("nocopy"), CreateHostPath = true,
-            Propagation = options.Intersect(s_propagations).FirstOrDefault(""),
+            Propagation = options.Intersect(Propagations).FirstOrDefault(""),
         };
     }
 
     private static MountSpec ReadMount(RequestJson mount)
     {
-        var (type, source) = (mount["Type"].OneOf("volume", "bind", "tmpfs"), mount["Source"].Text);
-        if (type == "bind" && !source.StartsWith('/'))
-            throw mount["Source"].Refuse("an absolute path");
+        var (type, source) = (mount["Type"].Text, mount["Source"].Text);
         mount.Ignore("Consistency");
         mount["VolumeOptions"]["DriverConfig"]["Name"].OneOf("local");
         return new()
@@ -69,7 +66,7 @@ internal static class MountRequest
             Type = type == "bind" ? MountType.Bind : type == "tmpfs" ? MountType.Tmpfs : MountType.Volume,
             Source = source, Target = mount["Target"].Text, ReadOnly = mount["ReadOnly"].IsTrue,
             NoCopy = mount["VolumeOptions"]["NoCopy"].IsTrue, Subpath = mount["VolumeOptions"]["Subpath"].Text,
-            Propagation = mount["BindOptions"]["Propagation"].OneOf(s_propagations),
+            Propagation = mount["BindOptions"]["Propagation"].Text,
             CreateHostPath = mount["BindOptions"]["CreateMountpoint"].IsTrue,
             TmpfsSizeBytes = mount["TmpfsOptions"]["SizeBytes"].Number,
             TmpfsMode = mount["TmpfsOptions"]["Mode"].SmallNumber, TmpfsOptions = { type == "tmpfs" ? ["noexec"] : [] },

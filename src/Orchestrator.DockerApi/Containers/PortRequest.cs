@@ -25,7 +25,7 @@ internal static class PortRequest
     }
 
     public static PortSpec Parse(string text) =>
-        TryParse(text) ?? throw DockerException.Invalid($"invalid port \"{text}\": expected one such as 80/tcp");
+        TryParse(text) ?? throw BadPort(text.Split('/')[0], "one such as 80/tcp");
 
     public static PortSpec? TryParse(string text) =>
         $"{text}/tcp".ToLowerInvariant().Split('/') is [var number, ("tcp" or "udp" or "sctp") and var protocol, ..]
@@ -42,6 +42,9 @@ internal static class PortRequest
         return Enumerable.Range(first, last.Target - first + 1).Select(port => new PortSpec(last) { Target = port });
     }
 
+    private static DockerException BadPort(string port, string expected) =>
+        DockerException.Invalid($"invalid port specification: \"{port}\"; expected {expected}");
+
     private static PortSpec Bind(PortSpec port, RequestJson binding)
     {
         port.HostIp = binding["HostIp"].Text is "0.0.0.0" or "::" ? "" : binding["HostIp"].Text;
@@ -49,7 +52,7 @@ internal static class PortRequest
         (port.Published, port.PublishedLast) = ushort.TryParse("0" + ends[0], out var first)
             && ushort.TryParse("0" + ends[^1], out var last) && (first == last || (first > 0 && first < last))
             ? (first, first == last ? 0 : last)
-            : throw binding["HostPort"].Refuse("a port, a range such as 8000-8009, or nothing for a free port");
+            : throw BadPort(binding["HostPort"].Text, "a port, a range such as 8000-8009, or nothing for a free port");
         return port;
     }
 }
