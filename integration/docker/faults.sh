@@ -21,7 +21,7 @@ says runs ask /v1.24/containers/json
 answers 400 "invalid JSON" /containers/create -d '{"Image":'
 answers 400 "HostConfig.Memory" /containers/create -d "{\"Image\":\"$image\",\"HostConfig\":{\"Memory\":\"much\"}}"
 head -c 5000000 /dev/zero | answers 413 "too large" /containers/create --data-binary @-
-answers 400 "" /images/load -d "no archive"
+says '"error":"unexpected EOF.*200 application/json$' ask /images/load -d "no archive"
 answers 400 "h2c" /session -X POST
 
 descriptors=$(count_of fd) threads=$(count_of task)

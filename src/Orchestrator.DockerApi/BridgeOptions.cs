@@ -23,11 +23,15 @@ internal static class BridgeOptions
         {
             if (name == Mtu)
                 network.Mtu = ushort.TryParse(value.Text, out var mtu) && mtu is 0 or >= MtuLeast ? mtu
-                    : throw value.Refuse($"a number from {MtuLeast} to {ushort.MaxValue}");
-            else
-                value.OneOf(s_usual.GetValueOrDefault(name)
-                    ?? throw DockerException.Invalid($"the option {name} is not supported; leave it out"));
+                    : throw Refuse(name, value, $"a number from {MtuLeast} to {ushort.MaxValue}");
+            else if (!s_usual.TryGetValue(name, out var usual))
+                throw DockerException.Invalid($"the option {name} is not supported; leave it out");
+            else if (value.Text.Length > 0 && !usual.Contains(value.Text))
+                throw Refuse(name, value, string.Join(" or ", usual));
             network.Options[name] = value.Text;
         }
     }
+
+    private static DockerException Refuse(string name, RequestJson value, string expected) =>
+        DockerException.Invalid($"failed to parse {name} value: {value.Text} (expected {expected})");
 }

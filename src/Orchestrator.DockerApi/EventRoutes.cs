@@ -16,6 +16,9 @@ internal sealed class EventRoutes(MachineUseCases machine, ClusterWatch watch)
     {
         var until = call.Query.UnixNanoseconds("until");
         var since = Math.Max(call.Query.UnixNanoseconds("since"), until > 0 || call.Query["since"].Length > 0 ? 1 : 0);
+        if (until > 0 && since > until)
+            throw DockerException.Invalid(
+                $"`since` time ({call.Query["since"]}) cannot be after `until` time ({call.Query["until"]})");
         using var events = machine.Events.Listen(since, [], withSteps: true);
         var filter = new EventFilter(call.Query.Filters);
         if (call.Rights.IsRoot)

@@ -39,6 +39,9 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         if (call.Query.Filters is [var only] && only.Split('=', 3) is ["label", SwarmNames.StackLabel, var stack]
             && swarm.Find(call) is not null)
             await OpenOverlays(call).AwaitRemovedStackAsync(stack);
+        call.Query.CheckSwitchFilter("dangling", "invalid value for filter 'dangling'");
+        call.Query.CheckFilter(
+            "type", ["builtin", "custom"], type => DockerException.Failed($"invalid filter: 'type'='{type}'"));
         var filters =
             new LocalFilters(call.Query.Filters, "name", "id", "label", "driver", "scope", "type", "dangling");
         var found = Visible(call).Where(n => filters.Name(n.Name) && filters.Labels(n.Settings.Labels)
@@ -50,12 +53,16 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         await call.AnswerAsync(Json.List(found, network => Show(network, [])));
     }
 
-    private Task InspectAsync(DockerCall call) =>
-        call.AnswerAsync(Show(Find(call), machine.Containers.List(false, [], call.Rights.OnlyStack)));
+    private Task InspectAsync(DockerCall call)
+    {
+        call.Query.CheckSwitch("verbose");
+        return call.AnswerAsync(Show(Find(call), machine.Containers.List(false, [], call.Rights.OnlyStack)));
+    }
 
     private async Task CreateAsync(DockerCall call)
     {
         var body = await call.ReadAsync();
+        NetworkChecks.CheckNew(body.Peek());
         body.Ignore("CheckDuplicate", "Attachable", "Scope", "EnableIPv4");
         var range = body["IPAM"]["Config"].Items is [var first, ..] ? first : RequestJson.Parse([]);
         var wanted = new BridgeNetwork
@@ -63,7 +70,7 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
             Name = body["Name"].Text, Subnet = range["Subnet"].Text, Internal = body["Internal"].IsTrue,
             Labels = { body["Labels"].Map },
         };
-        var id = body["Driver"].OneOf("bridge", "overlay") == "overlay" ? await CreateOverlayAsync(call, body, wanted)
+        var id = body["Driver"].Text == "overlay" ? await CreateOverlayAsync(call, body, wanted)
             : await CreateBridgeAsync(body, wanted, range);
         await call.AnswerAsync(new JsonObject { ["Id"] = id, ["Warning"] = "" }, HttpStatusCode.Created);
     }
@@ -91,7 +98,8 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         return overlays.CreateAsync(network);
     }
 
-    private OverlayNetworks OpenOverlays(DockerCall call) => new(machine.Networks, swarm.Open(call), call.Left);
+    private OverlayNetworks OpenOverlays(DockerCall call) =>
+        new(machine.Networks, swarm.Open(call, HttpStatusCode.Forbidden), call.Left);
 
     private async Task RemoveAsync(DockerCall call)
     {
@@ -111,6 +119,7 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
         var (container, endpoint) =
             (machine.FindLocal(body["Container"].Text), CreateRequest.ReadEndpoint(body["EndpointConfig"]));
         body.RefuseUnread();
+        NetworkChecks.CheckJoining(container, network);
         if (container.Addresses.ContainsKey(network.Key))
             throw DockerException.Forbidden(
                 $"endpoint with name {container.Name} already exists in network {network.Name}");
@@ -121,8 +130,9 @@ internal sealed class NetworkRoutes(MachineUseCases machine, SwarmAccess swarm)
     private async Task DisconnectAsync(DockerCall call)
     {
         var (container, network) = (machine.FindLocal((await call.ReadAsync())["Container"].Text), Find(call));
+        NetworkChecks.CheckIsNotHost(network);
         if (container.Addresses.Count > 0 && !container.Addresses.ContainsKey(network.Key))
-            throw DockerException.Conflict($"container {container.Id} is not connected to network {network.Name}");
+            throw DockerException.Failed($"container {container.Id} is not connected to network {network.Name}");
         await machine.Lifecycle.DisconnectAsync(container.Id, network.Name);
     }
 

@@ -96,6 +96,9 @@ internal sealed class SystemRoutes(MachineUseCases machine, SwarmAccess swarm, H
 
     private async Task MeasureAsync(DockerCall call)
     {
+        string[] types = ["container", "image", "volume", "build-cache"];
+        DockerException.ThrowFirst(call.Query.All("type").Except(types)
+            .Select(type => $"unknown object type: {type}; expected {string.Join(", ", types)}"));
         var (usage, shown) = (await machine.Disk.MeasureAsync(call.Left), new ContainerJson(machine, call.Rights));
         var images = Json.List(machine.Images.List(), ImageJson.Summarize);
         var containers = Json.List(machine.Containers.List(true, []), c =>

@@ -34,19 +34,36 @@ internal sealed class VolumeRoutes(MachineUseCases machine, SwarmAccess swarm)
     private LocalVolume Find(string name) =>
         TryFind(name) ?? throw DockerException.NotFound($"get {name}: no such volume");
 
-    private Task ListAsync(DockerCall call) => call.AnswerAsync(new JsonObject
+    private Task ListAsync(DockerCall call)
     {
-        ["Volumes"] = Json.List(_volumes.List(call.Query.Filters), v => Show(v, call.Rights)), ["Warnings"] = null,
-    });
+        call.Query.Read("filters", "error reading volume filters: invalid filter", filters => filters.Entries);
+        call.Query.CheckSwitchFilter("dangling");
+        return call.AnswerAsync(new JsonObject
+        {
+            ["Volumes"] = Json.List(_volumes.List(call.Query.Filters), v => Show(v, call.Rights)), ["Warnings"] = null,
+        });
+    }
 
     private async Task CreateAsync(DockerCall call)
     {
         var body = await call.ReadAsync();
-        body["Driver"].OneOf("local");
         var (name, labels, options) = (body["Name"].Text, body["Labels"].Map, body["DriverOpts"].Map);
+        if (body["Driver"].Text is not ("" or "local") and var driver)
+            throw DockerException.NoPlugin(driver, "expected local")
+                .After($"create {name}: error looking up volume plugin {driver}");
+        DockerException.ThrowFirst(FindFaults(options).Select(fault => $"create {name}: {fault}"));
         body.RefuseUnread();
         await call.AnswerAsync(DockerJson.Of(_volumes.Create(name, labels, options)), HttpStatusCode.Created);
     }
+
+    private static IEnumerable<string> FindFaults(Dictionary<string, string> options) =>
+    [
+        .. options.Keys.Except(["type", "device", "o"])
+            .Select(name => $"invalid option: \"{name}\"; expected type, device or o"),
+        .. from name in (string[])["device", "type"]
+           where options.Count > 0 && !options.ContainsKey(name)
+           select $"missing required option: \"{name}\"",
+    ];
 
     // Docker's force only ignores a missing volume. So it never overrules the cluster, which may need the data.
     private async Task RemoveAsync(DockerCall call)
@@ -65,6 +82,7 @@ internal sealed class VolumeRoutes(MachineUseCases machine, SwarmAccess swarm)
 
     private async Task PruneAsync(DockerCall call)
     {
+        call.Query.CheckSwitchFilter("all", "invalid filter 'all'");
         var isAll = call.Query.Filters.ToLookup(filter => filter.StartsWith("all=", StringComparison.Ordinal));
         var all = call.Minor < 42 || isAll[true].Any(filter => filter is "all=true" or "all=1");
         var (names, bytes) = await _volumes.PruneAsync(all, isAll[false]);

@@ -24,6 +24,9 @@ internal sealed class ArchiveBuild(ImageBuilder builder, ContextSource source) :
 
     public ChannelReader<string> Output => _output.Reader;
 
+    /// <summary>The instruction of the step that has failed, such as "COPY".</summary>
+    public string? FailedInstruction { get; private set; }
+
     public async Task<StoredImage> RunAsync(BuildRequest request, CancellationToken cancellation)
     {
         try
@@ -40,6 +43,8 @@ internal sealed class ArchiveBuild(ImageBuilder builder, ContextSource source) :
     {
         if (_steps.TryAdd(report.Id, Encoding.UTF8.GetDecoder()))
             _output.Writer.TryWrite($"Step {report.Number}/{Math.Max(report.Number, report.Count)} : {report.Text}\n");
+        if (report.State == StepState.Failed)
+            FailedInstruction ??= report.Text.Split(' ')[0].ToUpperInvariant();
         if (report.State == StepState.Cached)
             _output.Writer.TryWrite(" ---> Using cache\n");
     }

@@ -8,7 +8,9 @@ namespace Orchestrator.DockerApi.Images;
 
 internal static class ImageJson
 {
-    public static DockerException Missing(string name) => DockerException.NotFound($"No such image: {Shorten(name)}");
+    public static DockerException Missing(string name) =>
+        ImageReference.TryParse(name, out _, out var error) || name.All(char.IsAsciiHexDigitLower)
+            ? DockerException.NotFound($"No such image: {Shorten(name)}") : RequestQuery.BadImageName(name, error);
 
     /// <summary>Leaves out docker.io/library/, because Docker's tools compare the short names.</summary>
     public static string Shorten(string name) => !ImageReference.TryParse(name, out var image, out _) ? name

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 using Orchestrator.Oci;
@@ -14,7 +15,9 @@ internal sealed class ImageRoutes(MachineUseCases machine)
 
     public IEnumerable<ApiRoute> All =>
     [
-        new("GET /images/json", ListAsync, RouteAccess.Read), new("GET /images/*/json", InspectAsync, RouteAccess.Read),
+        new ApiRoute("GET /images/json", ListAsync, RouteAccess.Read).Rewording((refusal, _) =>
+            refusal.Reason?.Cause == RefusalCause.BadTime ? refusal.With(HttpStatusCode.InternalServerError) : null),
+        new("GET /images/*/json", InspectAsync, RouteAccess.Read),
         new("GET /images/*/history", HistoryAsync), new("POST /images/*/tag", TagAsync),
         new("POST /images/prune", PruneAsync), new("DELETE /images/*", RemoveAsync), new("POST /commit", CommitAsync),
     ];
@@ -45,7 +48,7 @@ internal sealed class ImageRoutes(MachineUseCases machine)
 
     private Task TagAsync(DockerCall call)
     {
-        _images.Tag(Find(call.Name).Digest, call.Query.ImageName("repo"));
+        _images.Tag(Find(call.Name).Digest, NewImage.NameOf(call));
         return call.AnswerAfterAsync(Task.CompletedTask, HttpStatusCode.Created);
     }
 
@@ -66,10 +69,11 @@ internal sealed class ImageRoutes(MachineUseCases machine)
                 $"conflict: unable to delete {name} (must be forced) - image is referenced in multiple repositories");
         if (image.UsedBy.Count == 0 || (isName && image.References.Count > 1))
             return _images.Remove(name);
+        var remedy = force ? "cannot be forced" : isName ? "must force" : "must be forced";
         if (!force || (!isName && machine.Containers.List(false, []).Any(c => c.ImageDigest == image.Digest)))
-            throw DockerException.Conflict($"conflict: unable to {(isName ? "remove repository reference" : "delete")} "
-                + $"\"{name}\" ({(force ? "cannot" : "must")} be forced) - image is being used by container "
-                + string.Join(", ", image.UsedBy));
+            throw DockerException.Conflict(
+                $"conflict: unable to {(isName ? $"remove repository reference \"{name}\"" : $"delete {name}")} "
+                + $"({remedy}) - image is being used by container {string.Join(", ", image.UsedBy)}");
         List<string> names = isName ? [name] : [.. image.References];
         names.ForEach(_images.Untag);
         return new(names, null);
@@ -88,8 +92,8 @@ internal sealed class ImageRoutes(MachineUseCases machine)
         (await call.ReadAsync()).RefuseUnread();
         var request = new CommitRequest
         {
-            Container = machine.FindLocal(call.Query["container"]).Id, Reference = call.Query.ImageName("repo"),
-            Message = call.Query["comment"], Author = call.Query["author"], Changes = { call.Query.All("changes") },
+            Container = machine.FindLocal(call.Query["container"]).Id, Reference = NewImage.NameOf(call),
+            Message = call.Query["comment"], Author = call.Query["author"], Changes = { NewImage.ChangesOf(call) },
             Pause = call.Query.IsOn("pause", usual: true),
         };
         var image = await machine.Commits.CommitAsync(request, call.Left);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Orchestrator.DockerApi.Wire;
+using Orchestrator.Engine;
 using Orchestrator.Engine.Images;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -19,10 +20,19 @@ internal sealed class TransferRoutes(MachineUseCases machine)
     public IEnumerable<ApiRoute> All =>
     [
         new("POST /images/create", call => call.Query["fromImage"].Length > 0 ? PullAsync(call) : ImportAsync(call)),
-        new("POST /images/*/push", PushAsync), new("POST /images/load", LoadAsync), new("POST /auth", LoginAsync),
-        new("GET /images/get", call => SaveAsync(call, call.Query.All("names"))),
-        new("GET /images/*/get", call => SaveAsync(call, [call.Name])), new("GET /distribution/*/json", ResolveAsync),
+        new("POST /images/*/push", PushAsync), new("POST /images/load", LoadOrReportAsync),
+        new("POST /auth", LoginAsync),
+        new ApiRoute("GET /images/get", call => SaveAsync(call, call.Query.All("names"))).Rewording(RewordSaving),
+        new ApiRoute("GET /images/*/get", call => SaveAsync(call, [call.Name])).Rewording(RewordSaving),
+        new("GET /distribution/*/json", ResolveAsync),
     ];
+
+    private static DockerException? RewordSaving(DockerException refusal, string name) => refusal.Status switch
+    {
+        HttpStatusCode.NotFound => refusal.After("reference does not exist"),
+        HttpStatusCode.BadRequest => refusal.With(HttpStatusCode.InternalServerError),
+        _ => null,
+    };
 
     private async Task PullAsync(DockerCall call)
     {
@@ -63,10 +73,13 @@ internal sealed class TransferRoutes(MachineUseCases machine)
 
     private async Task PushAsync(DockerCall call)
     {
-        var names = Expand(call.Query.WithTag(call.Name)).Select(ImageReference.Parse).ToList();
-        await SendStatusAsync(call, $"The push refers to repository [{names[0].Registry}/{names[0].Repository}]");
+        var wanted = call.Query.WithTag(call.Name);
+        var image = ImageReference.Parse(wanted);
+        await SendStatusAsync(call, $"The push refers to repository [{image.Registry}/{image.Repository}]");
+        var names = Expand(wanted)
+            ?? throw DockerException.NotFound($"An image does not exist locally with the tag: {image.ShortName}");
         foreach (var name in names)
-            await PushAsync(call, name);
+            await PushAsync(call, ImageReference.Parse(name));
     }
 
     private async Task PushAsync(DockerCall call, ImageReference image)
@@ -89,14 +102,28 @@ internal sealed class TransferRoutes(MachineUseCases machine)
     {
         if (call.Query["fromSrc"] != "-")
             throw DockerException.Invalid("expected fromImage, or fromSrc=- with the archive as the body");
-        var name = call.Query.ImageName("repo") is { Length: > 0 } text ? ImageReference.Parse(text) : null;
+        var name = NewImage.NameOf(call) is { Length: > 0 } text ? ImageReference.Parse(text) : null;
         var options = new ImportOptions
         {
-            Changes = call.Query.All("changes"), Message = call.Query.All("message").FirstOrDefault("Imported from -"),
+            Changes = NewImage.ChangesOf(call),
+            Message = call.Query.All("message").FirstOrDefault("Imported from -"),
             Platform = ImagePlatforms.Parse(call.Query.Platform) ?? Platform.Current,
             Created = _images.Clock.GetUtcNow(),
         };
         await SendStatusAsync(call, (await _images.ImportAsync(call.OpenArchive(), name, options, call.Left)).Digest);
+    }
+
+    // Docker has begun its answer before it reads the archive, so clients look for the error in the stream.
+    private async Task LoadOrReportAsync(DockerCall call)
+    {
+        try
+        {
+            await LoadAsync(call);
+        }
+        catch (Exception e) when (e is InvalidDataException or FormatException or ContainerException)
+        {
+            await call.SendErrorAsync(DockerException.Of(e)!.Message);
+        }
     }
 
     private async Task LoadAsync(DockerCall call)
@@ -109,8 +136,9 @@ internal sealed class TransferRoutes(MachineUseCases machine)
             await call.SendAsync(Json.One("stream", line));
     }
 
-    private Task SaveAsync(DockerCall call, string[] names) =>
-        _images.SaveAsync([.. names.SelectMany(Expand)], call.AnswerArchive(), call.Left, call.Query.Platform);
+    private Task SaveAsync(DockerCall call, string[] names) => _images.SaveAsync(
+        [.. names.SelectMany(name => Expand(name) ?? throw ImageJson.Missing(name))], call.AnswerArchive(), call.Left,
+        call.Query.Platform);
 
     private async Task LoginAsync(DockerCall call)
     {
@@ -124,7 +152,7 @@ internal sealed class TransferRoutes(MachineUseCases machine)
 
     private async Task ResolveAsync(DockerCall call)
     {
-        var image = ImageReference.Parse(call.Name);
+        var image = RequestQuery.ParseImage(call.Name);
         using var registry = Connect(image, RequestLogins.ForImage(call));
         var found = await registry.GetManifestAsync(image, call.Left);
         var descriptor = new JsonObject
@@ -135,10 +163,10 @@ internal sealed class TransferRoutes(MachineUseCases machine)
     }
 
     /// <summary>A repository without a tag stands for all its tags.</summary>
-    private List<string> Expand(string name) =>
+    private List<string>? Expand(string name) =>
         IsRepository(name) && _images.List($"reference={name}").SelectMany(ImageJson.TagsOf).ToList() is [_, ..] tags
             ? tags
-        : machine.Containers.FindImage(name) is not null ? [name] : throw ImageJson.Missing(name);
+        : machine.Containers.FindImage(name) is not null ? [name] : null;
 
     private static bool IsRepository(string name) => !name.Split('/')[^1].Contains(':', StringComparison.Ordinal);
 

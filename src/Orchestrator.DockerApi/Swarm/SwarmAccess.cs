@@ -14,9 +14,9 @@ internal sealed record SwarmAccess(string NodeId, string TokenFile, Func<CallInv
     public ClusterCalls? Find(DockerCall call) =>
         call.Rights.IsRoot && Connect() is { } servers ? new(new(servers), call.Left) : null;
 
-    public ClusterCalls Open(DockerCall call) => Find(call) ?? throw new DockerException(
-        HttpStatusCode.ServiceUnavailable, "This node is not a swarm manager. To manage the cluster with docker, "
-        + $"write a token from `orc token create` to {TokenFile}");
+    public ClusterCalls Open(DockerCall call, HttpStatusCode refusal = HttpStatusCode.ServiceUnavailable) =>
+        Find(call) ?? throw new DockerException(refusal, "This node is not a swarm manager. "
+            + $"To manage the cluster with docker, write a token from `orc token create` to {TokenFile}");
 
     public ApiRoute Route(string pattern, Func<DockerCall, ClusterCalls, Task> handle) => new(pattern, async call =>
     {

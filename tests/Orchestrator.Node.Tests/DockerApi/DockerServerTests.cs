@@ -12,7 +12,6 @@ public sealed class DockerServerTests
     [InlineData("GET /v1.23/info", null, 400, "too old")]
     [InlineData("POST /containers/create", """{"Image":""", 400, "invalid JSON")]
     [InlineData("POST /containers/create", """{"Image":"busybox:1","HostConfig":{"Memory":"much"}}""", 400, "Memory")]
-    [InlineData("POST /images/load", "no archive", 400, "")]
     [InlineData("POST /session", null, 400, "Upgrade: h2c")]
     [InlineData("GET /containers/missing/json", null, 404, "No such container")]
     [InlineData("GET /services", null, 503, "orc token create")]
