@@ -23,10 +23,16 @@ internal static class DockerRoutes
         .. new ImageRoutes(machine).All, .. new TransferRoutes(machine).All, .. new BuildRoutes(machine, builder).All,
         .. new VolumeRoutes(machine, swarm).All, .. new NetworkRoutes(machine, swarm).All,
         .. new CheckpointRoutes(machine).All, .. buildKit.Routes,
-        .. new NodeRoutes(swarm).All, .. new TaskRoutes(swarm).All, .. new ServiceRoutes(swarm, machine.Networks).All,
+        .. new NodeRoutes(swarm).All, .. new TaskRoutes(swarm, machine.Networks).All,
+        .. new ServiceRoutes(swarm, machine.Networks).All,
         .. new SecretRoutes(swarm, SecretKind.Secret).All, .. new SecretRoutes(swarm, SecretKind.Config).All,
         ApiRoute.Unsupported("GET /images/search", "searching is not supported; use the registry's web page"),
+        MissingPlugin("GET /plugins/*/json"), MissingPlugin("DELETE /plugins/*"), MissingPlugin("POST /plugins/*/set"),
+        MissingPlugin("POST /plugins/*/enable"), MissingPlugin("POST /plugins/*/disable"),
         ApiRoute.Unsupported("POST /plugins/*", "Docker's plugins are not supported"),
         new("GET /plugins", call => call.AnswerAsync(new JsonArray()), RouteAccess.OwnStack),
     ];
+
+    private static ApiRoute MissingPlugin(string pattern) => new(
+        pattern, call => throw DockerException.NoPlugin(call.Name, "plugins are not supported"), RouteAccess.OwnStack);
 }

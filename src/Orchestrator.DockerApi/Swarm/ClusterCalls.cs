@@ -1,4 +1,3 @@
-using System.Net;
 using Grpc.Core;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local.UseCases;
@@ -30,6 +29,19 @@ internal sealed class ClusterCalls(Api.ApiClient api, CancellationToken left)
 
     public async Task<KnownStacks> ListStacksAsync() => new((await api.ListStacksAsync(new(), Options)).Stacks);
 
+    // A deployer has no right to secrets, but must be able to deploy those of a compose file.
+    public async Task<IReadOnlyList<SecretStatus>> TryListSecretsAsync(SecretKind kind, string name)
+    {
+        try
+        {
+            return (await api.ListSecretsAsync(new() { Kind = kind, Name = name }, Options)).Secrets;
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.NotFound)
+        {
+            return [];
+        }
+    }
+
     public async Task<string> ReadTraefikModeAsync() =>
         (await api.GetClusterInfoAsync(new(), Options)).Settings?.TraefikLabels ?? "";
 
@@ -44,7 +56,8 @@ internal sealed class ClusterCalls(Api.ApiClient api, CancellationToken left)
 
     /// <summary>Waits for services that are being removed, because scripts remove the secrets and networks of a service
     /// while its replicas still stop.</summary>
-    public async Task RemoveWhenReleasedAsync(Func<Task> remove)
+    /// <param name="inUse">Swarm's words if a service that stays uses the object.</param>
+    public async Task RemoveWhenReleasedAsync(StatusCode code, string inUse, Func<Task> remove)
     {
         var leaving = await ListLeavingAsync();
         try
@@ -54,11 +67,11 @@ internal sealed class ClusterCalls(Api.ApiClient api, CancellationToken left)
         catch (RpcException e) when (leaving.Exists(id => e.Status.Detail.Contains(id, StringComparison.Ordinal)))
         {
             await AwaitRemovalAsync(leaving.FindAll(id => e.Status.Detail.Contains(id, StringComparison.Ordinal)));
-            await RemoveWhenReleasedAsync(remove);
+            await RemoveWhenReleasedAsync(code, inUse, remove);
         }
-        catch (RpcException e) when (DockerException.Of(e) is { Status: HttpStatusCode.Conflict })
+        catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Aborted)
         {
-            throw DockerException.Conflict($"in use: {e.Status.Detail}");
+            throw DockerException.OfSwarm(code, $"{inUse}: {e.Status.Detail}");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using Orchestrator.DockerApi.Wire;
@@ -9,17 +10,19 @@ namespace Orchestrator.DockerApi.Swarm;
 /// <summary>Shows the cluster as a swarm, and changes its nodes.</summary>
 internal sealed class NodeRoutes(SwarmAccess swarm)
 {
+    private const string IsMember = "This node is already part of a swarm.";
+
     public IEnumerable<ApiRoute> All =>
     [
         swarm.Route("GET /nodes", ListAsync), swarm.Route("GET /nodes/*", InspectAsync),
         swarm.Route("POST /nodes/*/update", UpdateAsync), swarm.Route("DELETE /nodes/*", RemoveAsync),
         swarm.Route("GET /swarm", InspectSwarmAsync),
-        ApiRoute.Unsupported("POST /swarm/init", "`orcd init` creates a cluster, and this node is already part of one; "
-            + $"to manage it with docker, write a token from `orc token create` to {swarm.TokenFile}"),
-        ApiRoute.Unsupported("POST /swarm/join", "a machine joins a cluster with `orcd join`"),
-        new ApiRoute("POST /swarm/leave", call => throw (swarm.Find(call) is null
-            ? new DockerException(System.Net.HttpStatusCode.ServiceUnavailable, "This node is not part of a swarm")
-            : DockerException.Unsupported("a node leaves with `orcd leave`, and --force changes nothing here"))),
+        Refuse("POST /swarm/init", $"{IsMember} `orcd init` creates a cluster; "
+            + $"to manage this one with docker, write a token from `orc token create` to {swarm.TokenFile}"),
+        Refuse("POST /swarm/join", $"{IsMember} A machine joins a cluster with `orcd join`"),
+        new ApiRoute("POST /swarm/leave", call => throw new DockerException(
+            HttpStatusCode.ServiceUnavailable, swarm.Find(call) is null ? "This node is not part of a swarm"
+                : "You are attempting to leave the swarm on a node that only `orcd leave` removes, also with --force")),
         ApiRoute.Unsupported("POST /swarm/*", "use `orc cluster` for the settings and the lock of the cluster"),
         ApiRoute.Unsupported("GET /swarm/unlockkey", "use `orc cluster` for the lock of the cluster"),
     ];
@@ -38,6 +41,9 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
             return shown.With(new() { ["LocalNodeState"] = "error", ["Error"] = e.Status.Detail });
         }
     }
+
+    private static ApiRoute Refuse(string pattern, string message) => new(
+        pattern, _ => throw new DockerException(HttpStatusCode.ServiceUnavailable, message), RouteAccess.OwnStack);
 
     private JsonObject ShowMembership(GetClusterInfoResponse info) => new()
     {
@@ -58,7 +64,7 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
         await call.AnswerAsync(Show(info).With(Json.One("JoinTokens", tokens)));
     }
 
-    private static async Task<(List<Node> Nodes, GetClusterInfoResponse Info)> ReadAsync(ClusterCalls cluster)
+    public static async Task<(List<Node> Nodes, GetClusterInfoResponse Info)> ReadAsync(ClusterCalls cluster)
     {
         var info = await cluster.Api.GetClusterInfoAsync(new(), cluster.Options);
         return (NodeJson.AddServers((await cluster.Api.ListNodesAsync(new(), cluster.Options)).Nodes, info), info);
@@ -79,9 +85,14 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
     private static async Task ListAsync(DockerCall call, ClusterCalls cluster)
     {
         var filters = new LocalFilters(call.Query.Filters.Select(f =>
-            f.Replace("node.label=", "label=", StringComparison.Ordinal)), "id", "name", "label", "role");
+            f.Replace("node.label=", "label=", StringComparison.Ordinal)), "id", "name", "label", "role", "membership");
+        call.Query.CheckFilter(
+            "role", ["manager", "worker"], role => DockerException.Failed($"Invalid role filter: '{role}'"));
+        call.Query.CheckFilter("membership", ["accepted", "pending"],
+            word => DockerException.Failed($"Invalid membership filter: '{word}'"));
         var (nodes, info) = await ReadAsync(cluster);
         var found = nodes.Where(node => filters.Match(NodeJson.IdOf(node), node.Hostname, node.Labels))
+            .Where(_ => filters.Any("membership", word => word == "accepted"))
             .Where(node => filters.Any("role", role => role == NodeJson.RoleOf(node, info)));
         await call.AnswerAsync(Json.List(found, node => NodeJson.Show(node, info)));
     }
@@ -95,7 +106,11 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
     private static async Task UpdateAsync(DockerCall call, ClusterCalls cluster)
     {
         var (body, (node, info)) = (await call.ReadAsync(), await FindWorkerAsync(call, cluster));
-        SwarmObjects.CheckVersion(call, node.Revision);
+        if (body["Role"].Text is not ("manager" or "worker") and var role)
+            throw DockerException.Invalid($"invalid Role: \"{role}\"; expected manager or worker");
+        if (body["Availability"].Text is not ("" or "active" or "drain") and var availability)
+            throw DockerException.Invalid($"invalid Availability: \"{availability}\"; expected active or drain");
+        SwarmObjects.CheckVersion(call, "node", node.Revision);
         if (body["Role"].Text != NodeJson.RoleOf(node, info))
             throw DockerException.Unsupported(
                 "a machine becomes a manager by `orcd join` with the token for servers, and `orc node rm` removes one");
@@ -103,8 +118,7 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
         var update = new UpdateNodeRequest { Node = node.Id, SetLabels = { labels } };
         update.Accept.Add(RiskLabel.Read(labels));
         update.RemoveLabels.Add(node.Labels.Keys.Except(labels.Keys));
-        var wanted = body["Availability"].OneOf("active", "drain") == "drain" ? Availability.Drain
-            : Availability.Active;
+        var wanted = body["Availability"].Text == "drain" ? Availability.Drain : Availability.Active;
         if (wanted != node.Availability)
             update.Availability = wanted;
         await cluster.Api.UpdateNodeAsync(update, cluster.Options);

@@ -1,6 +1,8 @@
+using Grpc.Core;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.DockerApi.Swarm;
 
@@ -14,6 +16,8 @@ internal sealed class OverlayNetworks(MachineNetworks machine, ClusterCalls clus
     {
         if (machine.List().Any(network => network.Name == wanted.Id))
             throw DockerException.Conflict($"network with name {wanted.Id} already exists");
+        if (NetworkNames.Error(wanted.Id) is { } error)
+            throw DockerException.OfSwarm(StatusCode.InvalidArgument, $"{ServiceFaults.BadName}: {error}");
         await (wanted.Labels.GetValueOrDefault(SwarmNames.StackLabel) is { Length: > 0 } stack
             ? AddToStackAsync(wanted, (await cluster.ListStacksAsync()).SpecOf(stack)) : AddToClusterAsync(wanted));
         await AwaitHereAsync(wanted.Id, true);
@@ -23,8 +27,9 @@ internal sealed class OverlayNetworks(MachineNetworks machine, ClusterCalls clus
     public async Task RemoveAsync(Network network)
     {
         if (network.Stack.Length == 0)
-            await cluster.RemoveWhenReleasedAsync(() =>
-                cluster.Api.RemoveNetworkAsync(new() { Name = network.Id }, cluster.Options).ResponseAsync);
+            await cluster.RemoveWhenReleasedAsync(
+                StatusCode.FailedPrecondition, $"network {SwarmNames.IdOf("network", network.Id)} is in use by service",
+                () => cluster.Api.RemoveNetworkAsync(new() { Name = network.Id }, cluster.Options).ResponseAsync);
         else
         {
             await cluster.RemoveAsync(new() { Stack = network.Stack, Network = network.Name });

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Net;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
@@ -30,22 +31,9 @@ internal sealed class SecretRoutes(SwarmAccess swarm, SecretKind kind)
            from secret in stack.Spec.Secrets
            where secret.Kind == kind && secret.ExternalName.Length == 0
            select SwarmSecret.Of(stack, secret),
-        .. (await TryListAsync(cluster, "")).Select(status => status.Secret)
+        .. (await cluster.TryListSecretsAsync(kind, "")).Select(status => status.Secret)
             .Where(secret => secret is { Stack: "", Newest: true }).Select(SwarmSecret.Of),
     ];
-
-    // A deployer has no right to secrets, but must be able to deploy those of a compose file.
-    private async Task<IReadOnlyList<SecretStatus>> TryListAsync(ClusterCalls cluster, string name)
-    {
-        try
-        {
-            return (await cluster.Api.ListSecretsAsync(new() { Kind = kind, Name = name }, cluster.Options)).Secrets;
-        }
-        catch (RpcException e) when (e.StatusCode is StatusCode.PermissionDenied or StatusCode.NotFound)
-        {
-            return [];
-        }
-    }
 
     private async Task<SwarmSecret> FindAsync(DockerCall call, ClusterCalls cluster) =>
         NameSearch.Find(await ReadAsync(cluster), call.Name, IdOf, secret => secret.Name, _word);
@@ -60,9 +48,8 @@ internal sealed class SecretRoutes(SwarmAccess swarm, SecretKind kind)
     private async Task InspectAsync(DockerCall call, ClusterCalls cluster)
     {
         var secret = await FindAsync(call, cluster);
-        var shown = Show(secret);
-        if (kind == SecretKind.Config
-            && await TryListAsync(cluster, $"{secret.Stack}/{secret.Key}".TrimStart('/')) is [var whole, ..])
+        var (shown, name) = (Show(secret), $"{secret.Stack}/{secret.Key}".TrimStart('/'));
+        if (kind == SecretKind.Config && await cluster.TryListSecretsAsync(kind, name) is [var whole, ..])
             shown["Spec"]!["Data"] = whole.Content.ToBase64();
         await call.AnswerAsync(shown);
     }
@@ -71,7 +58,7 @@ internal sealed class SecretRoutes(SwarmAccess swarm, SecretKind kind)
     {
         var request = Read(await call.ReadAsync());
         if ((await ReadAsync(cluster)).Any(secret => secret.Name == request.Name))
-            throw DockerException.Conflict($"{_word} {request.Name} already exists");
+            throw DockerException.OfSwarm(StatusCode.AlreadyExists, $"{_word} {request.Name} already exists");
         await StoreAsync(cluster, request);
         await call.AnswerAsync(Json.One("ID", SwarmNames.IdOf(_word, request.Name)), HttpStatusCode.Created);
     }
@@ -79,10 +66,11 @@ internal sealed class SecretRoutes(SwarmAccess swarm, SecretKind kind)
     // Swarm refuses new content here. `orc apply` accepts it, so `docker stack deploy` does too.
     private async Task UpdateAsync(DockerCall call, ClusterCalls cluster)
     {
-        var (request, secret) = (Read(await call.ReadAsync()), await FindAsync(call, cluster));
-        SwarmObjects.CheckVersion(call, secret.Version);
+        var (body, secret) = (await call.ReadAsync(), await FindAsync(call, cluster));
+        SwarmObjects.CheckVersion(call, _word, secret.Version);
+        var request = Read(body);
         if (request.Name != secret.Name)
-            throw DockerException.Invalid($"{_word} {secret.Name} cannot be renamed");
+            throw Invalid($"only updates to Labels are allowed: {_word} {secret.Name} cannot be renamed");
         // A deploy must not replace the content of another stack, or of the cluster.
         var owner = secret.Labels.TryGetValue(SwarmNames.StackLabel, out var stack) ? stack : null;
         if (request.Labels.GetValueOrDefault(SwarmNames.StackLabel) != owner
@@ -111,7 +99,8 @@ internal sealed class SecretRoutes(SwarmAccess swarm, SecretKind kind)
     {
         var secret = await FindAsync(call, cluster);
         await call.AnswerAfterAsync(secret.Stack.Length == 0
-            ? cluster.RemoveWhenReleasedAsync(() =>
+            ? cluster.RemoveWhenReleasedAsync(
+                StatusCode.InvalidArgument, $"{_word} '{secret.Name}' is in use by the following service", () =>
                 cluster.Api.RemoveSecretAsync(new() { Kind = kind, Name = secret.Key }, cluster.Options).ResponseAsync)
             : cluster.RemoveAsync(kind == SecretKind.Config ? new() { Stack = secret.Stack, Config = secret.Key }
                 : new() { Stack = secret.Stack, Secret = secret.Key }));
@@ -119,16 +108,24 @@ internal sealed class SecretRoutes(SwarmAccess swarm, SecretKind kind)
 
     private CreateSecretRequest Read(RequestJson body)
     {
+        if (!Base64.IsValid(body["Data"].Text))
+            throw DockerException.Invalid("invalid JSON: illegal base64 data in the field Data");
         var request = new CreateSecretRequest
         {
             Kind = kind, Name = body["Name"].Text, Content = ByteString.FromBase64(body["Data"].Text),
             Labels = { body["Labels"].Map }, Template = body["Templating"]["Name"].OneOf("golang").Length > 0,
         };
         body.RefuseUnread();
+        if (!SecretRules.IsName(SwarmNames.FindInStack(request.Name, request.Labels)?.Name ?? request.Name))
+            throw Invalid(request.Name.Length == 0 ? "name must be provided"
+                : "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, with a letter or digit at both ends");
+        var maxBytes = kind == SecretKind.Config ? SecretRules.ConfigBytesMax : SecretRules.SecretBytesMax;
         // Docker omits empty data, so an update could not tell it from a change of the labels alone.
-        return request.Content.IsEmpty
-            ? throw DockerException.Invalid($"{_word} {request.Name}: Data is missing or empty") : request;
+        return request.Content.IsEmpty || request.Content.Length > maxBytes
+            ? throw Invalid($"{_word} data must be larger than 0 and less than {maxBytes} bytes") : request;
     }
+
+    private static DockerException Invalid(string fault) => DockerException.OfSwarm(StatusCode.InvalidArgument, fault);
 
     private JsonObject Show(SwarmSecret secret) => SwarmObjects.Head(IdOf(secret), secret.Version, secret.CreatedMs)
         .With(Json.One("Spec", new JsonObject { ["Name"] = secret.Name, ["Labels"] = DockerJson.Map(secret.Labels) }));

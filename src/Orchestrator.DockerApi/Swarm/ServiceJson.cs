@@ -77,7 +77,7 @@ internal static class ServiceJson
     private static JsonObject ShowEndpoint(ServiceSpec spec) =>
         new() { ["Mode"] = spec.DnsRoundRobin ? "dnsrr" : "vip", ["Ports"] = Json.List(spec.Ports, Show) };
 
-    private static JsonObject Show(PortSpec port) => new()
+    public static JsonObject Show(PortSpec port) => new()
     {
         ["Protocol"] = $"{port.Protocol}".ToLowerInvariant(), ["TargetPort"] = port.Target,
         ["PublishedPort"] = port.Published, ["PublishMode"] = $"{port.Mode}".ToLowerInvariant(),

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Grpc.Core;
 using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.DockerApi.Wire;
@@ -65,7 +66,8 @@ internal sealed class ServiceRequest
         {
             Files = ["service.json"], StackName = Stack, TraefikLabels = () => traefikLabels,
         });
-        var spec = loaded.Spec ?? throw DockerException.Invalid(string.Join("; ", loaded.Errors.Select(Explain)));
+        var spec = loaded.Spec ?? throw DockerException.OfSwarm(
+            StatusCode.InvalidArgument, string.Join("; ", loaded.Errors.Select(Explain)));
         _declarations.RemoveOwnSecrets(spec);
         return (spec, loaded.Warnings.Select(Explain));
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Grpc.Core;
 using Orchestrator.DockerApi.Images;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local.UseCases;
@@ -15,12 +16,15 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
     public IEnumerable<ApiRoute> All =>
     [
         swarm.Route("GET /services", ListAsync), swarm.Route("GET /services/*", InspectAsync),
-        swarm.Route("POST /services/create", CreateAsync), swarm.Route("POST /services/*/update", UpdateAsync),
+        swarm.Route("POST /services/create", CreateAsync).Rewording((refusal, _) =>
+            refusal.Status == HttpStatusCode.NotFound ? refusal.With(HttpStatusCode.InternalServerError) : null),
+        swarm.Route("POST /services/*/update", UpdateAsync),
         swarm.Route("DELETE /services/*", RemoveAsync),
     ];
 
     private async Task ListAsync(DockerCall call, ClusterCalls cluster)
     {
+        call.Query.CheckSwitch("status");
         var filters = new LocalFilters(call.Query.Filters, "id", "name", "label", "mode", "runtime");
         var found =
             from status in await cluster.ListServicesAsync()
@@ -34,17 +38,26 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         await call.AnswerAsync(Json.List(found, status => ServiceJson.Show(status, stacks, known)));
     }
 
-    private async Task InspectAsync(DockerCall call, ClusterCalls cluster) => await call.AnswerAsync(ServiceJson.Show(
-        await cluster.FindServiceAsync(call.Name), await cluster.ListStacksAsync(), await ListNetworksAsync(cluster)));
+    private async Task InspectAsync(DockerCall call, ClusterCalls cluster)
+    {
+        call.Query.CheckSwitch("insertDefaults");
+        var (status, stacks) = (await cluster.FindServiceAsync(call.Name), await cluster.ListStacksAsync());
+        await call.AnswerAsync(ServiceJson.Show(status, stacks, await ListNetworksAsync(cluster)));
+    }
 
     private async Task CreateAsync(DockerCall call, ClusterCalls cluster)
     {
         var (body, stacks) = (await call.ReadAsync(), await cluster.ListStacksAsync());
-        var request = new ServiceRequest(body, await ListNetworksAsync(cluster), stacks);
+        if (ServiceFaults.Find(body) is { } fault)
+            throw fault;
+        var known = await ListNetworksAsync(cluster);
+        RefuseBridges(body, known);
+        var request = new ServiceRequest(body, known, stacks);
         var id = $"{request.Stack}/{request.Name}";
         if ((await cluster.ListServicesAsync()).Select(status => status.Service)
             .FirstOrDefault(other => other.Id == id || ClusterCalls.NameOf(other) == request.FullName) is { } same)
-            throw DockerException.Conflict($"name conflicts with an existing object: service {same.Id} already exists");
+            throw DockerException.OfSwarm(StatusCode.AlreadyExists,
+                $"name conflicts with an existing object: service {ClusterCalls.NameOf(same)} already exists");
         if (request.IsAlone && stacks.IsFromOrcApply(request.Stack))
             throw DockerException.Conflict($"stack {request.Stack} comes from `orc apply`; choose another name");
         await cluster.AwaitRemovalAsync([id]);
@@ -57,13 +70,18 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
     private async Task UpdateAsync(DockerCall call, ClusterCalls cluster)
     {
         var (body, service) = (await call.ReadAsync(), (await cluster.FindServiceAsync(call.Name)).Service);
-        SwarmObjects.CheckVersion(call, ServiceJson.VersionOf(service));
+        SwarmObjects.CheckVersion(call, "service", ServiceJson.VersionOf(service));
+        if (call.Query["rollback"] is not ("" or "none" or "previous") and var option)
+            throw DockerException.Failed($"unrecognized rollback option {option}; expected previous");
         var (rollsBack, isForced) = (call.Query["rollback"] == "previous", IsForced(body));
         if (rollsBack && SentService.HasKeptVersion(service, await cluster.ListStacksAsync(),
             await ListNetworksAsync(cluster)))
             throw DockerException.Conflict(
                 $"the last update of {service.Id} has replaced no replica, so a rollback would undo the one before it; "
                 + $"take it back with another update, or run `orc rollout undo {service.Id}`");
+        if (rollsBack && service.History.Count == 0)
+            throw DockerException.OfSwarm(
+                StatusCode.FailedPrecondition, $"service {ClusterCalls.IdOf(service)} does not have a previous spec");
         var warnings = rollsBack ? [] : await ChangeAsync(call, cluster, body, service);
         if (rollsBack || (isForced && (await cluster.FindServiceAsync(call.Name)).Service.Version == service.Version))
             await cluster.Api.SteerRolloutAsync(
@@ -79,9 +97,14 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
     private async Task<JsonArray> ChangeAsync(DockerCall call, ClusterCalls cluster, RequestJson body, Service service)
     {
         var (stacks, known) = (await cluster.ListStacksAsync(), await ListNetworksAsync(cluster));
+        // A service from `orc apply` can have settings that Swarm refuses, and docker must still be able to scale it.
+        var present = RequestJson.Of(ServiceJson.ShowSpec(stacks.SpecOf(service.Stack), service.Spec));
+        if (ServiceFaults.Find(body) is { } fault && ServiceFaults.Find(present) is null)
+            throw fault;
+        RefuseBridges(body, known);
         var (request, isFromOrc) = (new ServiceRequest(body, known, stacks), stacks.IsFromOrcApply(service.Stack));
         if ((request.Stack, request.Name) != (service.Stack, service.Name))
-            throw DockerException.Unsupported("renaming services is not supported");
+            throw DockerException.OfSwarm(StatusCode.Unimplemented, "renaming services is not supported");
         var replicas = body["Mode"]["Replicated"]["Replicas"];
         var scaled = new ServiceSpec(service.Spec)
         {
@@ -101,6 +124,16 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         if (isFromOrc)
             CheckNothingIsLost(service.Id, scaled, shown.Load(await cluster.ReadTraefikModeAsync()).Spec.Services[0]);
         return await ApplyAsync(call, cluster, body, request, service);
+    }
+
+    private void RefuseBridges(RequestJson body, List<Network> known)
+    {
+        var targets = body.Peek()["TaskTemplate"]["Networks"].Items.Select(network => network["Target"].Text)
+            .Except(known.Select(network => network.Id)).ToList();
+        if (networks.List().Where(network => network.Driver == "bridge")
+            .FirstOrDefault(network => targets.Contains(network.Name) || targets.Contains(network.Id)) is { } bridge)
+            throw DockerException.Forbidden(
+                $"The network {bridge.Name} cannot be used with services. Create one with the driver overlay");
     }
 
     private static bool IsForced(RequestJson body) => body["TaskTemplate"]["ForceUpdate"].Number > 0;
@@ -136,13 +169,20 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
         warnings = [.. body.Warnings(), .. RequestLogins.ForImage(call) is null ? warnings : warnings.Append(NoLogin)];
         var isChanged = present is not null && WrittenSettings.FindDifferent(
             new ServiceSpec(present.Spec) { Replicas = spec.Services[0].Replicas }, spec.Services[0]).Count > 0;
-        var done = await cluster.ApplyAsync(new()
+        var part = new ApplyStackPartRequest
         {
             Spec = spec, ExpectedServices = { [request.Name] = present?.SpecRevision ?? 0 },
             KeepsVersions = !request.IsFromFile && !IsForced(body),
             Accept = { RiskLabel.Read(spec.Services[0].Labels) },
             DockerSpecs = { [request.Name] = SentService.Keep(body, isChanged ? $"{present!.Version}" : null) },
-        });
-        return Json.List(warnings.Concat(done.Warnings));
+        };
+        try
+        {
+            return Json.List(warnings.Concat((await cluster.ApplyAsync(part)).Warnings));
+        }
+        catch (RpcException e)
+        {
+            throw await ServiceConflicts.ExplainAsync(e, spec, cluster);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Grpc.Core;
 using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local.UseCases;
@@ -19,9 +20,12 @@ internal static class SwarmObjects
         && filters.Any("name", start => name.StartsWith(start, StringComparison.Ordinal))
         && filters.Any("names", whole => whole == name) && filters.Labels(labels);
 
-    public static void CheckVersion(DockerCall call, ulong version)
+    public static void CheckVersion(DockerCall call, string kind, ulong version)
     {
-        if (call.Query.Number("version") != (long)version)
-            throw DockerException.Conflict("update out of sequence: the object has changed; read it and try again");
+        if (!ulong.TryParse(call.Query["version"], out var sent))
+            throw DockerException.Invalid($"invalid {kind} version '{call.Query["version"]}': expected Version.Index");
+        if (sent != version)
+            throw DockerException.OfSwarm(
+                StatusCode.Unknown, "update out of sequence: the object has changed; read it and try again");
     }
 }

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Grpc.Core;
-using Orchestrator.Display;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
@@ -9,17 +8,20 @@ using Orchestrator.Model;
 namespace Orchestrator.DockerApi.Swarm;
 
 /// <summary>Shows replicas as tasks, with their logs.</summary>
-internal sealed class TaskRoutes(SwarmAccess swarm)
+internal sealed class TaskRoutes(SwarmAccess swarm, MachineNetworks networks)
 {
     private static readonly string[] s_filters =
         ["id", "name", "label", "service", "node", "desired-state", "_up-to-date", "runtime"];
+
+    private static readonly string[] s_states =
+        [.. Enum.GetNames<ReplicaState>().Select(name => name.ToLowerInvariant()), "accepted", "remove"];
 
     public IEnumerable<ApiRoute> All =>
     [
         swarm.Route("GET /tasks", ListAsync), swarm.Route("GET /services/*/logs", ServiceLogsAsync),
         swarm.Route("GET /tasks/*/logs", TaskLogsAsync),
-        swarm.Route("GET /tasks/*", async (call, cluster) =>
-            await call.AnswerAsync(Show(await FindAsync(call, cluster), await cluster.ListStacksAsync()))),
+        swarm.Route("GET /tasks/*", async (call, cluster) => await call.AnswerAsync(
+            Show(await FindAsync(call, cluster), await cluster.ListStacksAsync(), ListNetworks()))),
     ];
 
     private static string IdOf(Replica replica) => SwarmNames.IdOf("task", replica.Id);
@@ -33,23 +35,28 @@ internal sealed class TaskRoutes(SwarmAccess swarm)
     private static async Task<Replica> FindAsync(DockerCall call, ClusterCalls cluster) =>
         NameSearch.Find(await ReadAsync(cluster), call.Name, IdOf, NameOf, "task");
 
-    private static async Task ListAsync(DockerCall call, ClusterCalls cluster)
+    private async Task ListAsync(DockerCall call, ClusterCalls cluster)
     {
+        call.Query.CheckFilter(
+            "desired-state", s_states, state => DockerException.Failed($"Invalid desired-state filter: '{state}'"));
         var filters = new LocalFilters(call.Query.Filters, s_filters);
         var services = await cluster.ListServicesAsync();
-        var nodes = filters.Has("node") ? (await cluster.Api.ListNodesAsync(new(), cluster.Options)).Nodes : [];
+        var nodes = filters.Has("node") ? (await NodeRoutes.ReadAsync(cluster)).Nodes : [];
+        var nodeIds = call.Query.FilterValues("node")
+            .Select(name => NameSearch.Find(nodes, name, NodeJson.IdOf, node => node.Hostname, "node").Id).ToList();
+        var serviceIds =
+            call.Query.FilterValues("service").Select(name => ClusterCalls.Find(services, name).Service.Id).ToList();
         var found =
             from service in services.Select(status => status.Service)
-            where filters.Any("service", name => ClusterCalls.Find(services, name).Service.Id == service.Id)
+            where serviceIds is [] || serviceIds.Contains(service.Id)
             join replica in await ReadAsync(cluster) on service.Id equals replica.ServiceId
             where filters.Match(IdOf(replica), NameOf(replica), ServiceJson.LabelsOf(service.Stack, service.Spec))
                 && filters.Any("_up-to-date", _ => replica.SpecRevision == service.SpecRevision)
-                && filters.Any("desired-state", state => state == DesiredOf(replica))
-                && filters.Any("node", name =>
-                    NameSearch.Find(nodes, name, NodeJson.IdOf, n => n.Hostname, "node").Id == replica.NodeId)
+                && filters.Any("desired-state", state => state == TaskJson.DesiredOf(replica))
+                && (nodeIds is [] || nodeIds.Contains(replica.NodeId))
             select replica;
-        var stacks = await cluster.ListStacksAsync();
-        await call.AnswerAsync(Json.List(found, replica => Show(replica, stacks)));
+        var (stacks, known) = (await cluster.ListStacksAsync(), ListNetworks());
+        await call.AnswerAsync(Json.List(found, replica => Show(replica, stacks, known)));
     }
 
     private static async Task ServiceLogsAsync(DockerCall call, ClusterCalls cluster)
@@ -67,6 +74,8 @@ internal sealed class TaskRoutes(SwarmAccess swarm)
     private static async Task SendLogsAsync(DockerCall call, ClusterCalls cluster, string id, ServiceSpec spec)
     {
         using var log = new LogAnswer(call, spec.Container.Tty);
+        if (!log.HasStream)
+            throw DockerException.Failed(LogAnswer.NoStream);
         var request = new LogsRequest { Service = id, Follow = log.Query.Follow, Tail = log.Query.Tail };
         request.SinceMs = log.Query.SinceNs / 1_000_000;
         using var lines = cluster.Api.Logs(request, cancellationToken: call.Left);
@@ -88,34 +97,19 @@ internal sealed class TaskRoutes(SwarmAccess swarm)
         $"com.docker.swarm.node.id={SwarmNames.IdOf("node", replica.NodeId)},{SwarmNames.TaskLabel}={IdOf(replica)},"
         + $"com.docker.swarm.service.id={SwarmNames.IdOf("service", replica.ServiceId)}";
 
-    private static string DesiredOf(Replica replica) =>
-        replica.Desired == DesiredState.DesiredRunning && replica.IsLive() ? "running" : "shutdown";
-
-    private static JsonObject Show(Replica replica, KnownStacks stacks) =>
+    private static JsonObject Show(Replica replica, KnownStacks stacks, List<Network> known) =>
         SwarmObjects.Head(IdOf(replica), replica.Revision, replica.CreatedMs).With(new()
         {
-            ["ServiceID"] = SwarmNames.IdOf("service", replica.ServiceId), ["DesiredState"] = DesiredOf(replica),
+            ["ServiceID"] = SwarmNames.IdOf("service", replica.ServiceId),
+            ["DesiredState"] = TaskJson.DesiredOf(replica),
             ["NodeID"] = replica.NodeId.Length > 0 ? SwarmNames.IdOf("node", replica.NodeId) : "",
             ["Slot"] = replica.Spec.Mode == ServiceMode.Global ? 0 : replica.Slot - (replica.Spec.Job is null ? 0 : 1),
             ["JobIteration"] = replica.Spec.Job is null ? null : Json.One("Index", replica.SpecRevision),
             ["Labels"] = new JsonObject(),
             ["Spec"] = TemplateJson.Show(stacks.SpecOf(replica.Stack), replica.Spec),
-            ["Status"] = ShowStatus(replica, replica.Observed ?? new()),
+            ["Status"] = TaskJson.ShowStatus(replica),
+            ["NetworksAttachments"] = TaskJson.ShowAttachments(replica, known),
         });
 
-    // Swarm calls a task running only when it is healthy, and clients wait for that.
-    private static JsonObject ShowStatus(Replica replica, Observed observed) => new()
-    {
-        ["State"] = observed is { State: ReplicaState.Running, Health: Health.Starting or Health.Unhealthy }
-            ? "starting"
-            : $"{replica.State()}".ToLowerInvariant(),
-        ["Timestamp"] = DockerJson.Time(Math.Max(replica.CreatedMs, Math.Max(observed.StartedMs, observed.FinishedMs))),
-        ["Message"] = Text.Reason(replica),
-        ["Err"] = replica.State() is ReplicaState.Pending or ReplicaState.Failed or ReplicaState.Rejected
-            ? Text.Reason(replica) : "",
-        ["ContainerStatus"] = new JsonObject
-        {
-            ["ContainerID"] = replica.Id, ["PID"] = observed.Pid, ["ExitCode"] = observed.ExitCode,
-        },
-    };
+    private List<Network> ListNetworks() => [.. networks.List().Select(network => network.OfCluster).OfType<Network>()];
 }

@@ -148,7 +148,9 @@ public sealed class RequestTests
 
         var refusal = DockerException.Of(Assert.ThrowsAny<Exception>(() => ReadService(body)))!;
 
-        Assert.StartsWith("the stack name is \"a b\"", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "rpc error: code = InvalidArgument desc = the stack name is \"a b\"", refusal.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
