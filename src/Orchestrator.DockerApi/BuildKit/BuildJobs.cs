@@ -26,6 +26,11 @@ internal sealed class BuildJobs(MachineUseCases machine, ImageBuilder builder)
         {
             return await work();
         }
+        catch (Exception e) when (e is ObjectDisposedException or RpcException { Status.Detail: "" })
+        {
+            // The end of a session disposes its channel, also between two calls of a build.
+            throw new RpcException(new Status(StatusCode.Cancelled, "the client has ended its session"));
+        }
         catch (Exception e) when (e is IOException or RpcException || DockerException.Of(e) is not null)
         {
             throw new RpcException(new Status(
