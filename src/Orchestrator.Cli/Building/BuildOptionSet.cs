@@ -70,7 +70,8 @@ internal sealed class BuildOptionSet
             NoCache = parse.GetValue(_noCache),
             NoCacheStages = { (parse.GetValue(_noCacheFilter) ?? []).SelectMany(Parts) },
             Pull = parse.GetValue(_pull),
-            CacheFrom = { Flag.Each(parse, _cacheFrom, c => IsForeignCache(c) ? null : CacheImage(c)).OfType<string>() },
+            CacheFrom =
+                { Flag.Each(parse, _cacheFrom, c => IsForeignCache(c) ? null : CacheImage(c)).OfType<string>() },
             Network = parse.GetValue(_network) is { } network and not "default" ? network : "",
             ExtraHosts = { Flag.Each(parse, _hosts, Host) },
             ShmBytes = parse.GetValue(_shm) ?? 0,
