@@ -1,8 +1,7 @@
-using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using CsCheck;
 using Xunit;
+using static Orchestrator.Integration.DockerPeer;
 
 namespace Orchestrator.Integration;
 
@@ -101,25 +100,15 @@ public sealed class DockerReadBackTests
     [Fact, Slow(Part.Peers)]
     public async Task Containers_networks_and_services_come_back_as_they_do_from_Docker()
     {
-        Lab.NeedsRoot();
-        TestCommands.SetLimit(TimeSpan.FromMinutes(10));
-        var directory = $"/tmp/orc-peer-{Guid.NewGuid():N}"[..22];
-        try
-        {
-            await RunPeerAsync("up", directory);
-            using var docker = Connect($"{directory}/peer/docker.sock");
-            using var agent = Connect($"{directory}/run/docker.sock");
-            await CompareAsync(docker, agent, "containers", """{"Image":"busybox:1","Cmd":["true"]}""", Container);
-            await CompareAsync(docker, agent, "networks", "{}", Network);
-            const string stopped = """
-                {"Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":{"ContainerSpec":{"Image":"busybox:1"}}}
-                """;
-            await CompareAsync(docker, agent, "services", stopped, Service);
-        }
-        finally
-        {
-            await RunPeerAsync("down", directory);
-        }
+        await using var peer = new DockerPeer();
+        await peer.RunAsync("up");
+        var (docker, agent) = (peer.Docker, peer.Agent);
+        await CompareAsync(docker, agent, "containers", """{"Image":"busybox:1","Cmd":["true"]}""", Container);
+        await CompareAsync(docker, agent, "networks", "{}", Network);
+        const string stopped = """
+            {"Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":{"ContainerSpec":{"Image":"busybox:1"}}}
+            """;
+        await CompareAsync(docker, agent, "services", stopped, Service);
     }
 
     private static async Task CompareAsync(HttpClient docker, HttpClient agent, string kind, string least, string table)
@@ -163,40 +152,9 @@ public sealed class DockerReadBackTests
         return shown["Config"]!;
     }
 
-    private static async Task<JsonNode> CallAsync(HttpClient engine, HttpMethod method, string path,
-        JsonNode? body = null)
-    {
-        using var request = new HttpRequestMessage(method, $"/v1.45/{path}");
-        if (body is not null)
-            request.Content = new StringContent(body.ToJsonString(), new MediaTypeHeaderValue("application/json"));
-        using var answer = await engine.SendAsync(request, TestContext.Current.CancellationToken);
-        var text = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-        Assert.True(answer.IsSuccessStatusCode,
-            $"{answer.Headers.Server} {method} {path}: {text} for {body?.ToJsonString()}");
-        return text.Length == 0 ? new JsonObject() : JsonNode.Parse(text)!;
-    }
-
     private static void Put(JsonNode root, string[] path, JsonNode value) =>
         path[..^1].Aggregate(root, (node, name) => node[name] ??= new JsonObject())[path[^1]] = value;
 
     private static JsonNode? Find(JsonNode root, string[] path) =>
         path.Aggregate<string, JsonNode?>(root, (node, name) => node?[name]);
-
-    private static async Task RunPeerAsync(string verb, string directory) => (await TestCommands.RunAsync(
-        Path.Combine(SourceTree.Root, "integration/docker/peer.sh"), [verb, directory],
-        new Dictionary<string, string> { ["ORC_BIN"] = SourceTree.Programs })).Succeeded();
-
-    private static HttpClient Connect(string path) => new HttpClient(new SocketsHttpHandler
-    {
-        UseProxy = false,
-        ConnectCallback = async (_, cancellation) =>
-        {
-            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        },
-    })
-    {
-        BaseAddress = new Uri("http://docker"), Timeout = Wait.Limit,
-    };
 }
