@@ -10,7 +10,7 @@ public sealed class DockerAnswerTests
     private const string Once = """ "RestartPolicy":{"Condition":"none"} """, Sleep = """ "Args":["sleep","999"] """;
 
     // Each task is listed with its desired state, its state, and the first words of its error.
-    private static readonly (string Mode, string Container, string Task, string[] Tasks)[] s_services =
+    private static readonly (string Mode, string Container, string Task, string[] Tasks)[] Services =
     [
         ("Replicated", Sleep, """ "Networks":[{"Target":"mesh"}] """, ["running running attached"]),
         ("Global", Sleep, Once, ["running running"]),
@@ -92,7 +92,7 @@ public sealed class DockerAnswerTests
     private static async Task AwaitTasksAsync(HttpClient engine, string who)
     {
         await PostAsync(engine, "networks/create", """{"Name":"mesh","Driver":"overlay"}""");
-        foreach (var (number, (mode, container, task, expected)) in s_services.Index())
+        foreach (var (number, (mode, container, task, expected)) in Services.Index())
         {
             await PostAsync(engine, "services/create", $$"""
                 {"Name":"case{{number}}","Mode":{"{{mode}}":{} },"EndpointSpec":{"Mode":"dnsrr"},"TaskTemplate":{

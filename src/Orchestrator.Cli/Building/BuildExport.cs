@@ -12,7 +12,7 @@ internal sealed record BuildExport(string Type, string? Destination, IReadOnlyLi
         ["tar=true", "store=true", "unpack=true", "oci-mediatypes=true", "compression=gzip", "rewrite-timestamp=true"];
 
     // Without these settings, the result has the same files and goes to the same place.
-    private static readonly string[] s_withoutEffect =
+    private static readonly string[] WithoutEffect =
     [
         "compression", "compression-level", "force-compression", "oci-mediatypes", "oci-artifact", "unpack", "store",
         "annotation", "annotation-index", "annotation-manifest", "rewrite-timestamp", "name-canonical",
@@ -31,7 +31,7 @@ internal sealed record BuildExport(string Type, string? Destination, IReadOnlyLi
         var fields = Fields(text).Except(s_usual).Select(field => field.Split('=', 2))
             .ToLookup(field => field[0], field => field.ElementAtOrDefault(1) ?? "true");
         var further = fields.Where(field => field.Key is not ("type" or "dest" or "name" or "push")).ToList();
-        if (further.Find(field => !s_withoutEffect.Contains(field.Key.Split('.')[0])) is { } other)
+        if (further.Find(field => !WithoutEffect.Contains(field.Key.Split('.')[0])) is { } other)
             throw new FormatException(
                 $"{other.Key}={other.Last()} is not supported; expected type, dest, name or push");
         var type = fields["type"].LastOrDefault() is { } named && s_types.Contains(named) ? named

@@ -26,7 +26,7 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
         "securityopt",
     ];
 
-    private static readonly string[] s_filters =
+    private static readonly string[] KnownFilters =
     [
         "until", "unused-for", "type", "id", "parent", "description", "inuse", "shared", "private", "mutable",
         "immutable", "label", "label!",
@@ -132,7 +132,7 @@ internal sealed partial class BuildRoutes(MachineUseCases machine, ImageBuilder 
     {
         var (filters, clock) =
             (call.Query.Filters.Select(filter => filter.Split('=', 2)).ToList(), machine.Images.Clock);
-        DockerException.ThrowFirst(filters.Select(filter => filter[0]).Except(s_filters)
+        DockerException.ThrowFirst(filters.Select(filter => filter[0]).Except(KnownFilters)
             .Select(name => $"failed to prune build cache: invalid filter '{name}'; expected until or type"));
         var ageMs = filters.Where(filter => filter[0] == "until")
             .Select(filter => clock.GetUtcNow().ToUnixTimeMilliseconds() - LocalTimes.ParseMs(filter[1], clock));

@@ -5,7 +5,7 @@ namespace Orchestrator.DockerApi.Images;
 /// <summary>Reads the parameters that a tag, a commit and an import have in common.</summary>
 internal static class NewImage
 {
-    private static readonly string[] s_instructions =
+    private static readonly string[] Instructions =
     [
         "CMD", "ENTRYPOINT", "ENV", "EXPOSE", "HEALTHCHECK", "LABEL", "ONBUILD", "STOPSIGNAL", "USER", "VOLUME",
         "WORKDIR",
@@ -20,8 +20,8 @@ internal static class NewImage
         DockerException.ThrowFirst(
             from change in changes
             let name = string.Concat(change.TrimStart().TakeWhile(char.IsAsciiLetter))
-            where name.Length > 0 && !s_instructions.Contains(name, StringComparer.OrdinalIgnoreCase)
-            select $"{name} is not a valid change command; expected {string.Join(", ", s_instructions)}");
+            where name.Length > 0 && !Instructions.Contains(name, StringComparer.OrdinalIgnoreCase)
+            select $"{name} is not a valid change command; expected {string.Join(", ", Instructions)}");
         return changes;
     }
 }

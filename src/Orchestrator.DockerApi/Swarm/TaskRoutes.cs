@@ -13,7 +13,7 @@ internal sealed class TaskRoutes(SwarmAccess swarm, MachineNetworks networks)
     private static readonly string[] s_filters =
         ["id", "name", "label", "service", "node", "desired-state", "_up-to-date", "runtime"];
 
-    private static readonly string[] s_states =
+    private static readonly string[] States =
         [.. Enum.GetNames<ReplicaState>().Select(name => name.ToLowerInvariant()), "accepted", "remove"];
 
     public IEnumerable<ApiRoute> All =>
@@ -38,7 +38,7 @@ internal sealed class TaskRoutes(SwarmAccess swarm, MachineNetworks networks)
     private async Task ListAsync(DockerCall call, ClusterCalls cluster)
     {
         call.Query.CheckFilter(
-            "desired-state", s_states, state => DockerException.Failed($"Invalid desired-state filter: '{state}'"));
+            "desired-state", States, state => DockerException.Failed($"Invalid desired-state filter: '{state}'"));
         var filters = new LocalFilters(call.Query.Filters, s_filters);
         var services = await cluster.ListServicesAsync();
         var nodes = filters.Has("node") ? (await NodeRoutes.ReadAsync(cluster)).Nodes : [];

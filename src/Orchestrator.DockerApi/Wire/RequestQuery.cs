@@ -10,7 +10,7 @@ namespace Orchestrator.DockerApi.Wire;
 internal sealed class RequestQuery(Microsoft.AspNetCore.Http.IQueryCollection query)
 {
     private const long SecondsMost = 9_000_000_000;
-    private static readonly string[] s_switches = ["true", "false", "1", "0"];
+    private static readonly string[] Switches = ["true", "false", "1", "0"];
 
     /// <summary>Returns the filters as NAME=VALUE. Go sends a map of maps, and Python a map of lists.</summary>
     public string[] Filters => Read<string[]>("filters", "invalid filter", filters =>
@@ -59,11 +59,11 @@ internal sealed class RequestQuery(Microsoft.AspNetCore.Http.IQueryCollection qu
     }
 
     public void CheckSwitchFilter(string name, string? words = null) => CheckFilter(
-        name, s_switches, value => DockerException.Invalid(words ?? $"invalid filter '{name}=[{value}]'"));
+        name, Switches, value => DockerException.Invalid(words ?? $"invalid filter '{name}=[{value}]'"));
 
     public void CheckSwitch(string name)
     {
-        if (this[name].Length > 0 && !s_switches.Contains(this[name], StringComparer.OrdinalIgnoreCase))
+        if (this[name].Length > 0 && !Switches.Contains(this[name], StringComparer.OrdinalIgnoreCase))
             throw DockerException.Invalid($"invalid value for {name}: {this[name]}: expected true or false");
     }
 

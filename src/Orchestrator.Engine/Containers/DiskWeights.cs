@@ -7,7 +7,7 @@ namespace Orchestrator.Engine.Containers;
 public static class DiskWeights
 {
     // The root cgroup has no weight, but it has other files of the same schedulers.
-    private static readonly string[] s_signs =
+    private static readonly string[] Signs =
         ["blkio.weight", "blkio.bfq.weight", "blkio.bfq.io_serviced", "io.weight", "io.bfq.weight", "io.cost.qos"];
 
     public static bool AreSupported()
@@ -15,6 +15,6 @@ public static class DiskWeights
         var layout = CgroupLayout.Read();
         return (layout.Find("blkio") ?? layout.Find("io"))?.Hierarchy.MountPoint is { } root
             && Directory.GetDirectories(root).Prepend(root)
-                .Any(group => s_signs.Any(file => File.Exists(Path.Combine(group, file))));
+                .Any(group => Signs.Any(file => File.Exists(Path.Combine(group, file))));
     }
 }
