@@ -25,7 +25,7 @@ public sealed class DockerReadBackTests
         OpenStdin true
         StopSignal "SIGINT" | "15"
         StopTimeout 0 | 25
-        ExposedPorts {"53/udp":{},"80/tcp":{}} | {"9010-9050/tcp":{}}
+        ExposedPorts {"53/udp":{},"80/tcp":{}} | {"80/tcp":{},"9010-9050/tcp":{}}
         Volumes {"/unnamed":{}}
         Healthcheck {"Test":["CMD","true"],"Interval":2000000000,"Retries":2} | {"Test":["NONE"]}
         HostConfig.Binds ["data:/data:ro","/tmp:/host"] | ["/tmp:/host:rw,z"]
