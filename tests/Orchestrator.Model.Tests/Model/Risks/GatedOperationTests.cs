@@ -56,6 +56,7 @@ public sealed class GatedOperationTests
         [
             VolumeVerb.VolumeRead, VolumeVerb.VolumeWrite, VolumeVerb.VolumeMeasure, VolumeVerb.VolumeListSnapshots,
             VolumeVerb.VolumeClone, VolumeVerb.VolumeIdentify, VolumeVerb.VolumeCopy, VolumeVerb.VolumePutBack,
+            VolumeVerb.VolumeLocate, VolumeVerb.VolumeCheck,
         ],
     };
 
