@@ -47,6 +47,20 @@ public sealed class PastedFileTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_preview_gets_the_files_of_a_text_but_no_directory_of_a_node()
+    {
+        var project = _cluster.Shop("volumes: ['./data:/a', './site.conf:/b:ro']");
+        project.Files.Add("site.conf", "a");
+        var deployer = await _cluster.AsAsync("shop=deployer");
+        await deployer.ApplyTextAsync(project);
+
+        await deployer.ApplyTextAsync(new ComposeProject(project) { Stack = "shop.pr-1" });
+
+        var mounts = _cluster.State.Services["shop.pr-1/web"].Spec.Container.Mounts;
+        Assert.Equal((MountType.Volume, Delivery.ReadOnlyFile), (mounts[0].Type, mounts[1].Files.Delivery));
+    }
+
+    [Fact]
     public async Task The_check_asks_for_what_is_missing_and_names_what_has_no_effect()
     {
         var project = _cluster.Shop(

@@ -75,6 +75,37 @@ public sealed class StandingNeedTests : IAsyncLifetime
         Assert.StartsWith("service tool: privileged needs a permit", refusal, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Api/ApplyStack", "tool web")]
+    [InlineData("Api/ApplyStackPart", "web")]
+    public async Task A_laptop_and_a_client_of_Docker_also_edit_the_other_service(string method, string sent)
+    {
+        await Owner.ApplyTextAsync(Stack("privileged: true", "", ""));
+        var known = _cluster.State.Stacks["shop"].Spec.Clone();
+        known.Services.Single(service => service.Name == "web").Container.User = "other";
+        var services = known.Services.IntersectBy(sent.Split(' '), service => service.Name);
+        var spec = new StackSpec { Name = "shop", Services = { services }, Networks = { known.Networks } };
+
+        await (await _cluster.AsAsync("shop=deployer")).AskAsync(method, $"'spec':{spec}");
+
+        Assert.Equal("other", _cluster.State.Services["shop/web"].Spec.Container.User);
+    }
+
+    [Theory]
+    [InlineData("user: a", "true", "the changed service web decides who may use its routes")]
+    [InlineData("", "false", "one of its networks changes")]
+    public async Task The_guard_and_the_networks_of_a_service_need_its_permits(string web, string label, string why)
+    {
+        const string Tool = "privileged: true, networks: [default, inner], "
+            + "x-orc-http: {host: a.test, port: 80, forward_auth: {url: 'http://web:80/'}}";
+        await Owner.ApplyTextAsync(Stack(Tool, "", "networks: {inner: {labels: {private: 'true'}}}"));
+        var edit = Stack(Tool, web, $"networks: {{inner: {{labels: {{private: '{label}'}} }} }}");
+
+        var refusal = await (await _cluster.AsAsync("shop=deployer")).DeniedAsync(edit);
+
+        Assert.Contains($"privileged, because {why}", refusal, StringComparison.Ordinal);
+    }
+
     private ComposeProject Stack(string tool, string web, string rest)
     {
         var text = $"services: {{tool: {{image: $IMAGE, {tool}}}, web: {{image: $IMAGE, {web}}} }}\n{rest}";
