@@ -71,7 +71,7 @@ export function SecretsPage() {
     </Action>
   );
   return (
-    <Page title="Secrets" about="No page shows a content. The secrets of a stack come with its compose file.">
+    <Page title="Secrets" about="No page shows a secret's content. The secrets of a stack come with its compose file.">
       <Card title="All secrets" actions={may("secrets") && create}>
         <List kind="SECRET" empty="There is no secret yet." />
       </Card>
