@@ -67,7 +67,7 @@ public sealed class LoopListener : LoopSource, IDisposable
     {
         Notice(isReadable: true, isWritable: false, hasEnded: false);
         if (Stopwatch.GetElapsedTime(_began) > s_handover)
-            _looking.Change(s_laterLook, s_laterLook);
+            _looking.Change(Tick.Until(s_laterLook), s_laterLook);
     }
 
     private unsafe bool TryAccept()

@@ -1,6 +1,7 @@
 using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Containers;
 using Orchestrator.Engine.Volumes;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Previews;
@@ -35,7 +36,7 @@ internal sealed class DiskWatch(string dataDirectory, VolumeStore volumes, Repli
         while (true)
         {
             await LookAsync();
-            await Task.Delay(s_period, cancellationToken);
+            await Tick.NextAsync(s_period, cancellationToken);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Agent.Networking;
@@ -25,8 +26,8 @@ internal static class Mending
         for (var looks = 1L; ; looks++)
         {
             await TryAsync(dataPlane.Publisher.LookAtProgramsAsync, logger, cancellationToken);
-            var waiting = Stopwatch.StartNew();
-            while (s_look - waiting.Elapsed is { Ticks: > 0 } left
+            var (pause, waiting) = (Tick.Until(s_look), Stopwatch.StartNew());
+            while (pause - waiting.Elapsed is { Ticks: > 0 } left
                 && await removals.WaitForEventAsync(left, cancellationToken))
             {
                 if (removals.HasSeenRemoval())

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Agent.Networking;
 
@@ -16,7 +17,7 @@ internal sealed class PeerWatch(DataPlane dataPlane, TimeProvider time, ILogger 
         var (silent, published) = (new SilentPeers(), new HashSet<string>());
         while (true)
         {
-            await Task.Delay(s_pause, time, cancellation);
+            await Tick.NextAsync(s_pause, time, cancellation);
             var peers = dataPlane.ServingPeersInTunnel;
             var asked = silent.ToAsk(peers);
             silent.Note(asked, await TunnelPing.AskAsync(asked, cancellation));

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Doctor;
@@ -44,7 +45,7 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
         var (rounds, sending) = (new AlertRounds(), new Dictionary<AlertChannel, Task>());
         for (_tracker = null; ; _tracker = rounds.Tracker)
         {
-            await Task.Delay(s_pause, cancellation);
+            await Tick.NextAsync(s_pause, cancellation);
             var (state, nowMs) = (store.State, proposals.NowMs);
             if (rounds.Next(state, [.. find()], [.. WorkloadChecks.Unserved(state, nowMs)], nowMs) is { } change)
                 await CommitAsync(change, work, cancellation);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -23,7 +24,7 @@ internal sealed class ClockSteps(ReplicatedStore store, LeaderProposals proposal
             while (true)
             {
                 await ShiftAsync(clock.Jump, cancellation);
-                await Task.Delay(s_look, clock, cancellation);
+                await Tick.NextAsync(s_look, clock, cancellation);
             }
         }
         finally

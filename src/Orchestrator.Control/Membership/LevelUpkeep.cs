@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 
 namespace Orchestrator.Control.Membership;
@@ -22,7 +23,7 @@ internal sealed class LevelUpkeep(
         {
             if (store.IsLeader && store.State is { Cluster: not null, FormatLevel: < FormatLevel.Newest })
                 await TryRaiseAsync(cancellation);
-            await Task.Delay(s_pause, cancellation);
+            await Tick.NextAsync(s_pause, cancellation);
         }
     }
 

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -38,7 +39,7 @@ internal sealed class Standing(ServerDirectory directory, ServerSettings setting
     {
         while (true)
         {
-            await Task.Delay(s_pause, cancellation);
+            await Tick.NextAsync(s_pause, cancellation);
             if (store.LeaderRaftAddress is null || store.Unreachable.Count > 0)
                 await CheckAsync(OthersIn(store.State), cancellation);
         }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Leading;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Fencing;
 using Orchestrator.Model.State;
@@ -36,7 +37,7 @@ internal sealed class LivenessLoop(LeaderWork work)
                 await deciding;
                 deciding = DecideAsync(work.Store.State, limits, signs, cancellation);
             }
-            await Task.Delay(LookPeriod, work.Clock, cancellation);
+            await Tick.NextAsync(LookPeriod, work.Clock, cancellation);
         }
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Doctor;
 using Orchestrator.Model.Routes;
@@ -61,7 +62,7 @@ internal sealed class CertificateOrders(
         var routes = new RouteWait(time);
         while (true)
         {
-            await Task.Delay(Period, time, cancellation);
+            await Tick.NextAsync(Period, time, cancellation);
             // A locked server does not have the data key. So it cannot encrypt a new certificate, and orders none.
             if (key() is not { } sealing)
                 continue;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -43,7 +44,7 @@ internal sealed class KeyUpkeep(HeldKey held, Identity identity, ReplicatedStore
                 await Task.Delay(s_pauseAfterFailure, cancellation);
             }
             // Also without a change, another server may now answer, or a user may have typed the unlock key.
-            await store.WaitForChangeAsync(state.Revision, s_longestWait, cancellation);
+            await store.WaitForChangeAsync(state.Revision, Tick.Until(s_longestWait), cancellation);
             if (store.State.Revision != state.Revision)
                 await Task.Delay(s_debounce, cancellation);
         }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Autoscaling;
 using Orchestrator.Model.State;
@@ -30,7 +31,7 @@ internal sealed class AutoscalingLoop(ReplicatedStore store, LeaderProposals pro
             foreach (var service in services)
                 await ScaleIfNeededAsync(state, service, cancellation);
             uses.ForgetOld();
-            await Task.Delay(s_period, time, cancellation);
+            await Tick.NextAsync(s_period, time, cancellation);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 
@@ -31,8 +32,8 @@ public sealed partial class ReplicatedStore
     private async Task PublishDigestsAsync()
     {
         var (published, at) = (0UL, Stopwatch.GetTimestamp());
-        using var timer = new PeriodicTimer(_options.DigestInterval < s_digestTick ? _options.DigestInterval : s_digestTick);
-        while (await NextTickAsync(timer).ConfigureAwait(false))
+        var period = _options.DigestInterval < s_digestTick ? _options.DigestInterval : s_digestTick;
+        while (await NextTickAsync(period).ConfigureAwait(false))
         {
             var state = State;
             var due = Stopwatch.GetElapsedTime(at) >= _options.DigestInterval || state.Revision - published >= (ulong)_options.DigestEntries;
@@ -41,16 +42,10 @@ public sealed partial class ReplicatedStore
         }
     }
 
-    private async Task<bool> NextTickAsync(PeriodicTimer timer)
+    private async Task<bool> NextTickAsync(TimeSpan period)
     {
-        try
-        {
-            return await timer.WaitForNextTickAsync(_closing.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            return false;
-        }
+        await Tick.NextAsync(period, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !_closing.IsCancellationRequested;
     }
 
     /// <summary>

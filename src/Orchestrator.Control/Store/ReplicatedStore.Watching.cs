@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
 
 namespace Orchestrator.Control.Store;
 
@@ -24,8 +25,7 @@ public sealed partial class ReplicatedStore
     {
         var (leaderless, wasFull) = (new LeaderlessLog(_log, TimeProvider.System), false);
         var stalls = new StallWatch();
-        using var timer = new PeriodicTimer(s_lookPeriod);
-        while (await NextTickAsync(timer).ConfigureAwait(false))
+        while (await NextTickAsync(s_lookPeriod).ConfigureAwait(false))
         {
             leaderless.Check(LeaderRaftAddress, Members.Count, Unreachable, State.Cluster);
             LogRoom(wasFull, wasFull = _room.IsFull);

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Transport;
 
@@ -29,7 +30,7 @@ internal sealed class OwnAdmission(ReplicatedStore store, Identity identity, ILo
             if (_refusal is { } refusal && before is null)
                 logger.LogError(
                     "the other servers refuse this server, so it answers no calls any more: {Reason}", refusal);
-            await Task.Delay(s_pause, cancellation);
+            await Tick.NextAsync(s_pause, cancellation);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Volumes;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
@@ -43,7 +44,8 @@ internal sealed class UpdateLoop(LeaderWork work, ImageLookups lookups)
         while (true)
         {
             await RunRoundAsync(work.Store.State, stop);
-            await Task.Delay(lookups.Pause < s_period ? lookups.Pause : s_period, work.Clock, stop);
+            var pause = lookups.Pause < s_period ? lookups.Pause : Tick.Until(s_period, work.Clock);
+            await Task.Delay(pause, work.Clock, stop);
         }
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Dispatching;
 using Orchestrator.Control.Store;
+using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.State;
@@ -39,9 +40,9 @@ internal sealed class StandbyLoop(
             var operations = new StandbyPlan(groups, facts).Next(state);
             var applied = await Task.WhenAll(operations.Select(operation => ProposeAsync(operation, cancellation)));
             var isUrgent = applied.Contains(true) || groups.Any(group => group.Held == StandbyGroup.HandingOver);
-            await Task.Delay(isUrgent ? s_hurried : s_pause, time, cancellation);
+            await Task.Delay(isUrgent ? s_hurried : Tick.Until(s_pause, time), time, cancellation);
             if (groups.Count == 0)
-                await store.WaitForChangeAsync(state.Revision, s_withoutStandbys, cancellation);
+                await store.WaitForChangeAsync(state.Revision, Tick.Until(s_withoutStandbys), cancellation);
         }
     }
 

@@ -1,3 +1,5 @@
+using Orchestrator.Linux;
+
 namespace Orchestrator.Http.Proxy;
 
 /// <summary>
@@ -16,7 +18,7 @@ internal sealed class ClientTable : IDisposable
     public ClientTable(int max)
     {
         _max = max;
-        _timer = new Timer(_ => Check(), null, s_interval, s_interval);
+        _timer = Tick.Every(s_interval, Check);
     }
 
     public int Count

@@ -82,7 +82,7 @@ public sealed class HttpIngress : IAsyncDisposable
         _plain = new HttpPort(
             () => port, listen, clientsMax,
             (socket, clients) => new ClientServer(socket, gateway, clients, null));
-        _idle = new Timer(_ => CloseIdle(), null, s_idle, s_idle);
+        _idle = Tick.Every(s_idle, CloseIdle);
         _opening = OpenAsync(_stop.Token);
     }
 

@@ -61,7 +61,7 @@ public sealed class IngressProcess : IAsyncDisposable
         {
             Wanted = service => _agent?.Send(new IngressMessage { Wanted = service }),
         };
-        _status = new Timer(_ => SendStatus(), null, s_statusInterval, s_statusInterval);
+        _status = Tick.Every(s_statusInterval, SendStatus);
         new Thread(AcceptAgents) { IsBackground = true, Name = "agents" }.Start();
     }
 
