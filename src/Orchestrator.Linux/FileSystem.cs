@@ -17,6 +17,7 @@ public enum OpenFlags
     Truncate = 0x200,
     Append = 0x400,
     NonBlocking = 0x800,
+    DataSync = 0x1000,
     Directory = 0x10000,
     NoFollow = 0x20000,
     CloseOnExec = 0x80000,
