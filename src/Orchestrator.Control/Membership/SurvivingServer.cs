@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Membership;

@@ -1,7 +1,8 @@
 using System.Buffers;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
@@ -13,7 +14,7 @@ namespace Orchestrator.Control.Store;
 /// written in the background. This is safe, because a state object never changes.
 /// </summary>
 internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snapshots, MemberFile members, NodeSurroundings around)
-    : IStateMachine, IAsyncDisposable
+    : IAsyncDisposable
 {
     private readonly ILogger _log = options.Loggers.CreateLogger<ChangeMachine>();
     private readonly CancellationTokenSource _closing = new();
@@ -21,8 +22,6 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
     private Task _snapshotting = Task.CompletedTask;
     private int _entriesSinceSnapshot;
     private long _bytesSinceSnapshot;
-
-    public ISnapshot? Snapshot => snapshots.Newest;
 
     /// <summary>
     /// Restores the state from the newest snapshot. This must finish before the log is opened, because the log replays
@@ -41,17 +40,17 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
     /// Applies an entry of the log. An exception here stops the server, and also every other server that applies the
     /// same entry. So an invalid change must be refused without an exception.
     /// </summary>
-    public async ValueTask<long> ApplyAsync(LogEntry entry, CancellationToken token)
+    public async Task ApplyAsync(EntryLog log, LoggedEntry entry, byte[] payload)
     {
-        if (entry.Index <= _applied.Index)
-            return _applied.Index;
-        if (entry.IsSnapshot)
-            return await InstallAsync(entry, token).ConfigureAwait(false);
+        var index = entry.Place!.Index;
         try
         {
-            if (entry.IsConfiguration && entry.Length > 0)
-                await members.SaveAsync(entry, token).ConfigureAwait(false);
-            return ApplyEntry(entry);
+            if (entry.IsConfiguration)
+                await members.SaveAsync(payload, index).ConfigureAwait(false);
+            else
+                await ApplyChangesAsync(log, entry, index, payload).ConfigureAwait(false);
+            _applied = _applied with { Index = index, Term = entry.Term };
+            SnapshotWhenDue(payload.Length);
         }
         // Disk errors are not caught here, because they do not stop the server. The log reports them, and the server
         // opens the log again.
@@ -60,7 +59,7 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
             _log.LogCritical(e,
                 "this server stops, because it cannot apply entry {Index} (term {Term}) of the cluster's log; please "
                 + "report this as a bug",
-                entry.Index, entry.Term);
+                index, entry.Term);
             around.Failed(e);
             throw;
         }
@@ -73,12 +72,6 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
         return index == 0 ? Task.CompletedTask : Task.Run(() => snapshots.WriteAsync(state, index, term, token), token);
     }
 
-    public ValueTask ReclaimGarbageAsync(long watermark, CancellationToken token)
-    {
-        snapshots.DeleteBefore(watermark);
-        return ValueTask.CompletedTask;
-    }
-
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync().ConfigureAwait(false);
@@ -86,44 +79,36 @@ internal sealed class ChangeMachine(StoreOptions options, SnapshotDirectory snap
         _closing.Dispose();
     }
 
-    private async ValueTask<long> InstallAsync(LogEntry entry, CancellationToken token)
+    /// <summary>Saves a snapshot of the leader, and continues with its state.</summary>
+    public async Task InstallAsync(IRaftLogEntry entry, long index, CancellationToken token)
     {
-        var state = await snapshots.InstallAsync(entry, token).ConfigureAwait(false);
-        _applied = new(state, entry.Index, entry.Term);
+        var state = await snapshots.InstallAsync(entry, index, token).ConfigureAwait(false);
+        _applied = new(state, index, entry.Term);
         (_entriesSinceSnapshot, _bytesSinceSnapshot) = (0, 0);
         around.Feed.Reset(state);
-        _log.LogInformation("received a snapshot up to entry {Index}", entry.Index);
-        return entry.Index;
+        _log.LogInformation("received a snapshot up to entry {Index}", index);
     }
 
-    private long ApplyEntry(LogEntry entry)
+    private async Task ApplyChangesAsync(EntryLog log, LoggedEntry entry, long index, byte[] payload)
     {
-        if (!entry.IsConfiguration && entry.Length > 0 && entry.TryGetPayload(out var payload))
-            ApplyChanges(entry, payload);
-        else
-            _applied = _applied with { Index = entry.Index, Term = entry.Term };
-        SnapshotWhenDue(entry.Length ?? 0);
-        return entry.Index;
-    }
-
-    private void ApplyChanges(LogEntry entry, ReadOnlySequence<byte> payload)
-    {
-        var (batchId, changes, _) = ChangeEntry.Parse(payload);
-        var (state, revision) = (_applied.State, (ulong)entry.Index);
+        var changes = ChangeEntry.Parse(new ReadOnlySequence<byte>(payload)).Changes;
+        var (state, revision) = (_applied.State, (ulong)index);
         var results = new ChangeResult[changes.Count];
         for (var i = 0; i < results.Length; i++)
         {
             (state, results[i]) = state.Apply(changes[i], revision, (ulong)entry.Term);
             around.Laws.Check(state);
         }
-        _applied = new(state, entry.Index, entry.Term);
+        // Servers replace their keys and certificates by this record, so a restart must not find an earlier one.
+        if (!ReferenceEquals(state.Cluster, _applied.State.Cluster))
+            await log.CheckpointAsync().ConfigureAwait(false);
+        _applied = new(state, index, entry.Term);
         around.Feed.Publish(new(revision, state, changes, Resync: false));
         around.Digests.Check(changes);
         for (var i = 0; i < results.Length; i++)
             around.Time.Follow(changes[i], results[i], state.Cluster);
-        // If this server proposed the entry, the waiting callers get their results. The ids are compared, because after
-        // a change of the leader another entry may have the same index.
-        if (entry.Context is ProposalBatch batch && batch.Id == batchId)
+        // If this server proposed the entry, the waiting callers get their results.
+        if (entry.Context is ProposalBatch batch)
             batch.Results = results;
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
 
 namespace Orchestrator.Control.Store;
 
@@ -32,7 +33,8 @@ internal static class DataCheck
         var snapshots = Path.Combine(directory, "snapshots");
         var covered = Directory.Exists(snapshots)
             ? Directory.GetFiles(snapshots).Max(f => SnapshotFile.FromPath(f)?.Index) : null;
-        return Math.Max(files.ReadCheckpoint()?.Last ?? 0, covered ?? 0);
+        var checkpointed = files.ReadCheckpoint()?.Last ?? 0;
+        return Math.Max(checkpointed + files.ReadTail(checkpointed).Count, covered ?? 0);
     }
 
     /// <param name="directory">The directory of the server's store.</param>
@@ -50,14 +52,14 @@ internal static class DataCheck
             log.LogWarning("{File} was damaged, and this server has made it again. The cluster's data is not damaged",
                 path);
         using var files = new LogFiles(Path.Combine(directory, "wal"));
-        var last = CheckLog(files, snapshot, witness);
-        var vote = CheckVote(files, witness, Math.Max(last > (snapshot?.Index ?? 0) ? files.TermOf(last) : 0, snapshot?.Term ?? 0));
+        var (last, lastTerm) = CheckLog(files, snapshot, witness);
+        var vote = CheckVote(Path.Combine(directory, "wal"), witness, Math.Max(lastTerm, snapshot?.Term ?? 0));
         var members = CheckMembers(memberFile, witness);
         return LogWitness.Begin(path, (witness ?? WitnessRecord.Empty) with { LastIndex = last, IsReplacing = false, Vote = vote, Members = members });
     }
 
-    /// <summary>Checks the log, and returns the index of its last entry.</summary>
-    private static long CheckLog(LogFiles files, SnapshotFile? snapshot, WitnessRecord? witness)
+    /// <summary>Checks the log, and returns the index and the term of its last entry.</summary>
+    private static (long Index, long Term) CheckLog(LogFiles files, SnapshotFile? snapshot, WitnessRecord? witness)
     {
         var covered = snapshot?.Index ?? 0;
         var checkpoint = files.ReadCheckpoint();
@@ -65,22 +67,37 @@ internal static class DataCheck
         // entries, the file was lost.
         if (checkpoint is null && witness is null && covered == 0 && files.Holds(1) && files.Holds(2))
             throw new DamagedDataException(files.CheckpointFile, "it is missing or empty, but the log has entries");
-        var (committed, last) = checkpoint ?? (0, 0);
-        if (witness is { IsReplacing: true } && last > Math.Max(witness.LastIndex, covered))
-            files.EndAt(committed, last = Math.Max(witness.LastIndex, covered));
-        if (witness is not null && Math.Max(last, covered) < witness.LastIndex)
-            throw new DamagedDataException(files.CheckpointFile, $"it {(checkpoint is null ? "is missing or empty" : $"ends the log at entry {last}")}, "
-                + $"but this server has acknowledged entry {witness.LastIndex}");
-        for (var index = covered + 1; index <= last; index++)
-            CheckEntry(files, index, isAfterSnapshot: snapshot is not null);
-        return Math.Max(last, covered);
+        var (committed, checkpointed) = checkpoint ?? (0, 0);
+        var kept = witness is { IsReplacing: true } ? Math.Max(witness.LastIndex, covered) : long.MaxValue;
+        if (checkpointed > kept)
+            files.WriteCheckpoint(committed, checkpointed = kept);
+        EntryPlace? newest = null;
+        for (var index = covered + 1; index <= checkpointed; index++)
+            newest = CheckEntry(files, index, isAfterSnapshot: snapshot is not null);
+        var tail = files.ReadTail(checkpointed).FindAll(place => place.Index <= kept);
+        newest = tail.LastOrDefault() ?? newest;
+        var last = Math.Max(checkpointed + tail.Count, covered);
+        if (last < witness?.LastIndex)
+            throw Incomplete(files, checkpoint is null ? null : last, newest, witness.LastIndex);
+        files.Rewrite(tail.FindAll(place => place.Index > (witness?.LastIndex ?? 0)));
+        return (last, newest?.Term ?? 0);
     }
 
-    private static void CheckEntry(LogFiles files, long index, bool isAfterSnapshot)
+    private static DamagedDataException Incomplete(LogFiles files, long? last, EntryPlace? newest, long acknowledged)
+    {
+        var fault = last is null ? "is missing or empty" : $"ends the log at entry {last}";
+        var page = newest is null ? "" : $"; the next entry is not in {files.Data.PathAt(newest.End)} either";
+        return new DamagedDataException(
+            files.CheckpointFile, $"it {fault}, but this server has acknowledged entry {acknowledged}{page}");
+    }
+
+    private static EntryPlace CheckEntry(LogFiles files, long index, bool isAfterSnapshot)
     {
         try
         {
-            files.TermOf(index);
+            var place = files.ReadPlace(index);
+            files.ReadPayload(place);
+            return place;
         }
         catch (DamagedDataException e) when (index == 1 && !isAfterSnapshot)
         {
@@ -89,20 +106,21 @@ internal static class DataCheck
         }
     }
 
-    private static byte[] CheckVote(LogFiles files, WitnessRecord? witness, long lastTerm)
+    private static byte[] CheckVote(string directory, WitnessRecord? witness, long lastTerm)
     {
-        var vote = files.ReadVote();
+        var (vote, file) = (VoteFile.Read(directory), VoteFile.PathIn(directory));
         var known = witness?.Vote ?? [];
-        if (vote.Length != LogFiles.VoteSize)
-            return lastTerm == 0 && known.Length == 0 && vote.Length < LogFiles.VoteSize ? []
-                : throw new DamagedDataException(files.VoteFile, $"expected {LogFiles.VoteSize} bytes, found {vote.Length}");
-        var term = LogFiles.TermIn(vote);
-        var least = Math.Max(lastTerm, known.Length > 0 ? LogFiles.TermIn(known) : 0);
+        if (vote.Length != VoteFile.Size)
+            return lastTerm == 0 && known.Length == 0 && vote.Length < VoteFile.Size ? []
+                : throw new DamagedDataException(file, $"expected {VoteFile.Size} bytes, found {vote.Length}");
+        var term = VoteFile.TermIn(vote);
+        var least = Math.Max(lastTerm, known.Length > 0 ? VoteFile.TermIn(known) : 0);
         if (term < least || (witness is not null && term > least + TermsMax))
-            throw new DamagedDataException(files.VoteFile, $"it says term {term}, but this server was in term {least}");
-        if (known.Length > 0 && term == LogFiles.TermIn(known) && LogFiles.HasVoted(known) && !vote.AsSpan().SequenceEqual(known))
+            throw new DamagedDataException(file, $"it says term {term}, but this server was in term {least}");
+        if (known.Length > 0 && term == VoteFile.TermIn(known) && VoteFile.HasVoted(known)
+            && !vote.AsSpan().SequenceEqual(known))
             throw new DamagedDataException(
-                files.VoteFile, $"in term {term}, this server voted for another server than the one in this file");
+                file, $"in term {term}, this server voted for another server than the one in this file");
         return vote;
     }
 

@@ -2,11 +2,12 @@ using System.Net;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
+using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Linux;
+using Orchestrator.Model;
 
 namespace Orchestrator.Control.Store;
 
@@ -48,7 +49,7 @@ internal sealed class RaftNode : IAsyncDisposable
     /// <summary>
     /// The error because of which this Raft node must be closed and opened again, or null if it works.
     /// </summary>
-    public Exception? Failure => _failure ?? _entries.Failure;
+    public Exception? Failure => _failure ?? _entries.Log.Failure;
 
     public ulong Term => (ulong)((IPersistentState)_entries).Term;
 
@@ -85,7 +86,9 @@ internal sealed class RaftNode : IAsyncDisposable
             DurableFile.FlushDirectory(options.Directory);
             witness.Members(await File.ReadAllBytesAsync(memberPath, token).ConfigureAwait(false));
         };
-        var entries = new DurableLog(LogOptions(options), machine, witness);
+        var log = new LogParts(Path.Combine(options.Directory, "wal"), snapshots, witness, machine.ApplyAsync,
+            MayHaveTail: () => around.Feed.State.FormatLevel >= FormatLevel.Fifth);
+        var entries = new DurableLog(log, machine.InstallAsync);
         var cluster = new RaftGroup(options, memberFile, snapshots, room, witness)
         {
             AuditTrail = entries,
@@ -96,9 +99,8 @@ internal sealed class RaftNode : IAsyncDisposable
         try
         {
             // Read the log before the group starts, because the log may contain a newer list of members.
-            RaftGroup.Bind(entries, memberFile);
             await entries.InitializeAsync(cancellation).ConfigureAwait(false);
-            if (options.Seed is { } seed && entries.LastEntryIndex == 0)
+            if (options.Seed is { } seed && entries.Log.Last == 0)
                 await BeginWithAsync(entries, seed, cancellation).ConfigureAwait(false);
             soloTerm = await ElectAloneAsync(entries, memberFile, self, cancellation).ConfigureAwait(false);
             cluster.NoteVote();
@@ -154,18 +156,6 @@ internal sealed class RaftNode : IAsyncDisposable
         parts.MemberFile.Dispose();
         parts.Snapshots.Dispose();
     }
-
-    private static WriteAheadLog.Options LogOptions(StoreOptions options) => new()
-    {
-        Location = Path.Combine(options.Directory, "wal"),
-        // DotNext's log consists of files of this size. With its default of 4 KB there would be very many, which is
-        // slower. A log entry must not be larger than one file.
-        ChunkSize = LogFiles.DataPageSize,
-        HashAlgorithm = WriteAheadLog.IntegrityHashAlgorithm.Crc32,
-        // With memory-mapped files, a full disk would end the process by the signal SIGBUS. With ordinary writes,
-        // DotNext reports an error, and the server can continue.
-        MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory,
-    };
 
     private static async Task<MemberFile> OpenMembersAsync(string directory, string path, EndPoint? first, CancellationToken cancellation)
     {
@@ -230,7 +220,7 @@ internal sealed class RaftNode : IAsyncDisposable
             while (true)
             {
                 var lost = await _cluster.WaitForLeadershipAsync(_closing.Token).ConfigureAwait(false);
-                var term = await LeadershipTermAsync().ConfigureAwait(false);
+                var term = LeadershipTerm();
                 if (lost.IsCancellationRequested)
                     continue;
                 _log.LogInformation("this server is the leader now, in term {Term}", term);
@@ -259,14 +249,7 @@ internal sealed class RaftNode : IAsyncDisposable
     /// first commits an entry of its own. The term of the log may already be higher if the server is about to lose the
     /// leadership. If this server is the only one, it may have no such entry yet, so <c>_soloTerm</c> is used.
     /// </summary>
-    private async Task<long> LeadershipTermAsync()
-    {
-        var last = _entries.LastCommittedEntryIndex;
-        if (last == 0)
-            return _soloTerm;
-        using var reader = await _entries.ReadAsync(last, last, _closing.Token).ConfigureAwait(false);
-        return Math.Max(_soloTerm, reader[0].Term);
-    }
+    private long LeadershipTerm() => Math.Max(_soloTerm, _entries.Log.TermAt(_entries.Log.Committed));
 
     private async Task WhenLostAsync(CancellationToken lost)
     {

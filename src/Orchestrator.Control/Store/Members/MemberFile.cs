@@ -1,8 +1,8 @@
 using System.Net;
 using DotNext.Buffers;
+using DotNext.IO;
 using DotNext.Net;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Control.Store.Members;
@@ -63,12 +63,9 @@ internal sealed class MemberFile : PersistentClusterConfigurationStorage<EndPoin
         await WriteAsync(path, only, lastIndex + 1, token).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Saves the list of members that an old log entry contains. The server reads the log when it starts, before
-    /// DotNext gets this file. So DotNext cannot save the list itself.
-    /// </summary>
-    public async ValueTask SaveAsync(LogEntry members, CancellationToken token) =>
-        await ((IClusterConfigurationStorage)this).SaveConfigurationAsync(members, members.Index, token).ConfigureAwait(false);
+    /// <summary>Saves the list of members of a log entry, unless the file has a later one.</summary>
+    public async Task SaveAsync(byte[] members, long index) =>
+        await ((IClusterConfigurationStorage)this).SaveConfigurationAsync(new BinaryTransferObject(members), index);
 
     protected override void Encode(EndPoint address, ref BufferWriterSlim<byte> output) => output.WriteEndPoint(address);
 

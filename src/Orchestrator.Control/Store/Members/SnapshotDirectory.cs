@@ -1,5 +1,5 @@
 using DotNext.IO;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using DotNext.Net.Cluster.Consensus.Raft;
 using Orchestrator.Linux;
 using Orchestrator.Model.State;
 
@@ -55,10 +55,10 @@ internal sealed class SnapshotDirectory : IDisposable
     }
 
     /// <summary>Saves a snapshot that the leader sent.</summary>
-    public async ValueTask<ClusterState> InstallAsync(LogEntry entry, CancellationToken token)
+    public async ValueTask<ClusterState> InstallAsync(IRaftLogEntry entry, long index, CancellationToken token)
     {
         ClusterState? received = null;
-        await AddAsync(entry.Index, entry.Term, ReceiveAsync, token).ConfigureAwait(false);
+        await AddAsync(index, entry.Term, ReceiveAsync, token).ConfigureAwait(false);
         return received!;
 
         async ValueTask ReceiveAsync(FileStream file)

@@ -1,175 +1,137 @@
+using DotNext.IO;
 using DotNext.IO.Log;
+using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
-using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Control.Store.Peers;
 
 /// <summary>
-/// The Raft log. It corrects two faults of DotNext's log. DotNext confirms entries to the leader before they are on the
-/// disk. If entries arrive a second time, it also deletes the later ones, although Raft allows this only if terms
-/// conflict (5.3). RaftCluster uses the log through an interface, so only the affected methods are implemented again.
+/// Presents <see cref="EntryLog"/> and <see cref="VoteFile"/> to DotNext's Raft. Its interface has an internal member,
+/// so this class must derive from DotNext's own log. That log stays empty, and nobody may use its methods.
 /// </summary>
-internal sealed class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>
+internal sealed class DurableLog : WriteAheadLog, IPersistentState
 {
-    private readonly IStateMachine _machine;
-    private readonly LogWitness? _witness;
+    private readonly VoteFile _vote;
+    private readonly Func<IRaftLogEntry, long, CancellationToken, Task> _install;
 
-    /// <summary>
-    /// Opens the log. <paramref name="witness"/> is a file that records which entries this server has on disk.
-    /// </summary>
-    public DurableLog(Options options, IStateMachine machine, LogWitness? witness = null)
-        : base(options, machine) => (_machine, _witness) = (machine, witness);
+    /// <param name="install">Saves a snapshot with this index, and replaces the state.</param>
+    public DurableLog(LogParts parts, Func<IRaftLogEntry, long, CancellationToken, Task> install)
+        : base(EmptyLogIn(parts.Directory), IStateMachine.CreateNoOp()) =>
+        (_vote, _install, Log) = (new VoteFile(parts.Directory), install, new EntryLog(parts));
 
-    /// <summary>The error after which the log can write nothing any more, or null if the log works.</summary>
-    public Exception? Failure => WaitForApplyAsync(0, CancellationToken.None).AsTask().Exception?.InnerException;
+    public EntryLog Log { get; }
 
-    /// <summary>The term and index of the last entry.</summary>
-    public async ValueTask<(long Term, long Index)> LastEntryAsync(CancellationToken token)
+    long IPersistentState.Term => _vote.Term;
+
+    long IAuditTrail.LastEntryIndex => Log.Last;
+
+    long IAuditTrail.LastCommittedEntryIndex => Log.Committed;
+
+    public override Task InitializeAsync(CancellationToken token = default) =>
+        Log.WaitForApplyAsync(Log.Committed, token).AsTask();
+
+    bool IPersistentState.IsVotedFor(in ClusterMemberId id) => _vote.VotedFor is not { } chosen || chosen == id;
+
+    async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
     {
-        var last = LastEntryIndex;
-        return (await TermAtAsync(last, token).ConfigureAwait(false), last);
+        await SaveVoteAsync(_vote.Term + 1, member, token);
+        return _vote.Term;
     }
+
+    ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token) =>
+        SaveVoteAsync(term, resetLastVote ? null : _vote.VotedFor, token);
+
+    ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token) =>
+        SaveVoteAsync(_vote.Term, member, token);
+
+    ValueTask IAuditTrail.WaitForApplyAsync(CancellationToken token) => Log.WaitForApplyAsync(Log.Applied + 1, token);
+
+    ValueTask IAuditTrail.WaitForApplyAsync(long index, CancellationToken token) => Log.WaitForApplyAsync(index, token);
+
+    ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken token) => Log.CommitAsync(endIndex, token);
+
+    async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token) =>
+        Log.Propose(await CopyAsync(entry, token), token)
+        ?? throw new DotNext.Net.Cluster.Consensus.Raft.NotLeaderException();
 
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
     {
-        var sent = entries.RemainingCount;
-        if (startIndex > LastEntryIndex || !skipCommitted)
-            await AppendAsync(entries, startIndex, skipCommitted, token).ConfigureAwait(false);
-        else
-            await AppendNewAsync(entries, startIndex, token).ConfigureAwait(false);
-        if (sent > 0)
-            await FlushAllAsync(token).ConfigureAwait(false);
+        var copies = new List<LoggedEntry>();
+        while (await entries.MoveNextAsync())
+            copies.Add(await CopyAsync(entries.Current, token));
+        await Log.AcceptAsync(startIndex, copies).WaitAsync(token);
     }
 
-    /// <summary>Appends a snapshot from the leader.</summary>
-    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken token)
-    {
-        await AppendAsync(entry, startIndex, token).ConfigureAwait(false);
-        if (entry.IsSnapshot)
-            _witness?.Acknowledge(startIndex);
-    }
+    /// <summary>DotNext calls this only with a snapshot.</summary>
+    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
+        TEntry entry, long startIndex, CancellationToken token) =>
+        await Log.InstallAsync(startIndex, entry.Term, () => _install(entry, startIndex, token));
 
-    async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken token)
-    {
-        var committed = await CommitAsync(endIndex, token).ConfigureAwait(false);
-        _witness?.Acknowledge(endIndex);
-        return committed;
-    }
-
-    /// <summary>
-    /// Appends an entry that this server proposes as the leader. If the log already has an entry of a later term,
-    /// another server leads now, and the entry is refused.
-    /// </summary>
-    async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token)
-    {
-        if (await TermAtAsync(LastEntryIndex, token).ConfigureAwait(false) > entry.Term)
-            throw new DotNext.Net.Cluster.Consensus.Raft.NotLeaderException();
-        return await AppendAsync(entry, token).ConfigureAwait(false);
-    }
-
-    /// <summary>
-    /// Sends a copy of the entries to a follower. Without the copy, DotNext would lock the log until a slow follower
-    /// has received them. All other work would then wait, because old entries cannot be deleted meanwhile. Snapshots
-    /// are files and need no lock.
+    /// <summary>Gives the reader the term of one entry, a part of the entries, or the snapshot with the first one.
     /// </summary>
     async ValueTask<TResult> IAuditTrail<IRaftLogEntry>.ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token)
     {
-        if (reader.LogEntryMetadataOnly || startIndex > endIndex)
-            return await ReadAsync(reader, startIndex, endIndex, token).ConfigureAwait(false);
-        while (true)
-        {
-            if (_machine.Snapshot is { } snapshot && snapshot.Index >= startIndex)
-                return await reader.ReadAsync<ISnapshot, ISnapshot[]>([snapshot], snapshot.Index, token).ConfigureAwait(false);
-            using var chunk = await CopyAsync(startIndex, endIndex, token).ConfigureAwait(false);
-            if (chunk is not null)
-                return await reader.ReadAsync<WireEntry, EntryChunk>(chunk, null, token).ConfigureAwait(false);
-        }
+        if (startIndex > endIndex)
+            return await reader.ReadAsync<WireEntry, EntryChunk>(EntryChunk.Empty, null, token);
+        if (reader.LogEntryMetadataOnly)
+            return await reader.ReadAsync<WireEntry, WireEntry[]>(
+                [new WireEntry { Term = Log.TermAt(startIndex), Payload = default }], null, token);
+        using var chunk = ReadChunk(startIndex, endIndex - startIndex + 1);
+        if (chunk is not null)
+            return await reader.ReadAsync<WireEntry, EntryChunk>(chunk, null, token);
+        var snapshot = Log.Snapshot!;
+        return await reader.ReadAsync<ISnapshot, ISnapshot[]>([snapshot], snapshot.Index, token);
     }
 
-    /// <summary>Copies entries. Returns null if a snapshot has replaced them meanwhile.</summary>
-    private async ValueTask<EntryChunk?> CopyAsync(long startIndex, long endIndex, CancellationToken token)
+    protected override async ValueTask DisposeAsyncCore()
     {
-        using var entries = await ReadAsync(startIndex, endIndex, token).ConfigureAwait(false);
-        return entries[0].IsSnapshot ? null : EntryChunk.Of(entries);
+        await Log.DisposeAsync();
+        await base.DisposeAsyncCore();
     }
 
-    private async ValueTask AppendNewAsync<TEntry>(ILogEntryProducer<TEntry> entries, long index, CancellationToken token)
-        where TEntry : IRaftLogEntry
+    // Its checkpoint is emptied, because damage to that file must not stop a start.
+    private static Options EmptyLogIn(string directory)
     {
-        while (await entries.MoveNextAsync().ConfigureAwait(false))
+        var location = Path.Combine(directory, "unused");
+        DurableFile.MakeDirectory(location);
+        File.WriteAllBytes(Path.Combine(location, "checkpoint"), []);
+        return new Options { Location = location, MemoryManagement = MemoryManagementStrategy.PrivateMemory };
+    }
+
+    private static async ValueTask<LoggedEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken token)
+        where TEntry : IRaftLogEntry =>
+        new LoggedEntry(entry.Term, entry.IsConfiguration, await entry.ToByteArrayAsync(token: token))
         {
-            // Read Current for every entry, even if the log already has the entry. RaftCluster checks the term of an
-            // entry only when this property is read.
-            var term = entries.Current.Term;
-            if (!await HoldsAsync(index, term, token).ConfigureAwait(false))
+            Context = entry is BinaryLogEntry proposed ? proposed.Context : null,
+        };
+
+    private async ValueTask SaveVoteAsync(long term, ClusterMemberId? votedFor, CancellationToken token) =>
+        await Task.Run(() => _vote.Save(term, votedFor), token);
+
+    private EntryChunk? ReadChunk(long first, long wanted)
+    {
+        if (Log.Range(first, (int)Math.Min(wanted, EntryChunk.EntriesMax)) is not { } entries)
+            return null;
+        using var files = Log.OpenFiles();
+        try
+        {
+            return EntryChunk.Of(entries.Select(entry => new WireEntry
             {
-                await BeginReplacingAsync(index, token).ConfigureAwait(false);
-                await AppendAsync(new FromCurrent<TEntry>(entries), index, skipCommitted: true, token).ConfigureAwait(false);
-                return;
-            }
-            index++;
+                Term = entry.Term, IsConfiguration = entry.IsConfiguration, Payload = entry.Read(files),
+            }), wanted);
         }
-    }
-
-    private async ValueTask FlushAllAsync(CancellationToken token)
-    {
-        var last = LastEntryIndex;
-        await FlushAsync(token).ConfigureAwait(false);
-        _witness?.Acknowledge(last);
-    }
-
-    /// <summary>
-    /// Records in the witness file that entries of the log are about to be replaced. After a crash in between, the log
-    /// may have a mixture of old and new entries. The next start removes them, which is safe because the new ones were
-    /// not acknowledged.
-    /// </summary>
-    private async ValueTask BeginReplacingAsync(long index, CancellationToken token)
-    {
-        if (_witness is null || index > LastEntryIndex)
-            return;
-        await FlushAsync(token).ConfigureAwait(false);
-        _witness.BeginReplacing(index - 1);
-    }
-
-    private async ValueTask<bool> HoldsAsync(long index, long term, CancellationToken token)
-    {
-        if (index <= LastCommittedEntryIndex)
-            return true;
-        return index <= LastEntryIndex && await TermAtAsync(index, token).ConfigureAwait(false) == term;
-    }
-
-    private async ValueTask<long> TermAtAsync(long index, CancellationToken token)
-    {
-        if (index == 0)
-            return 0;
-        using var reader = await ReadAsync(index, index, token).ConfigureAwait(false);
-        return reader[0].Term;
-    }
-
-    /// <summary>
-    /// Returns the remaining <paramref name="entries"/>, beginning with the current one. The log calls MoveNextAsync
-    /// before it reads, so without this class it would skip the current entry.
-    /// </summary>
-    private sealed class FromCurrent<TEntry>(ILogEntryProducer<TEntry> entries) : ILogEntryProducer<TEntry>
-        where TEntry : IRaftLogEntry
-    {
-        private bool _moved;
-
-        public TEntry Current => entries.Current;
-
-        public long RemainingCount => entries.RemainingCount + (_moved ? 0 : 1);
-
-        public ValueTask<bool> MoveNextAsync()
+        catch (Exception error) when (error is IOException or DamagedDataException)
         {
-            if (_moved)
-                return entries.MoveNextAsync();
-            _moved = true;
-            return new(true);
+            // A new snapshot may have deleted the pages meanwhile. Otherwise the next start of the log judges them.
+            if (first <= Log.Snapshot?.Index)
+                return null;
+            Log.Fail(error);
+            throw;
         }
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Orchestrator.Control.Store.Peers;
 
@@ -44,12 +43,15 @@ internal sealed class EntryChunk : IReadOnlyList<WireEntry>, IDisposable
     public WireEntry this[int index] => Parse(Bytes, Count)[index];
 
     /// <summary>Copies as many of the first entries as fit into the limits, but at least one.</summary>
-    public static EntryChunk Of(WriteAheadLog.LogEntryReader entries)
+    /// <param name="wanted">The number of entries that the follower lacks.</param>
+    public static EntryChunk Of(IEnumerable<WireEntry> entries, long wanted)
     {
-        var (count, size) = Fitting(entries);
-        var chunk = new EntryChunk { Count = count, IsPartial = count < entries.Count, _bytes = ArrayPool<byte>.Shared.Rent(size) };
-        for (var i = 0; i < count; i++)
-            chunk.Add(entries[i]);
+        var (fitting, size) = Fitting(entries);
+        var chunk = new EntryChunk
+        {
+            Count = fitting.Count, IsPartial = fitting.Count < wanted, _bytes = ArrayPool<byte>.Shared.Rent(size),
+        };
+        fitting.ForEach(chunk.Add);
         return chunk;
     }
 
@@ -86,25 +88,28 @@ internal sealed class EntryChunk : IReadOnlyList<WireEntry>, IDisposable
         };
     }
 
-    private static (int Count, int Size) Fitting(WriteAheadLog.LogEntryReader entries)
+    private static (List<WireEntry> Entries, int Size) Fitting(IEnumerable<WireEntry> entries)
     {
-        var (count, size) = (0, 0L);
-        while (count < entries.Count && count < EntriesMax && size < BytesMax)
-            size += HeaderSize + (entries[count++].Length ?? 0);
-        return (count, checked((int)size));
+        var (fitting, size) = (new List<WireEntry>(), 0);
+        foreach (var entry in entries)
+        {
+            fitting.Add(entry);
+            size += HeaderSize + entry.Payload.Length;
+            if (size >= BytesMax)
+                break;
+        }
+        return (fitting, size);
     }
 
-    private void Add(LogEntry entry)
+    private void Add(WireEntry entry)
     {
-        if (!entry.TryGetPayload(out var payload))
-            throw new InvalidOperationException(
-                $"entry {entry.Index} is a snapshot, which cannot be sent among entries");
+        var payload = entry.Payload.Span;
         var target = _bytes.AsSpan(_length);
         BinaryPrimitives.WriteInt64LittleEndian(target, entry.Term);
         target[8] = (byte)((entry.IsConfiguration ? Configuration : 0) | (entry.CommandId is null ? 0 : HasCommandId));
         BinaryPrimitives.WriteInt32LittleEndian(target[9..], entry.CommandId ?? 0);
-        BinaryPrimitives.WriteInt32LittleEndian(target[13..], (int)payload.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(target[13..], payload.Length);
         payload.CopyTo(target[HeaderSize..]);
-        _length += HeaderSize + (int)payload.Length;
+        _length += HeaderSize + payload.Length;
     }
 }

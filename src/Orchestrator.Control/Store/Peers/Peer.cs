@@ -106,7 +106,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     }
 
     /// <summary>
-    /// Asks the member whether its disk has room, and for its last entry (<see cref="RaftGroup.OnRoomAsync"/>). Returns
+    /// Asks the member whether its disk has room, and for its last entry (<see cref="RaftGroup.OnRoom"/>). Returns
     /// null if the member does not answer, or if its version does not know this request.
     /// </summary>
     public async Task<Answer?> AskRoomAsync(CancellationToken token)
@@ -194,6 +194,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     {
         var read = _group.LastRead;
         Interlocked.Increment(ref _begun);
+        _group.Heartbeats.NoteRequest();
         try
         {
             var answer = await _log.AskAsync(exchange, _group.SilenceTimeout, token).ConfigureAwait(false);

@@ -34,7 +34,7 @@ internal sealed class PeerSession(
             WithSignsOfLifeAsync(group.OnAppendAsync(sender, AppendRequest.Parse(request.Body), closing)),
         FrameKind.Synchronize =>
             WithSignsOfLifeAsync(group.OnSynchronizeAsync(SynchronizeRequest.Parse(request.Body), closing)),
-        FrameKind.Room => WithSignsOfLifeAsync(group.OnRoomAsync(closing)),
+        FrameKind.Room => Task.FromResult(group.OnRoom()),
         FrameKind.Snapshot => SnapshotAsync(sender, SnapshotRequest.Parse(request.Body)),
         _ => throw Unexpected(request.Kind),
     };

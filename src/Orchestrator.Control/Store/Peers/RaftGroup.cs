@@ -9,6 +9,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store.Peers;
@@ -42,9 +43,12 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         (_options, _memberFile, Snapshots, _room, _witness) = (options, members, snapshots, room, witness);
         _self = RaftAddress.Parse(options.PublicAddress);
         Logger = options.Loggers.CreateLogger(LogCategory);
+        Heartbeats = new HeartbeatTimer(TimeProvider.System, Hurry);
     }
 
     public SnapshotDirectory Snapshots { get; }
+
+    public HeartbeatTimer Heartbeats { get; }
 
     /// <summary>Returns the cluster's state as this server knows it now.</summary>
     public required Func<ClusterState> State { get; init; }
@@ -80,12 +84,6 @@ internal sealed class RaftGroup : RaftCluster<Peer>
 
     protected override ILogger Logger { get; }
 
-    /// <summary>
-    /// Gives the log access to the file with the list of members. This must be done before the group starts, because
-    /// the log then reads its old entries, and some of them change this list.
-    /// </summary>
-    public static void Bind(DurableLog entries, MemberFile members) => IRaftCluster.SetConfigurationStorage(entries, members);
-
     public override async Task StartAsync(CancellationToken token = default)
     {
         IRaftCluster.SetConfigurationStorage(AuditTrail, _memberFile);
@@ -107,6 +105,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         _memberLists.Writer.TryComplete();
         await _following.ConfigureAwait(false);
         await base.StopAsync(token).ConfigureAwait(false);
+        Heartbeats.Dispose();
     }
 
     /// <summary>
@@ -245,9 +244,9 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     /// Returns whether this server has room on its disk, and the end of its log. A server whose disk is full asks the
     /// others for this, to find out whether one of them can lead instead.
     /// </summary>
-    public async Task<Answer> OnRoomAsync(CancellationToken token)
+    public Answer OnRoom()
     {
-        var (term, index) = await Entries.LastEntryAsync(token).ConfigureAwait(false);
+        var (term, index) = Entries.LastEntry();
         return new(term, (byte)(_room.IsFull ? 0 : 1), index);
     }
 
@@ -259,7 +258,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     {
         if (!_room.IsFull)
             return false;
-        var own = await Entries.LastEntryAsync(token).ConfigureAwait(false);
+        var own = Entries.LastEntry();
         var others = await Task.WhenAll(Members.Where(p => p.IsRemote).Select(p => p.AskRoomAsync(token))).ConfigureAwait(false);
         return others.Any(o => o is { Value: 1 } answer && (answer.Term, answer.Index).CompareTo(own) >= 0);
     }
@@ -272,9 +271,9 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     /// <summary>
     /// Records this server's vote in the witness file, so that the next start notices if the log's vote file was lost.
     /// </summary>
-    public void NoteVote() => _witness.Vote(File.ReadAllBytes(Path.Combine(_options.Directory, "wal", "state")));
+    public void NoteVote() => _witness.Vote(VoteFile.Read(Path.Combine(_options.Directory, "wal")));
 
-    private DurableLog Entries => (DurableLog)AuditTrail;
+    private EntryLog Entries => ((DurableLog)AuditTrail).Log;
 
     private static ClusterMemberId IdOf(Hello sender) => ClusterMemberId.FromEndPoint(RaftAddress.Parse(sender.Address));
 
@@ -293,7 +292,11 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     private async Task FollowMembersAsync()
     {
         await foreach (var members in _memberLists.Reader.ReadAllAsync().ConfigureAwait(false))
+        {
             await ApplyMembersAsync(members, LifecycleToken).ConfigureAwait(false);
+            // A new member learns of its addition by the next heartbeat.
+            Hurry();
+        }
     }
 
     private async Task ApplyMembersAsync(IClusterConfiguration<EndPoint> members, CancellationToken token)
@@ -318,8 +321,8 @@ internal sealed class RaftGroup : RaftCluster<Peer>
             UpperValue = (int)options.ElectionTimeoutMax.TotalMilliseconds,
         };
 
-        // Followers learn of commits by heartbeats, so a longer election timeout must not make these rarer.
-        public double HeartbeatThreshold => TimeSpan.FromMilliseconds(150) / options.ElectionTimeout;
+        // This period only matters without followers, see HeartbeatTimer.
+        public double HeartbeatThreshold => 0.6;
 
         public bool Standby => false;
 

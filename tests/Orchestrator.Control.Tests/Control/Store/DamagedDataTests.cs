@@ -4,6 +4,7 @@ using Orchestrator.Control;
 using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
+using Orchestrator.Control.Store.RaftLog;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;

@@ -1,11 +1,11 @@
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Orchestrator.Backups;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.State;
+using Orchestrator.Tests.Control.Store.RaftLog;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
@@ -78,28 +78,19 @@ public sealed class PeersTests
     [Fact]
     public async Task Entries_leave_the_log_in_parts_of_bounded_size()
     {
-        var directory = Directory.CreateTempSubdirectory("orc-log-");
-        try
+        await using var disk = new LogOnDisk();
+        await disk.AcceptAsync(1, 1, [.. Enumerable.Repeat(new byte[300_000], 20)]);
+        await disk.ApplyAsync(10);
+        IAuditTrail<IRaftLogEntry> asDotNextReads = disk.Durable;
+        var (sizes, next) = (new List<int>(), 1L);
+        while (next <= 20)
         {
-            await using var log = new DurableLog(new WriteAheadLog.Options { Location = directory.FullName, ChunkSize = 4 << 20 }, IStateMachine.CreateNoOp(1000));
-            var entry = new BinaryLogEntry { Term = 1, Content = new byte[300_000] };
-            for (var i = 0; i < 20; i++)
-                await log.AppendAsync(entry, StoreCluster.Deadline);
-            IAuditTrail<IRaftLogEntry> asDotNextReads = log;
-            var (sizes, next) = (new List<int>(), 1L);
-            while (next <= 20)
-            {
-                var part = await asDotNextReads.ReadAsync(new Parts(), next, 20, StoreCluster.Deadline);
-                Assert.Equal(next + part.Length <= 20, part.IsPartial);
-                sizes.Add(part.Length);
-                next += part.Length;
-            }
-            Assert.Equal(new[] { 4, 4, 4, 4, 4 }, sizes);
+            var part = await asDotNextReads.ReadAsync(new Parts(), next, 20, StoreCluster.Deadline);
+            Assert.Equal(next + part.Length <= 20, part.IsPartial);
+            sizes.Add(part.Length);
+            next += part.Length;
         }
-        finally
-        {
-            directory.Delete(recursive: true);
-        }
+        Assert.Equal(new[] { 4, 4, 4, 4, 4 }, sizes);
     }
 
     [Theory]

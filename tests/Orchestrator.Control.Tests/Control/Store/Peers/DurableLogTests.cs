@@ -1,7 +1,6 @@
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
-using Orchestrator.Control.Store.Peers;
+using Orchestrator.Tests.Control.Store.RaftLog;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store.Peers;
@@ -11,17 +10,14 @@ namespace Orchestrator.Tests.Control.Store.Peers;
 /// </summary>
 public sealed class DurableLogTests : IAsyncDisposable
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-log-");
-    private readonly DurableLog _log;
-
-    public DurableLogTests() => _log = Open();
+    private readonly LogOnDisk _disk = new LogOnDisk();
 
     [Fact]
     public async Task An_older_request_that_arrives_late_drops_nothing()
     {
         await AppendAsync(1, 1, 1, 1, 1);
         await AppendAsync(1, 1, 1);
-        Assert.Equal("1 1 1 1", await TermsAsync());
+        Assert.Equal("1 1 1 1", Terms());
     }
 
     [Fact]
@@ -29,7 +25,7 @@ public sealed class DurableLogTests : IAsyncDisposable
     {
         await AppendAsync(1, 1, 1, 1, 1);
         await AppendAsync(2, 1, 2);
-        Assert.Equal("1 1 2", await TermsAsync());
+        Assert.Equal("1 1 2", Terms());
     }
 
     [Fact]
@@ -37,61 +33,39 @@ public sealed class DurableLogTests : IAsyncDisposable
     {
         await AppendAsync(1, 1, 1);
         await AppendAsync(2, 1, 1, 2);
-        Assert.Equal("1 1 1 2", await TermsAsync());
+        Assert.Equal("1 1 1 2", Terms());
     }
 
     [Fact]
     public async Task Entries_are_on_disk_before_they_are_acknowledged()
     {
         await AppendAsync(1, 1, 1, 1);
-        var copy = Directory.CreateDirectory(Path.Combine(_directory.FullName, "as-after-a-crash"));
-        Copy(Path.Combine(_directory.FullName, "wal"), copy.FullName);
-        await using var reopened = Open(copy.FullName);
-        Assert.Equal(3, reopened.LastEntryIndex);
+        await AppendAsync(4, 1);
+
+        await using var reopened = _disk.Crash();
+
+        Assert.Equal(4, reopened.Log.Last);
     }
 
     [Fact]
     public async Task A_leader_appends_nothing_of_an_earlier_leadership()
     {
         await AppendAsync(1, 5);
-        IAuditTrail<IRaftLogEntry> log = _log;
+        IAuditTrail<IRaftLogEntry> log = _disk.Durable;
         var stale = new BinaryLogEntry { Term = 4, Content = new byte[] { 1 } };
         await Assert.ThrowsAsync<DotNext.Net.Cluster.Consensus.Raft.NotLeaderException>(async () =>
             await log.AppendAsync(stale, TestContext.Current.CancellationToken));
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _log.DisposeAsync();
-        _directory.Delete(recursive: true);
-    }
-
-    private DurableLog Open(string? location = null) => new(
-        new WriteAheadLog.Options { Location = location ?? Path.Combine(_directory.FullName, "wal"), ChunkSize = 4 << 20 }, IStateMachine.CreateNoOp(1000));
+    public ValueTask DisposeAsync() => _disk.DisposeAsync();
 
     private async Task AppendAsync(long startIndex, params long[] terms)
     {
-        IAuditTrail<IRaftLogEntry> log = _log;
+        IAuditTrail<IRaftLogEntry> log = _disk.Durable;
         await log.AppendAsync(new Entries(terms), startIndex, skipCommitted: true, TestContext.Current.CancellationToken);
     }
 
-    private async Task<string> TermsAsync()
-    {
-        using var reader = await _log.ReadAsync(1, _log.LastEntryIndex, TestContext.Current.CancellationToken);
-        return string.Join(' ', reader.Select(e => e.Term));
-    }
-
-    private static void Copy(string from, string to)
-    {
-        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
-        {
-            var target = Path.Combine(to, Path.GetRelativePath(from, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            using var source = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            using var copy = File.Create(target);
-            source.CopyTo(copy);
-        }
-    }
+    private string Terms() => string.Join(' ', _disk.Read().Select(e => e.Term));
 
     private sealed class Entries(long[] terms) : ILogEntryProducer<BinaryLogEntry>
     {
