@@ -44,7 +44,10 @@ public static class StackEdits
             return;
         var user = operation.PutStack?.AppliedBy ?? (isPerson ? NameOf(actor!) : "");
         var edit = new StackEdit { Revision = draft.Revision, User = user, Action = action, AtMs = draft.NowMs };
-        draft.Amend(new Stack(stack) { LastEdit = edit });
+        // An apply has just made this record, so no earlier state shares it.
+        var record = operation.PutStack is null ? stack.Clone() : stack;
+        record.LastEdit = edit;
+        draft.Amend(record);
     }
 
     private static string NameOf(Actor actor) => actor.Login.Length > 0 ? actor.Name : $"context:{actor.Name}";

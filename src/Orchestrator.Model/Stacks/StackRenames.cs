@@ -42,7 +42,8 @@ public static class StackRenames
     internal static Stack? End(Draft draft, PutStack put)
     {
         var name = put.Spec.Name;
-        if (put.Parts.Count > 0 || draft.Stack(name) is not null || FindFormer(draft.Stacks, name) is not { } former)
+        if (put.Parts.Count > 0 || draft.Stack(name) is not null
+            || FindFormer(draft.RenamedStacks, name) is not { } former)
             return null;
         StackChanges.Remove(draft, former.Name);
         foreach (var path in draft.Volumes.Where(v => v.Stack == former.Name && DataPaths.IsPath(v.Name)).ToList())

@@ -13,6 +13,12 @@ public sealed class ClusterState
     public const int AnswersMax = 10_000;
 
     private static readonly AlertBook s_noAlerts = new();
+    private static readonly ImmutableSortedSet<string> NoIds =
+        ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, int> NoUses =
+        ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, string> NoHostnames =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     public static ClusterState Empty { get; } = new();
 
@@ -45,7 +51,7 @@ public sealed class ClusterState
 
     /// <summary>The number of specs that use each version of a secret or config. A version that no spec uses is
     /// removed.</summary>
-    internal ImmutableSortedDictionary<string, int> SecretUses { get; init; } = ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal);
+    internal ImmutableSortedDictionary<string, int> SecretUses { get; init; } = NoUses;
 
     /// <summary>The tags, manifests and users of the cluster's registry.</summary>
     public RegistryRecords Registry { get; internal init; } = RegistryRecords.None;
@@ -68,8 +74,7 @@ public sealed class ClusterState
     public ImmutableSortedDictionary<string, GitSource> Sources { get; internal init; } = ById<GitSource>();
 
     /// <summary>The host names that slots have kept from an earlier release, by keys such as "shop/db.1".</summary>
-    internal ImmutableSortedDictionary<string, string> KeptHostnames { get; init; } =
-        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    internal ImmutableSortedDictionary<string, string> KeptHostnames { get; init; } = NoHostnames;
 
     internal ImmutableSortedDictionary<string, ServiceReplicas> ByService { get; init; } = ById<ServiceReplicas>();
 
@@ -79,11 +84,13 @@ public sealed class ClusterState
     internal ImmutableSortedSet<NodeRank> Ranking { get; init; } = [];
 
     /// <summary>Ids of the services that need work from the reconciler.</summary>
-    internal ImmutableSortedSet<string> Unsettled { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    internal ImmutableSortedSet<string> Unsettled { get; init; } = NoIds;
 
     /// <summary>Ids of the nodes that are silent, or have an absence. Replicas may have to move for them.</summary>
-    internal ImmutableSortedSet<string> Unsteady { get; init; } =
-        ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    internal ImmutableSortedSet<string> Unsteady { get; init; } = NoIds;
+
+    /// <summary>Names of the stacks that wait for the first apply under a new name.</summary>
+    internal ImmutableSortedSet<string> Renamed { get; init; } = NoIds;
 
     /// <summary>The times at which the reconciler has work even if nothing changes, for example because a job is
     /// due.</summary>
@@ -135,8 +142,16 @@ public sealed class ClusterState
 
     // Objects in a state are replaced and never changed. So comparing their references is enough to find changes.
     internal static ImmutableSortedDictionary<string, T> ById<T>()
-        where T : class => ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal, ReferenceEqualityComparer.Instance);
+        where T : class => NoRecords<T>.Value;
 
     internal static ImmutableSortedDictionary<string, T> ById<T>(IEnumerable<T> records, Func<T, string> id)
         where T : class => ById<T>().AddRange(records.Select(record => KeyValuePair.Create(id(record), record)));
+
+    // Each change makes a state, which must not allocate its defaults.
+    private static class NoRecords<T>
+        where T : class
+    {
+        public static readonly ImmutableSortedDictionary<string, T> Value =
+            ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal, ReferenceEqualityComparer.Instance);
+    }
 }

@@ -24,7 +24,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     private readonly ImmutableSortedSet<string>.Builder _unsettled = from.Unsettled.ToBuilder();
     private readonly ImmutableSortedSet<NodeRank>.Builder _ranking = from.Ranking.ToBuilder();
     private readonly StateLaws _laws = new(from);
-    private ImmutableSortedSet<string> _unsteady = from.Unsteady;
+    private ImmutableSortedSet<string> _unsteady = from.Unsteady, _renamed = from.Renamed;
     private Timetable _timetable = from.Timetable;
     private bool _sweepsNetworks;
 
@@ -67,6 +67,8 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     public ImmutableSortedDictionary<string, GitSource> Sources { get; set; } = from.Sources;
 
     public IEnumerable<Stack> Stacks => _stacks.Values;
+
+    public IEnumerable<Stack> RenamedStacks => _renamed.Select(name => _stacks[name]);
 
     public IEnumerable<Service> Services => _services.Values;
 
@@ -121,17 +123,22 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
     {
         stack.Revision = revision;
         Secrets.Release(Stack(stack.Name));
-        _stacks[stack.Name] = stack;
+        Amend(stack);
         _sweepsNetworks = true;
     }
 
     /// <summary>Replaces the record of a stack whose spec stays. The stack keeps its revision.</summary>
-    public void Amend(Stack stack) => _stacks[stack.Name] = stack;
+    public void Amend(Stack stack)
+    {
+        _stacks[stack.Name] = stack;
+        _renamed = stack.RenamedTo.Length > 0 ? _renamed.Add(stack.Name) : _renamed.Remove(stack.Name);
+    }
 
     public void RemoveStack(string name)
     {
         Secrets.Release(Stack(name));
         _stacks.Remove(name);
+        _renamed = _renamed.Remove(name);
         _sweepsNetworks = true;
     }
 
@@ -343,6 +350,7 @@ internal sealed class Draft(ClusterState from, ulong revision, ulong term, long 
         Ranking = _ranking.ToImmutable(),
         Unsettled = _unsettled.ToImmutable(),
         Unsteady = _unsteady,
+        Renamed = _renamed,
         Timetable = _timetable,
         Answered = answered,
         Secrets = Secrets.ToImmutable(),

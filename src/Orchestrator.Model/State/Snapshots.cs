@@ -36,7 +36,6 @@ internal static class Snapshots
             Revision = snapshot.Revision,
             Term = snapshot.Term,
             Cluster = snapshot.Cluster?.Clone(),
-            Stacks = ClusterState.ById<Stack>().AddRange(snapshot.Stacks.Select(s => KeyValuePair.Create(s.Name, s.Clone()))),
             Networks = ClusterState.ById<Network>().AddRange(snapshot.Networks.Select(n => KeyValuePair.Create(n.Id, n.Clone()))),
             Volumes = ClusterState.ById<Volume>().AddRange(snapshot.Volumes.Select(v => KeyValuePair.Create(v.Name, v.Clone()))),
             Secrets = ClusterState.ById<Secret>().AddRange(snapshot.Secrets.Select(s => KeyValuePair.Create(s.Version, s.Clone()))),
@@ -50,6 +49,8 @@ internal static class Snapshots
             Answered = snapshot.Answered.Aggregate(Answers.None, (answers, a) => answers.Add(a.RequestId, a.Result.Clone())),
         };
         var draft = new Draft(state, snapshot.Revision, snapshot.Term, 0);
+        foreach (var stack in snapshot.Stacks)
+            draft.Amend(stack.Clone());
         foreach (var node in snapshot.Nodes)
             draft.Load(node.Clone());
         foreach (var service in snapshot.Services)

@@ -47,10 +47,13 @@ internal sealed class StateLaws(ClusterState before)
     public void RemoveNode(string id) => _removedNodes.Add(id);
 
     /// <param name="after">The state that the change leads to.</param>
-    public IReadOnlyList<BrokenLaw> Broken(Draft after) =>
+    public IReadOnlyList<BrokenLaw> Broken(Draft after) => IsEmpty ? [] :
         [.. Replicas(after).Concat(Removed(after)).Concat(ContainerAddresses(after)).Concat(VirtualIps(after))
             .Concat(Nodes(after)).Concat(Networks(after)).Concat(RegistryLaws.Broken(after, _manifests))
             .Take(BrokenMost)];
+
+    private bool IsEmpty => _replicas.Count + _removedServices.Count + _removedNodes.Count + _services.Count
+        + _networks.Count + _nodes.Count + _manifests.Count == 0;
 
     private IEnumerable<BrokenLaw> Replicas(Draft after)
     {

@@ -19,6 +19,7 @@ public static class StateView
             Term = state.Term,
             Cluster = Narrow(state.Cluster, [.. volumes.Select(volume => volume.Name)], showsStack),
             Stacks = Only(state.Stacks, stack => showsStack(stack.Name)),
+            Renamed = state.Renamed.Except(state.Renamed.Where(name => !showsStack(name))),
             Services = services,
             Replicas = ClusterState.ById(replicas, replica => replica.Id),
             Networks = Only(state.Networks, network => showsStack(network.Stack)),

@@ -45,6 +45,8 @@ public static class SpecRules
         foreach (var name in all)
             if (errorOf(name) is { } error)
                 errors.Add($"{kind} '{name}' has a bad name; {error}");
+        if (all.Count < 2)
+            return;
         foreach (var twice in all.CountBy(n => n, StringComparer.OrdinalIgnoreCase).Where(c => c.Value > 1))
             errors.Add($"{kind} {twice.Key}: there are {twice.Value} of this name; names must differ in more than case");
     }

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Changes;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 using Xunit;
 using static Orchestrator.Tests.Model.Risks.RiskyCluster;
@@ -67,6 +69,19 @@ public sealed partial class RenameTests
         AssertSteady("store", spec);
         var late = _shop.Put("shop", s_specs[spec]());
         Assert.True(_shop.Examine(late).Count > 0 || _shop.Cluster.Propose(late).Refusal is not null);
+    }
+
+    [Fact]
+    public void A_server_that_starts_from_a_snapshot_ends_a_rename_like_the_others()
+    {
+        _shop.Apply(s_specs["volume"]());
+        _shop.Do(new Operation { RenameStack = new RenameStack { Name = "shop", To = "store" } });
+        var restored = ClusterState.FromSnapshot(_shop.Cluster.State.ToSnapshot());
+        var apply = new Change { Operations = { _shop.Put("store", s_specs["volume"]()) } };
+
+        var (state, _) = restored.Apply(apply, restored.Revision + 1, restored.Term);
+
+        Assert.Equal(["store"], state.Stacks.Keys);
     }
 
     [Fact]
