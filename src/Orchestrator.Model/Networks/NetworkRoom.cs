@@ -7,16 +7,11 @@ namespace Orchestrator.Model.Networks;
 public static class NetworkRoom
 {
     /// <summary>Counts the addresses for containers on the node with this number.</summary>
-    /// <param name="network">The network.</param>
-    /// <param name="node">The node's number.</param>
-    /// <param name="more">The number of further shares (address ranges) to count, which the node does not have
-    /// yet.</param>
-    public static int AddressesOf(Network network, int node, int more = 0)
-    {
-        var subnet = Subnet.Of(network);
-        var shares = HasRangesForAll(network) ? 1 : network.Shares.Count(s => s.NodeNumber == node) + more;
-        return Math.Max(0, (shares * subnet.ShareSize) - subnet.KeptByNode);
-    }
+    public static int AddressesOf(Network network, int node) =>
+        AddressesIn(Subnet.Of(network), HasRangesForAll(network) ? 1 : SharesOf(network, node));
+
+    internal static int AddressesIn(Subnet subnet, int shares) =>
+        Math.Max(0, (shares * subnet.ShareSize) - subnet.KeptByNode);
 
     /// <summary>Returns whether each node has an address range in this network from the beginning, even if it runs no
     /// containers there. Only a /16 can have enough ranges for this.</summary>
@@ -24,8 +19,8 @@ public static class NetworkRoom
 
     /// <summary>Returns whether the node needs another address range (share) for its replicas. In a /16 a node never
     /// gets a second one, so it can have at most 253 containers there.</summary>
-    internal static bool NeedsShare(Network network, Node node, NodeReplicas onNode) => Subnet.Of(network).IsWhole
-        ? !HasRangesForAll(network) && network.Shares.All(s => s.NodeNumber != node.Number)
+    internal static bool NeedsShare(Network network, Node node, NodeReplicas onNode) => Subnet.IsWholeOf(network)
+        ? !HasRangesForAll(network) && SharesOf(network, node.Number) == 0
         : UsedOn(onNode, network) > AddressesOf(network, node.Number);
 
     /// <summary>Returns the number of replicas on the node that have or will get an address of the network.</summary>
@@ -43,6 +38,16 @@ public static class NetworkRoom
             (network.OnDemand || network.Shares.Take(i).Any(earlier => earlier.NodeNumber == share.NodeNumber))
             && replicasOn(byBlock[share.NodeNumber]).All.Values.Where(r =>
                 r.IsLive() && NetworkUsers.IsOn(r, network.Id)).All(r => IsElsewhere(r, network, subnet, share)));
+    }
+
+    // Each placement comes here, and the enumerator of protobuf's lists is slow.
+    private static int SharesOf(Network network, int node)
+    {
+        var count = 0;
+        for (var i = 0; i < network.Shares.Count; i++)
+            if (network.Shares[i].NodeNumber == node)
+                count++;
+        return count;
     }
 
     private static bool IsElsewhere(Replica replica, Network network, Subnet subnet, NetworkShare share) =>

@@ -130,11 +130,18 @@ internal static class NetworkShares
     // used, because the node may need that address itself.
     private static int? FreeShare(Network network, Node node, IReadOnlySet<string> chosen)
     {
-        var (subnet, taken) = (Subnet.Of(network), network.Shares.Select(s => s.Number).ToHashSet());
-        return Enumerable.Range(subnet.FirstShare, subnet.ShareCount)
-            .Where(n => !taken.Contains(n) && !chosen.Contains(subnet.ShareStart(n)))
-            .OrderBy(n => chosen.Count > 0 && chosen.Any(a => subnet.ShareOf(a) == n))
-            .ThenBy(n => subnet.IsWhole && n != node.Number).Cast<int?>().FirstOrDefault();
+        var subnet = Subnet.Of(network);
+        var isTaken = new bool[subnet.FirstShare + subnet.ShareCount];
+        foreach (var share in network.Shares)
+            if ((uint)share.Number < isTaken.Length)
+                isTaken[share.Number] = true;
+        var free = Enumerable.Range(subnet.FirstShare, subnet.ShareCount)
+            .Where(n => !isTaken[n] && (chosen.Count == 0 || !chosen.Contains(subnet.ShareStart(n)))).ToList();
+        if (chosen.Count > 0 && free.FindAll(n => chosen.All(a => subnet.ShareOf(a) != n)) is [_, ..] untouched)
+            free = untouched;
+        if (free.Count == 0)
+            return null;
+        return subnet.IsWhole && free.Contains(node.Number) ? node.Number : free[0];
     }
 
     /// <summary>Takes a share (address range) from a node that has no containers in the network, so that another node

@@ -73,7 +73,7 @@ internal sealed class NetworkPlaces(ClusterState state)
     {
         private readonly Subnet _subnet = Subnet.Of(network);
         private readonly Dictionary<string, int> _placed = new(StringComparer.Ordinal);
-        private readonly Dictionary<string, int> _sharesGained = new(StringComparer.Ordinal);
+        private readonly Dictionary<int, int> _shares = network.Shares.CountBy(s => s.NodeNumber).ToDictionary();
         private readonly Dictionary<string, int> _held = new(StringComparer.Ordinal);
         private readonly bool _hasShares = !NetworkRoom.HasRangesForAll(network);
         private readonly HashSet<int> _used = [];
@@ -85,7 +85,7 @@ internal sealed class NetworkPlaces(ClusterState state)
             var addresses = AddressesOf(candidate);
             // Each container uses at most one address of the network. If the node has fewer containers than addresses,
             // one is free, and the used addresses need not be counted.
-            return candidate.Live < addresses || UsedOn(candidate) < addresses
+            return candidate.Live < addresses || (addresses > 0 && UsedOn(candidate) < addresses)
                 || (MayGainShare(addresses) && SharesLeft > 0);
         }
 
@@ -100,7 +100,7 @@ internal sealed class NetworkPlaces(ClusterState state)
             _spareOn?.Remove(candidate.Node.Number);
             if (!_hasShares || UsedOn(candidate) <= AddressesOf(candidate) || SharesLeft == 0)
                 return;
-            _sharesGained[id] = _sharesGained.GetValueOrDefault(id) + 1;
+            _shares[candidate.Node.Number] = _shares.GetValueOrDefault(candidate.Node.Number) + 1;
             if (_freeShares > 0)
                 _freeShares--;
             else
@@ -120,11 +120,8 @@ internal sealed class NetworkPlaces(ClusterState state)
         private bool MayGainShare(int addresses) =>
             _hasShares && (addresses == 0 ? network.OnDemand : !_subnet.IsWhole);
 
-        // The scheduler calls this for each node that it considers, so it must be fast. The usual case does not parse
-        // the subnet again.
-        private int AddressesOf(Candidate candidate) => !_hasShares ? _subnet.ShareSize - _subnet.KeptByNode
-            : NetworkRoom.AddressesOf(
-                network, candidate.Node.Number, _sharesGained.GetValueOrDefault(candidate.Node.Id));
+        private int AddressesOf(Candidate candidate) =>
+            NetworkRoom.AddressesIn(_subnet, _hasShares ? _shares.GetValueOrDefault(candidate.Node.Number) : 1);
 
         private int UsedOn(Candidate candidate)
         {

@@ -69,12 +69,22 @@ public readonly record struct Subnet(uint Start, int PrefixLength = Subnet.Wides
     internal static bool TryRead(string text, int widest, int narrowest, out Subnet subnet)
     {
         subnet = default;
-        if (text.Split('/') is not [var start, var prefix] || ParseAddress(start) is not { } address
-            || !int.TryParse(prefix, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+        var slash = text.IndexOf('/');
+        if (slash < 0 || ParseAddress(text.AsSpan(0, slash)) is not { } address
+            || !int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
             || length < widest || length > narrowest)
             return false;
         subnet = new(address, length);
-        return (address & (subnet.Size - 1)) == 0 && subnet.ToString() == text;
+        return (address & (subnet.Size - 1)) == 0 && HasPlainNumbers(text);
+    }
+
+    // .NET also parses numbers with zeros before them, or with null characters after them.
+    private static bool HasPlainNumbers(ReadOnlySpan<char> text)
+    {
+        foreach (var number in text.SplitAny("./"))
+            if (text[number] is ['0', _, ..] or [.., '\0'])
+                return false;
+        return true;
     }
 
     /// <summary>Returns whether the network's subnet is a /16. This is faster than <see cref="Of"/>, because the subnet
@@ -125,14 +135,14 @@ public readonly record struct Subnet(uint Start, int PrefixLength = Subnet.Wides
 
     private bool Contains(uint address) => (address & ~(Size - 1)) == Start;
 
-    private static uint? ParseAddress(string text)
+    private static uint? ParseAddress(ReadOnlySpan<char> text)
     {
-        var parts = text.Split('.');
+        Span<Range> parts = stackalloc Range[5];
         Span<byte> bytes = stackalloc byte[4];
-        if (parts.Length != 4)
+        if (text.Split(parts, '.') != 4)
             return null;
         for (var i = 0; i < 4; i++)
-            if (!byte.TryParse(parts[i], NumberStyles.None, CultureInfo.InvariantCulture, out bytes[i]))
+            if (!byte.TryParse(text[parts[i]], NumberStyles.None, CultureInfo.InvariantCulture, out bytes[i]))
                 return null;
         return BinaryPrimitives.ReadUInt32BigEndian(bytes);
     }

@@ -13,6 +13,14 @@ public sealed class SubnetTests
     public void What_is_written_is_read_again() =>
         s_subnet.Seeded().Sample(s => Subnet.TryParse(s.ToString(), out var again) && again == s);
 
+    [Fact]
+    public void No_other_spelling_is_read() =>
+        Gen.Select(s_subnet, Gen.Int[0, 99], Gen.Char["01./+ \0"]).Seeded().Sample((subnet, at, added) =>
+        {
+            var text = subnet.ToString().Insert(at % (subnet.ToString().Length + 1), $"{added}");
+            return !Subnet.TryParse(text, out var read) || read.ToString() == text;
+        }, iter: 5000);
+
     /// <summary>Each address belongs either to the virtual IPs or to exactly one share of a node.</summary>
     [Fact]
     public void Virtual_ips_and_shares_make_up_the_whole() => s_subnet.Seeded().Sample(s =>
