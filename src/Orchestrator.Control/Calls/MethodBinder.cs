@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Orchestrator.Control.Store;
+using Orchestrator.Model;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Calls;
@@ -75,6 +76,11 @@ internal sealed class MethodBinder(ReplicatedStore store) : IServiceMethodProvid
 
     private static void Write(IMessage message, SerializationContext context)
     {
+        if (message is ServerMessage { Assignments: { } assignments })
+        {
+            AssignmentsWriter.Write(assignments, context);
+            return;
+        }
         context.SetPayloadLength(message.CalculateSize());
         message.WriteTo(context.GetBufferWriter());
         context.Complete();

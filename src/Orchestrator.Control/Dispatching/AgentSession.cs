@@ -202,7 +202,7 @@ internal sealed class AgentSession(string nodeId, IEnumerable<string>? running =
     public async Task WriteAsync(IServerStreamWriter<ServerMessage> stream, CancellationToken cancellation)
     {
         await foreach (var message in _outbox.Reader.ReadAllAsync(cancellation))
-            await (message.Assignments is null
+            await (message.Assignments is null or { Whole: false, Put.Count: > 0 }
                 ? stream.WriteAsync(message, cancellation)
                 : await ViewGate.RunAsync(() => stream.WriteAsync(message, cancellation), cancellation));
     }

@@ -20,7 +20,11 @@ public sealed class ClusterView
     private readonly IReadOnlyList<Step> _steps = [];
     private readonly ImmutableDictionary<string, ImmutableDictionary<string, Replica>> _held =
         ImmutableDictionary<string, ImmutableDictionary<string, Replica>>.Empty;
-    private readonly ConcurrentDictionary<string, (ServiceEndpoint Before, IReadOnlyList<BackendsChange>? Changes)> _differences = new();
+
+    // Sessions fall behind in groups, so many of them ask the same questions.
+    private readonly ConcurrentDictionary<ServiceEndpoint, IReadOnlyList<BackendsChange>?> _differences =
+        new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<ulong, IReadOnlyCollection<string>?> _changedSince = [];
 
     private ClusterView(ClusterState state)
     {
@@ -79,15 +83,11 @@ public sealed class ClusterView
     /// null if the revision is so old that the changes after it are no longer known.
     /// </summary>
     internal IReadOnlyCollection<string>? ChangedSince(ulong revision) =>
-        _steps.Count > 0 && _steps[0].From <= revision ? [.. _steps.Where(s => s.To > revision).SelectMany(s => s.Changed).Distinct()] : null;
+        _changedSince.GetOrAdd(revision, FindChanged, _steps);
 
-    /// <inheritdoc cref="EndpointDifference.Of"/>
-    internal IReadOnlyList<BackendsChange>? BackendsChanged(ServiceEndpoint before, ServiceEndpoint now)
-    {
-        // Most agents' sessions ask for the difference between the same two versions, so compute it once and share it.
-        var (known, changes) = _differences.GetOrAdd(now.ServiceId, _ => (before, EndpointDifference.Of(before, now)));
-        return ReferenceEquals(known, before) ? changes : EndpointDifference.Of(before, now);
-    }
+    /// <summary>Compares an earlier endpoint with that of this view, see <see cref="EndpointDifference.Of"/>.</summary>
+    internal IReadOnlyList<BackendsChange>? BackendsChanged(ServiceEndpoint before, ServiceEndpoint now) =>
+        _differences.GetOrAdd(before, EndpointDifference.Of, now);
 
     /// <summary>Returns the address and settings with which other nodes reach this node's containers.</summary>
     internal static Peer PeerOf(ClusterState state, Node node)
@@ -124,6 +124,10 @@ public sealed class ClusterView
         var now = state.Nodes.Values.Select(Of).ToArray();
         return now.SequenceEqual(before.Peers, ReferenceEqualityComparer.Instance) ? before.Peers : now;
     }
+
+    private static IReadOnlyCollection<string>? FindChanged(ulong since, IReadOnlyList<Step> steps) =>
+        steps.Count > 0 && steps[0].From <= since
+            ? [.. steps.Where(step => step.To > since).SelectMany(step => step.Changed).Distinct()] : null;
 
     private static string[] ServerPortsOf(ClusterState state) =>
         [.. (state.Cluster?.Servers ?? []).SelectMany(s => new[] { s.ApiAddress, s.RaftAddress }).Where(a => a.Length > 0)];

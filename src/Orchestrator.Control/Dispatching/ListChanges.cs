@@ -4,7 +4,7 @@ namespace Orchestrator.Control.Dispatching;
 
 /// <summary>
 /// Finds the differences between two lists by comparing references, so an object that did not change must be the same
-/// in both. Most sessions compare the same two lists. So the result is computed once, and kept as long as the newer
+/// in both. Most sessions compare the same two lists. So the result is computed once, and kept as long as the earlier
 /// list exists.
 /// </summary>
 internal static class ListChanges
@@ -15,8 +15,10 @@ internal static class ListChanges
     public static Changes<T> Between<T>(IReadOnlyList<T> before, IReadOnlyList<T> now, Func<T, string> idOf)
         where T : class
     {
-        var (known, changes) = Kept<T>.ByList.GetValue(now, _ => new(before, Find(before, now, idOf)));
-        return ReferenceEquals(known, before) ? changes : Find(before, now, idOf);
+        var kept = Kept<T>.ByEarlierList;
+        if (!kept.TryGetValue(before, out var known) || !ReferenceEquals(known.Now.Target, now))
+            kept.AddOrUpdate(before, known = new Answer<T>(new WeakReference(now), Find(before, now, idOf)));
+        return known.Changes;
     }
 
     private static Changes<T> Find<T>(IReadOnlyList<T> before, IReadOnlyList<T> now, Func<T, string> idOf)
@@ -27,10 +29,11 @@ internal static class ListChanges
         return new([.. now.Where(n => !known.Contains(n))], [.. before.Select(idOf).Where(id => !ids.Contains(id))]);
     }
 
-    private sealed record Answer<T>(IReadOnlyList<T> Before, Changes<T> Changes);
+    // With a strong reference, one list would keep all others alive.
+    private sealed record Answer<T>(WeakReference Now, Changes<T> Changes);
 
     private static class Kept<T>
     {
-        public static ConditionalWeakTable<IReadOnlyList<T>, Answer<T>> ByList { get; } = [];
+        public static ConditionalWeakTable<IReadOnlyList<T>, Answer<T>> ByEarlierList { get; } = [];
     }
 }

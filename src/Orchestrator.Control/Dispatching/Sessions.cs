@@ -254,10 +254,14 @@ internal sealed class Sessions(
 
     private void SendView(ClusterState state)
     {
+        var before = _view.State;
         _view = ClusterView.Of(state, _view, departures);
         if (!departures.IsEmpty)
             _departed?.TrySetResult();
-        foreach (var session in _sessions.Values)
+        // Nodes with work of their own must not wait until all others have been served.
+        bool HasWork(AgentSession each) =>
+            !ReferenceEquals(before.ReplicasOn(each.NodeId), state.ReplicasOn(each.NodeId));
+        foreach (var session in _sessions.Values.OrderByDescending(HasWork))
             session.Show(_view);
     }
 
