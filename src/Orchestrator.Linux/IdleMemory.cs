@@ -6,7 +6,7 @@ public sealed class IdleMemory
 {
     // A full collection stops all threads. With a larger heap, that pause could cost a server its leadership.
     private const long LargestHeapBytes = 48 << 20;
-    private const long QuietBytes = 4 << 20, WorthwhileBytes = 32 << 20;
+    private const long QuietBytes = 4 << 20, WorthwhileBytes = 32 << 20, MaxIdleYoungBytes = 4 << 20;
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(10);
 
     private long _atLastCheck, _atLastReturn = -WorthwhileBytes;
@@ -16,16 +16,19 @@ public sealed class IdleMemory
     {
         NativeHeap.LimitFreeMemory();
         var memory = new IdleMemory();
-        return new Timer(_ => memory.ReturnIfDue(), null, s_period, s_period);
+        return Tick.Every(s_period, memory.ReturnIfDue);
     }
 
     /// <summary>Decides once for each period.</summary>
     /// <param name="allocatedBytes">All that the process has allocated since its start.</param>
-    internal bool IsDue(long allocatedBytes, long heapBytes)
+    /// <param name="heapBytes">All that has survived the last collection.</param>
+    /// <param name="youngBytes">All that was allocated since then. A busy time leaves much room for it.</param>
+    internal bool IsDue(long allocatedBytes, long heapBytes, long youngBytes = 0)
     {
         var isQuiet = allocatedBytes - _atLastCheck < QuietBytes;
         _atLastCheck = allocatedBytes;
-        if (!isQuiet || heapBytes > LargestHeapBytes || allocatedBytes - _atLastReturn < WorthwhileBytes)
+        var isWorthwhile = allocatedBytes - _atLastReturn >= WorthwhileBytes || youngBytes > MaxIdleYoungBytes;
+        if (!isQuiet || heapBytes > LargestHeapBytes || !isWorthwhile)
             return false;
         _atLastReturn = allocatedBytes;
         return true;
@@ -33,9 +36,13 @@ public sealed class IdleMemory
 
     private void ReturnIfDue()
     {
-        if (!IsDue(GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false)))
+        var last = GC.GetGCMemoryInfo();
+        var survivedBytes = last.HeapSizeBytes - last.FragmentedBytes;
+        if (!IsDue(GC.GetTotalAllocatedBytes(), survivedBytes, GC.GetTotalMemory(false) - survivedBytes))
             return;
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        // Only a collection that finds the young generation empty makes it small at once.
+        GC.Collect(0);
         // Finalizers free the native parts of certificates and connections.
         GC.WaitForPendingFinalizers();
         NativeHeap.Trim();

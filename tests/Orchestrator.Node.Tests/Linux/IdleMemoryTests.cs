@@ -19,6 +19,16 @@ public sealed class IdleMemoryTests
     }
 
     [Fact]
+    public void An_idle_process_does_not_fill_the_young_generation_of_a_short_busy_time()
+    {
+        var memory = new IdleMemory();
+        Assert.True(memory.IsDue(Megabyte, heapBytes: Megabyte));
+
+        Assert.False(memory.IsDue(3 * Megabyte, heapBytes: Megabyte, youngBytes: 2 * Megabyte));
+        Assert.True(memory.IsDue(6 * Megabyte, heapBytes: Megabyte, youngBytes: 5 * Megabyte));
+    }
+
+    [Fact]
     public void A_process_with_a_large_heap_is_not_paused()
     {
         var memory = new IdleMemory();
