@@ -24,6 +24,8 @@ public sealed class LoopSocket : LoopSource, IValueTaskSource<int>, IDisposable
     private Memory<byte> _memory;
     private int _isReadable = 1, _isWaiting, _isClosed;
     private volatile bool _hasEnded;
+    private BatchedWrite? _batched;
+    private bool _batchesNext;
 
     /// <param name="owner">The object that closes the socket. It is disposed together with this one.</param>
     /// <param name="handle">The handle of a non-blocking socket.</param>
@@ -150,6 +152,16 @@ public sealed class LoopSocket : LoopSource, IValueTaskSource<int>, IDisposable
     /// <summary>Writes all data. Only one write may run at a time.</summary>
     /// <returns>False if the other side accepts no more data.</returns>
     public ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> data)
+    {
+        var isBatched = _batchesNext && SocketLoop.TryBatch(_batched ??= new BatchedWrite(this));
+        _batchesNext = false;
+        return isBatched ? _batched!.Begin(data) : WriteNowAsync(data);
+    }
+
+    /// <summary>Lets the next write wait for those of other sockets, see <see cref="BatchedWrite"/>.</summary>
+    public void BatchNextWrite() => _batchesNext = true;
+
+    internal ValueTask<bool> WriteNowAsync(ReadOnlyMemory<byte> data)
     {
         var sent = Send(data.Span);
         return sent == data.Length ? new ValueTask<bool>(true) : FinishAsync(sent, data);

@@ -28,7 +28,9 @@ internal sealed unsafe class SocketLoop
     private readonly int _epoll = Libc.Check(Libc.epoll_create1(CloseOnExec), "epoll_create1");
 
     private readonly int _number;
+    private readonly List<BatchedWrite> _writes = [];
     private int _accepted;
+    private bool _isBatching;
 
     private SocketLoop(int number)
     {
@@ -118,6 +120,15 @@ internal sealed unsafe class SocketLoop
             action();
     }
 
+    /// <summary>Returns false unless the current thread is a loop that handles events now.</summary>
+    public static bool TryBatch(BatchedWrite write)
+    {
+        if (t_current is not { _isBatching: true } current)
+            return false;
+        current._writes.Add(write);
+        return true;
+    }
+
     private static void Register(LoopSource source, int descriptor)
     {
         lock (s_changing)
@@ -158,6 +169,16 @@ internal sealed unsafe class SocketLoop
         Libc.Check(Libc.epoll_ctl(_epoll, operation, descriptor, interest), "epoll_ctl");
     }
 
+    private void SendBatch()
+    {
+        _isBatching = false;
+        foreach (var write in _writes)
+            write.Send();
+        foreach (var write in _writes)
+            write.Finish();
+        _writes.Clear();
+    }
+
     private void Run()
     {
         t_current = this;
@@ -165,6 +186,7 @@ internal sealed unsafe class SocketLoop
         while (true)
         {
             var count = Libc.epoll_wait(_epoll, events, BatchMax, _later.Count > 0 ? 0 : -1);
+            _isBatching = true;
             for (var i = 0; i < count; i++)
             {
                 var what = *(uint*)(events + (i * EpollEvent.Size));
@@ -174,6 +196,7 @@ internal sealed unsafe class SocketLoop
                     isWritable: (what & (Writable | Failed | Ended)) != 0,
                     hasEnded: (what & (Failed | Ended | PeerEnded)) != 0);
             }
+            SendBatch();
             // An action may add further actions. These run only after the next events. Otherwise a large transfer could
             // add actions without end, and other sockets would wait.
             (_now, _later) = (_later, _now);

@@ -84,6 +84,9 @@ internal sealed class Http1Exchange(Client client, Gateway gateway, ForwardingHe
     private async ValueTask<bool> RelayAnswerAsync(BackendConnection connection)
     {
         var (isLast, body) = (IsLast(), WriteBeginning(connection));
+        // A write that waits would replace the time limit for the rest of the request's body.
+        if (_sending is null or { IsCompleted: true })
+            client.BatchNextWrite();
         await WriteAsync(Writer.Written);
         var isWhole = body.IsDone || await CopyAsync(connection, body);
         if (!isWhole)

@@ -99,6 +99,14 @@ internal sealed class BackendConnection
         return new ValueTask<bool>(false);
     }
 
+    /// <inheritdoc cref="LoopSocket.BatchNextWrite"/>
+    public void BatchNextWrite()
+    {
+        // A layer may write by itself at any time.
+        if (_layer is null)
+            _socket.BatchNextWrite();
+    }
+
     /// <summary>Tells the replica that no more data follows.</summary>
     public void EndWriting() => _socket.Shutdown(SocketShutdown.Send);
 

@@ -61,6 +61,9 @@ internal sealed class Client : IDisposable
 
     public ValueTask WriteAsync(ReadOnlyMemory<byte> data) => IsTls ? Stream.WriteAsync(data) : Raw.WriteAsync(data);
 
+    /// <inheritdoc cref="LoopSocket.BatchNextWrite"/>
+    public void BatchNextWrite() => _connection.BatchNextWrite();
+
     /// <summary>Sets the time limit within which the client must send its next data.</summary>
     public void Expect(TimeSpan within)
     {

@@ -184,6 +184,7 @@ internal abstract class Exchange(Gateway gateway, ForwardingHeaders forwarding)
         try
         {
             WaitFor(connection);
+            connection.BatchNextWrite();
             // Ignore a failed write. The replica may have sent a response before it closed its side, and this response
             // is read below.
             await connection.TryWriteAsync(WriteRequest(arrived.Span));

@@ -86,11 +86,41 @@ public sealed class LoopListenerTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(10, false), InlineData(16 << 20, false), InlineData(10, true)]
+    public async Task A_batched_write_sends_all_data_unless_its_socket_is_closed_first(int size, bool isClosed)
+    {
+        var (listener, address) = Listen();
+        Keep(new LoopListener(listener, (socket, _) => _accepted.Add(socket)));
+        var (data, received) = (new byte[size], new MemoryStream());
+        new Random(1).NextBytes(data);
+        await using var client = new NetworkStream(Connect(address));
+        var answering = AnswerInBatchAsync(Accepted(), data, isClosed);
+
+        client.WriteByte(1);
+        await client.CopyToAsync(received, TestContext.Current.CancellationToken);
+
+        Assert.Equal(!isClosed, await answering);
+        Assert.True(received.ToArray().AsSpan().SequenceEqual(isClosed ? [] : data));
+    }
+
     public void Dispose()
     {
         foreach (var one in _open)
             one.Dispose();
         _accepted.Dispose();
+    }
+
+    private static async Task<bool> AnswerInBatchAsync(LoopSocket socket, byte[] data, bool isClosed)
+    {
+        using var closing = socket;
+        await socket.ReadAsync(new byte[2]).ConfigureAwait(false);
+        socket.BatchNextWrite();
+        var writing = socket.WriteAsync(data);
+        Assert.False(writing.IsCompleted);
+        if (isClosed)
+            socket.Dispose();
+        return await writing;
     }
 
     private static (Socket Socket, EndPoint Address) Listen()
