@@ -23,11 +23,13 @@ internal static class SystemCertificates
 
     /// <summary>Makes .NET load an empty list of trusted certificate authorities before the first connection. Loading
     /// the machine's list is slow, and commands need only the cluster's own authority.</summary>
-    /// <param name="any">Any certificate. It is only used to make .NET load the list.</param>
-    public static void LeaveOut(X509Certificate2 any) => NativeEnvironment.With(
+    /// <param name="load">Returns any certificate, which is only used to make .NET load the list. Only this function
+    /// may start threads, because adding a variable is not safe beside them.</param>
+    public static void LeaveOut(Func<X509Certificate2> load) => NativeEnvironment.With(
         new Dictionary<string, string>(StringComparer.Ordinal) { ["SSL_CERT_FILE"] = None, ["SSL_CERT_DIR"] = None },
         () =>
         {
+            var any = load();
             // .NET loads the list of trusted authorities only once, when it builds the first certificate chain. So
             // build a chain now, while the environment variables lead to an empty list.
             using var chain = new X509Chain();

@@ -64,12 +64,12 @@ internal static class ClusterConnection
     private static ServerChannel Open(string path, AccessToken? token)
     {
         var context = AdminContext.Load(path);
-        var credentials = token is null && context.Token is null ? context.ToCredentials() : null;
-        var trusted = credentials?.Trusted ?? TrustedAuthorities.Parse(context.Ca);
+        var certificates = new Lazy<(Credentials? Own, TrustedAuthorities Trusted)>(() => Load(context, token));
+        if (OperatingSystem.IsLinux())
+            SystemCertificates.LeaveOut(() => certificates.Value.Trusted.All[0]);
+        var (credentials, trusted) = certificates.Value;
         if (token is not null && !trusted.All.Any(ca => AccessToken.FingerprintOf(ca) == token.Fingerprint))
             throw new RefusedException($"${AccessToken.Variable} is for another cluster than {path}, or its former CA");
-        if (OperatingSystem.IsLinux())
-            SystemCertificates.LeaveOut(trusted.All[0]);
         // The context in a server's data directory must also work after the machine has got another address.
         var isOnServer = File.Exists(Path.Combine(Path.GetDirectoryName(path)!, "server/settings.json"));
         var servers = isOnServer ? LocalServers.WithLoopback(context.Servers) : context.Servers;
@@ -77,6 +77,13 @@ internal static class ClusterConnection
             : new ServerChannel(servers, credentials));
         channel.ConnectEarly();
         return channel;
+    }
+
+    private static (Credentials? Own, TrustedAuthorities Trusted) Load(AdminContext context, AccessToken? token)
+    {
+        NetworkWarmUp.Begin();
+        var own = token is null && context.Token is null ? context.ToCredentials() : null;
+        return (own, own?.Trusted ?? TrustedAuthorities.Parse(context.Ca));
     }
 
     // An empty variable is an error, because a job with a missing secret must not go on with the rights of a context.

@@ -36,7 +36,7 @@ internal static class CommandTree
     {
         if (arguments is [CompletionCommand.Question, .. var words])
             return await CompleteAsync(shell, words);
-        var root = Build(shell, arguments.FirstOrDefault());
+        var root = Build(shell, FirstWord(shell, arguments));
         var parse = CommandWords.Parse(root, arguments is [] ? ["--help"] : arguments);
         if (parse.Errors.Count > 0)
         {
@@ -58,6 +58,9 @@ internal static class CommandTree
             ProcessTerminationTimeout = Foreground.Owns(parse) ? null : TimeSpan.FromSeconds(5),
         });
     }
+
+    private static string? FirstWord(Shell shell, string[] arguments) =>
+        arguments.ElementAtOrDefault(arguments.FirstOrDefault() == shell.Context.Name ? 2 : 0);
 
     private static async Task<int> CompleteAsync(Shell shell, string[] words)
     {

@@ -33,7 +33,7 @@ public sealed class SystemCertificatesTests
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = new CertificateRequest("CN=127.0.0.1", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        SystemCertificates.LeaveOut(certificate);
+        SystemCertificates.LeaveOut(() => certificate);
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(web => web.Listen(IPAddress.Loopback, 0, port => port.UseHttps(certificate)));
         await using var server = builder.Build();
@@ -60,7 +60,7 @@ public sealed class SystemCertificatesTests
         var request = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256);
         using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         var before = Environment.GetEnvironmentVariable("SSL_CERT_DIR");
-        SystemCertificates.LeaveOut(certificate);
+        SystemCertificates.LeaveOut(() => certificate);
         using var chain = new X509Chain();
         Assert.False(chain.Build(certificate));
         Assert.Equal(before, Environment.GetEnvironmentVariable("SSL_CERT_DIR"));
