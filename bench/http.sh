@@ -2,6 +2,7 @@
 # Requests per second, and CPU time for each, through HTTP routes, HAProxy, nginx, Caddy and Traefik to one server.
 # All run on the worker of a lab, and the server is a replica there. The routes are those of the program that ships.
 # ROUNDS rounds of SECONDS_EACH, in turn; medians. KINDS chooses some, and PEERS some of the other programs.
+# Each writes an access log to a file, except for "no-log", which is a second HAProxy.
 # The kind "options" has headers, a password and a rate limit, but only at the routes and at Traefik.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -20,18 +21,18 @@ fi
 dir=$2
 . integration/standby/common.sh
 
-rounds=${ROUNDS:-5} seconds=${SECONDS_EACH:-2}
+rounds=${ROUNDS:-5} seconds=${SECONDS_EACH:-5}
 read -ra kinds <<<"${KINDS:-kept new large tls-kept tls-new tls-large h2-kept h2-streams h2-new h2-large options}"
 declare -A says=(
   [kept]="HTTP/1.1, kept connections" [new]="HTTP/1.1, new connections" [large]="HTTP/1.1, 1 MB"
   [tls-kept]="TLS, kept connections" [tls-new]="TLS, new connections" [tls-large]="TLS, 1 MB"
   [h2-kept]="HTTP/2, kept connections" [h2-streams]="HTTP/2, 16 requests at a time" [h2-new]="HTTP/2, new connections"
   [h2-large]="HTTP/2, 1 MB" [options]="HTTP/1.1 with options")
-names=(routes haproxy nginx caddy)
+names=(routes haproxy no-log nginx caddy)
 traefik=.cache/traefik/bin/traefik
 if [ -x $traefik ]; then names+=(traefik); else echo "bench-http: Traefik is left out, as it needs micromamba" >&2; fi
 [ -z "${PEERS:-}" ] || read -ra names <<<"routes $PEERS"
-declare -A port=([routes]=80 [haproxy]=8002 [nginx]=8003 [caddy]=8004 [traefik]=8005) pid=()
+declare -A port=([routes]=80 [haproxy]=8002 [nginx]=8003 [caddy]=8004 [traefik]=8005 [no-log]=8006) pid=()
 tls_port() { if [ "$1" = 80 ]; then echo 443; else echo "1$1"; fi; } # PORT
 
 clean_up() {
@@ -86,7 +87,7 @@ cat >"$dir/nginx.conf" <<END
 $nginx_begin
 pid nginx.pid;
 http {
-  access_log off; keepalive_requests 1000000000;
+  access_log access.log combined buffer=64k; keepalive_requests 1000000000;
   upstream backend { server $backend; keepalive 64; keepalive_requests 1000000000; }
   server {
     listen 127.0.0.1:${port[nginx]} backlog=4096;
@@ -99,7 +100,8 @@ http {
   }
 }
 END
-cat >"$dir/haproxy.cfg" <<END
+haproxy_settings() { # NAME LOG_LINES
+  cat >"$dir/$1.cfg" <<END
 global
   maxconn 4000
 defaults
@@ -108,20 +110,26 @@ defaults
   timeout client 60s
   timeout server 60s
 listen web
-  bind 127.0.0.1:${port[haproxy]}
-  bind 127.0.0.1:1${port[haproxy]} ssl crt $dir/all.pem alpn h2,http/1.1
+  bind 127.0.0.1:${port[$1]}
+  bind 127.0.0.1:1${port[$1]} ssl crt $dir/all.pem alpn h2,http/1.1
   option forwardfor
   server backend $backend
+  $2
 END
+}
+haproxy_settings haproxy $'log stdout format raw local0\n  option httplog clf'
+haproxy_settings no-log ''
 cat >"$dir/Caddyfile" <<END
 {
   admin off
   auto_https off
 }
 http://:${port[caddy]} {
+  log
   reverse_proxy $backend
 }
 https://:1${port[caddy]} {
+  log
   tls $dir/cert.pem $dir/key.pem
   reverse_proxy $backend
 }
@@ -147,9 +155,11 @@ run() { # NAME CMD...
   pid[$name]=$!
 }
 run haproxy haproxy -db -f "$dir/haproxy.cfg"
+run no-log haproxy -db -f "$dir/no-log.cfg"
 run nginx nginx -e error.log -p "$dir" -c "$dir/nginx.conf"
 XDG_DATA_HOME=$dir XDG_CONFIG_HOME=$dir run caddy caddy run --config "$dir/Caddyfile" --adapter caddyfile
 [ ! -x $traefik ] || run traefik $traefik --global.checknewversion=false --providers.file.filename="$dir/traefik.yaml" \
+  --accesslog --accesslog.bufferingsize=100 \
   --entrypoints.web.address="127.0.0.1:${port[traefik]}" --entrypoints.tls.address="127.0.0.1:1${port[traefik]}"
 for name in "${names[@]}"; do
   for url in "http://plain.test:${port[$name]}/" "https://tls.test:$(tls_port "${port[$name]}")/"; do

@@ -42,7 +42,8 @@ internal sealed class ClusterBench(ServerGroup servers, Tally tally)
         var applied = watch.Elapsed;
         await AwaitAsync($"{_asked} assigned", () => Task.FromResult(tally.Running >= _asked));
         var assigned = watch.Elapsed;
-        await AwaitAsync($"{_asked} running", async () => (await servers.Api.ListServicesAsync(new())).Services.Sum(s => s.Running) >= _asked, pauseMs: 1000);
+        await AwaitAsync($"{_asked} running", async () =>
+            (await servers.Api.ListServicesAsync(new())).Services.Sum(s => s.Running) >= _asked, pauseMs: 250);
         var took = watch.Elapsed;
         await QuietAsync();
         var more = (int)tally.Running - before;

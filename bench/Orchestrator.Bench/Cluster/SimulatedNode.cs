@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
+using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -80,12 +81,12 @@ internal sealed class SimulatedNode(Credentials credentials, IReadOnlyList<strin
     private async Task ServeAsync(CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var call = new Dispatcher.DispatcherClient(_channel).Session(cancellationToken: ending.Token);
+        using var call = _channel.AsyncDuplexStreamingCall(
+            SessionMethod(), null, new CallOptions(cancellationToken: ending.Token));
         await call.RequestStream.WriteAsync(new AgentMessage { Register = Register() }, ending.Token);
         var writing = WriteAsync(call.RequestStream, ending.Token);
         await foreach (var message in call.ResponseStream.ReadAllAsync(ending.Token))
         {
-            tally.Sent(message.CalculateSize());
             _number = message.Registered?.NodeNumber ?? _number;
             _isRegistered |= message.Registered is not null;
             if (message.Assignments is { } assignments)
@@ -93,6 +94,17 @@ internal sealed class SimulatedNode(Credentials credentials, IReadOnlyList<strin
         }
         await ending.CancelAsync();
         await writing;
+    }
+
+    private Method<AgentMessage, NodeMessage> SessionMethod() => new Method<AgentMessage, NodeMessage>(
+        MethodType.DuplexStreaming, "orchestrator.v1.Dispatcher", "Session",
+        new Marshaller<AgentMessage>(message => message.ToByteArray(), AgentMessage.Parser.ParseFrom),
+        new Marshaller<NodeMessage>((_, _) => throw new NotSupportedException(), Read));
+
+    private NodeMessage Read(DeserializationContext context)
+    {
+        tally.Sent(context.PayloadLength);
+        return NodeMessage.Parser.WithDiscardUnknownFields(true).ParseFrom(context.PayloadAsReadOnlySequence());
     }
 
     private Register Register()
@@ -111,7 +123,7 @@ internal sealed class SimulatedNode(Credentials credentials, IReadOnlyList<strin
         return register;
     }
 
-    private void Take(Assignments assignments)
+    private void Take(NodeWork assignments)
     {
         foreach (var network in assignments.Networks.Concat(assignments.PutNetworks))
             _networks[network.Id] = network;
