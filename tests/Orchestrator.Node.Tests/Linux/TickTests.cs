@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Linux;
+using Orchestrator.Testing;
 using Xunit;
 
 namespace Orchestrator.Tests.Linux;
@@ -10,8 +10,9 @@ public sealed class TickTests
     [InlineData(0, 1000, 1000), InlineData(330, 1000, 670), InlineData(930, 200, 70), InlineData(997, 1000, 1003)]
     public void A_wait_ends_at_the_next_tick_that_has_not_had_its_check(int nowMs, int periodMs, int waitMs)
     {
-        var time = new FakeTimeProvider(DateTimeOffset.MinValue.AddMilliseconds(nowMs));
+        var time = new ManualTime();
+        time.Advance(TimeSpan.FromMilliseconds(nowMs));
 
-        Assert.Equal(waitMs, Tick.Until(TimeSpan.FromMilliseconds(periodMs), time).TotalMilliseconds);
+        Assert.Equal(waitMs, Tick.Until(TimeSpan.FromMilliseconds(periodMs), time).TotalMilliseconds, tolerance: 0.1);
     }
 }

@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Control.Store.Peers;
+using Orchestrator.Testing;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Store.Peers;
@@ -9,7 +9,7 @@ public sealed class HeartbeatTimerTests
     [Fact]
     public void Requests_cause_one_heartbeat_in_each_period_and_none_follows_without_them()
     {
-        var (time, sent) = (new FakeTimeProvider(), 0);
+        var (time, sent) = (new ManualTime(), 0);
         using var timer = new HeartbeatTimer(time, () => sent++);
 
         for (var request = 0; request < 6; request++)

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.Peers;
 using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Model.State;
+using Orchestrator.Testing;
 
 namespace Orchestrator.Tests.Control.Store.RaftLog;
 
@@ -21,7 +21,7 @@ internal sealed class LogOnDisk : IAsyncDisposable
 
     public bool MayHaveTail { get; init; } = true;
 
-    public FakeTimeProvider Time { get; } = new FakeTimeProvider();
+    public ManualTime Time { get; } = new ManualTime();
 
     public List<long> Applied { get; } = [];
 
