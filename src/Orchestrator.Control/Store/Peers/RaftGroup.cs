@@ -10,6 +10,7 @@ using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Control.Store.Members;
 using Orchestrator.Control.Store.RaftLog;
+using Orchestrator.Execution;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Store.Peers;
@@ -43,7 +44,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         (_options, _memberFile, Snapshots, _room, _witness) = (options, members, snapshots, room, witness);
         _self = RaftAddress.Parse(options.PublicAddress);
         Logger = options.Loggers.CreateLogger(LogCategory);
-        Heartbeats = new HeartbeatTimer(TimeProvider.System, Hurry);
+        Heartbeats = new HeartbeatTimer(TimeProvider.System, BeginHeartbeat);
     }
 
     public SnapshotDirectory Snapshots { get; }
@@ -276,6 +277,9 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     private EntryLog Entries => ((DurableLog)AuditTrail).Log;
 
     private static ClusterMemberId IdOf(Hello sender) => ClusterMemberId.FromEndPoint(RaftAddress.Parse(sender.Address));
+
+    // A leader begins a round for a caller that lacks commits. Unlike Hurry, this does not join the queue of readers.
+    private void BeginHeartbeat() => SynchronizeAsync(commitIndex: -1, LifecycleToken).AsTask().Detach();
 
     private bool IsConfirmed(long read)
     {
