@@ -1,4 +1,3 @@
-using Orchestrator.Linux;
 using Orchestrator.Model;
 
 namespace Orchestrator.Agent.Replicas;
@@ -17,7 +16,7 @@ internal sealed class Fencing(ReplicaTable replicas, NodeLease lease, TimeProvid
     {
         while (true)
         {
-            await Tick.NextAsync(s_pause, time, cancellationToken);
+            await Task.Delay(s_pause, time, cancellationToken);
             foreach (var replica in replicas.All.Where(r => !r.Observed.State.IsFinal()))
                 if (!lease.TryExtend(replica.Assignment) && lease.IsOver(replica.Assignment.Spec))
                     replica.Fence();
