@@ -84,7 +84,7 @@ public sealed partial class ReplicatedStore
     }
 
     /// <summary>
-    /// Closes the log and opens it again after a disk error, because DotNext's log accepts no writes after one.
+    /// Closes the log and opens it again after a disk error, because it accepts no writes after one.
     /// </summary>
     private async Task ReopenAsync(Exception failure)
     {
