@@ -92,6 +92,8 @@ public sealed class TidyTests
             "NetworkProbe", "PeerConnection", "ServerChannel", "ServerClients",
             // This client speaks only through the user's ssh.
             "DockerHost", "SshLink",
+            // This client sends nothing.
+            "NetworkWarmUp",
         ];
         const string making = @"new (SocketsHttpHandler|HttpClient)\b|HttpClient \w+ = new";
         var makers = Sources().Where(file => file.StartsWith(Path.Combine(Root, "src"), StringComparison.Ordinal))
