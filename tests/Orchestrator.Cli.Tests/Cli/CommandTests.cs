@@ -44,6 +44,14 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_context_before_the_command_may_have_the_name_of_another_command()
+    {
+        var (exitCode, _, error) = await _cluster.OrcAsync(["--context", "apply", "node", "ls"]);
+
+        Assert.Equal((0, ""), (exitCode, error));
+    }
+
+    [Fact]
     public async Task The_key_of_an_authority_for_customers_comes_from_a_file_and_becomes_a_secret()
     {
         var file = Path.GetTempFileName();

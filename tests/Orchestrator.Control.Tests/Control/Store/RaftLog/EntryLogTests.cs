@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Store.RaftLog;
 using Orchestrator.Testing;
@@ -87,6 +88,48 @@ public sealed class EntryLogTests : IAsyncDisposable
         await Assert.ThrowsAnyAsync<IOException>(() => _disk.ApplyAsync(2));
         await _disk.CloseAsync();
         Assert.Equal((1, 0), (_disk.Log.Last, _disk.Log.Committed));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_start_writes_the_tail_again_unless_its_flush_has_succeeded(bool wasFlushed)
+    {
+        await _disk.AcceptAsync(1, 1, [[1]]);
+        var witness = File.ReadAllBytes(_disk.PathOf("witness"));
+        await _disk.AcceptAsync(2, 1, [[2], [3]]);
+        await using var restarted = _disk.Crash();
+        if (!wasFlushed)
+            File.WriteAllBytes(restarted.PathOf("witness"), witness);
+        var page = restarted.PathOf("wal/data/0");
+        File.SetLastWriteTimeUtc(page, DateTime.UnixEpoch);
+
+        DataCheck.Run(restarted.Root, null, restarted.PathOf("members"), NullLogger.Instance).Dispose();
+
+        Assert.Equal(wasFlushed, File.GetLastWriteTimeUtc(page) == DateTime.UnixEpoch);
+        Assert.Equal([1, 2, 3], Payloads(restarted));
+    }
+
+    [Fact]
+    public async Task A_full_disk_only_delays_the_checkpoint()
+    {
+        using var small = SmallDisk.Mount();
+        await using var disk = new LogOnDisk(Path.Combine(small.Path, "store"));
+        await disk.AcceptAsync(1, 1, [[1]]);
+        await disk.AcceptAsync(2, 1, [.. Enumerable.Repeat(new byte[1], 99)]);
+        using var files = disk.Log.OpenFiles();
+        small.Fill("fill");
+
+        await disk.Log.CheckpointAsync();
+        await disk.ApplyAsync(100);
+
+        Assert.Equal((0, 1), files.ReadCheckpoint());
+        await using var restarted = disk.Crash();
+        Assert.Equal(100, restarted.Read().Count);
+
+        File.Delete(Path.Combine(small.Path, "fill"));
+        await disk.Log.CheckpointAsync();
+        Assert.Equal((100, 100), files.ReadCheckpoint());
     }
 
     [Fact]

@@ -15,9 +15,13 @@ internal sealed class LogOnDisk : IAsyncDisposable
     private DurableLog? _durable;
     private LogParts? _parts;
 
-    public LogOnDisk() => File.WriteAllBytes(PathOf("members"), []);
+    public LogOnDisk(string? root = null)
+    {
+        Root = (root is null ? Directory.CreateTempSubdirectory("orc-log-") : Directory.CreateDirectory(root)).FullName;
+        File.WriteAllBytes(PathOf("members"), []);
+    }
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("orc-log-").FullName;
+    public string Root { get; }
 
     public bool MayHaveTail { get; init; } = true;
 
