@@ -32,6 +32,7 @@ public sealed partial class KernelAbiTests
         [OpenFlags.Truncate] = "O_TRUNC",
         [OpenFlags.Append] = "O_APPEND",
         [OpenFlags.NonBlocking] = "O_NONBLOCK",
+        [OpenFlags.DataSync] = "O_DSYNC",
         [OpenFlags.Directory] = "O_DIRECTORY",
         [OpenFlags.NoFollow] = "O_NOFOLLOW",
         [OpenFlags.CloseOnExec] = "O_CLOEXEC",
