@@ -119,11 +119,27 @@ internal static unsafe partial class Libc
 
     public static nint Check(nint result, string what) => result < 0 ? throw Error(what) : result;
 
+    public static int Check(int result, ErrorText what) => (int)Check((nint)result, what);
+
+    public static nint Check(nint result, ErrorText what)
+    {
+        if (result < 0)
+            throw what.ToException();
+        what.Discard();
+        return result;
+    }
+
     /// <summary>
     /// Makes an exception from errno. It must be called directly after the failed call, because other calls change
     /// errno.
     /// </summary>
-    public static LinuxException Error(string what) => new(Marshal.GetLastSystemError(), what);
+    public static LinuxException Error(string what) => MakeError(Marshal.GetLastSystemError(), what);
+
+    public static LinuxException Error(ErrorText what) => what.ToException();
+
+    // Otherwise the compiler allocates the exception before it reads errno, which the garbage collector can overwrite.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static LinuxException MakeError(int errno, string what) => new LinuxException(errno, what);
 }
 
 [StructLayout(LayoutKind.Sequential)]
