@@ -8,6 +8,9 @@ using Xunit;
 
 namespace Orchestrator.Tests.Linux;
 
+// A child that another test starts has a copy of each socket until its exec, and would keep a closed port open.
+[CollectionDefinition(nameof(LoopListenerTests), DisableParallelization = true)]
+[Collection(nameof(LoopListenerTests))]
 public sealed class LoopListenerTests : IDisposable
 {
     private readonly BlockingCollection<LoopSocket> _accepted = [];
