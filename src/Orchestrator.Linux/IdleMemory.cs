@@ -7,9 +7,11 @@ public sealed class IdleMemory
     // A full collection stops all threads. With a larger heap, that pause could cost a server its leadership.
     private const long LargestHeapBytes = 48 << 20;
     private const long QuietBytes = 4 << 20, WorthwhileBytes = 32 << 20, MaxIdleYoungBytes = 4 << 20;
+    private const long MinBusyBytes = 16 << 20;
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(10);
 
     private long _atLastCheck, _atLastReturn = -WorthwhileBytes;
+    private bool _wasBusy;
 
     /// <summary>Watches this process until the result is disposed.</summary>
     public static IDisposable Watch()
@@ -25,12 +27,16 @@ public sealed class IdleMemory
     /// <param name="youngBytes">All that was allocated since then. A busy time leaves much room for it.</param>
     internal bool IsDue(long allocatedBytes, long heapBytes, long youngBytes = 0)
     {
-        var isQuiet = allocatedBytes - _atLastCheck < QuietBytes;
+        var recentBytes = allocatedBytes - _atLastCheck;
+        _wasBusy |= recentBytes >= MinBusyBytes;
+        // A daemon with many replicas always allocates a little, so the end of a busy time must be enough.
+        var isQuiet = recentBytes < (_wasBusy ? MinBusyBytes : QuietBytes);
         _atLastCheck = allocatedBytes;
         var isWorthwhile = allocatedBytes - _atLastReturn >= WorthwhileBytes || youngBytes > MaxIdleYoungBytes;
         if (!isQuiet || heapBytes > LargestHeapBytes || !isWorthwhile)
             return false;
         _atLastReturn = allocatedBytes;
+        _wasBusy = false;
         return true;
     }
 

@@ -29,6 +29,17 @@ public sealed class IdleMemoryTests
     }
 
     [Fact]
+    public void A_process_with_steady_light_work_returns_memory_once_after_a_busy_time()
+    {
+        var memory = new IdleMemory();
+        long[] allocated = [200, 210, 220, 230, 240, 250, 260, 400, 410, 420];
+
+        var returns = allocated.Where(total => memory.IsDue(total * Megabyte, heapBytes: 10 * Megabyte)).ToList();
+
+        Assert.Equal([210L, 410L], returns);
+    }
+
+    [Fact]
     public void A_process_with_a_large_heap_is_not_paused()
     {
         var memory = new IdleMemory();
