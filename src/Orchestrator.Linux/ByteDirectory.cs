@@ -257,6 +257,12 @@ public sealed unsafe partial class ByteDirectory : IDisposable
             throw Error(what, name);
     }
 
+    private static LinuxException Error(ErrorText what, ReadOnlySpan<byte> name)
+    {
+        what.AppendLiteral($" {Encoding.UTF8.GetString(name)}");
+        return what.ToException();
+    }
+
     private static LinuxException Error(string what, ReadOnlySpan<byte> name)
     {
         var errno = Marshal.GetLastSystemError();
