@@ -57,6 +57,8 @@ public sealed class DirectoryPlan(
         {
             if (!sent.TryGetValue(name, out var old) && contentOf(name).Length > 0)
                 return $"a container has made its own {name}";
+            if (next.Content.Length > 0 && FindDatabaseOf(name) is { } database)
+                return $"the journal {name} would damage {database}, which a container has made";
             if (old?.Content == Directory && next.Content is not ("" or Directory) && IsInUse(name))
                 return $"a container has files in {name}";
         }
@@ -89,6 +91,11 @@ public sealed class DirectoryPlan(
          from ending in s_journalEndings
          where added.EndsWith(ending, StringComparison.Ordinal) && sent.ContainsKey(added[..^ending.Length])
          select added[..^ending.Length]).Order(StringComparer.Ordinal).FirstOrDefault();
+
+    private string? FindDatabaseOf(string journal) => s_journalEndings
+        .Where(ending => journal.EndsWith(ending, StringComparison.Ordinal))
+        .Select(ending => journal[..^ending.Length]).Where(name => name is not ("" or [.., '/']))
+        .FirstOrDefault(name => !sent.ContainsKey(name) && contentOf(name) is not ("" or Directory));
 
     private static string VerbOf(ListedFile? old, ListedFile next) => (old, next.Content) switch
     {
