@@ -144,6 +144,7 @@ internal sealed class VolumeRelay(ContainerEngine engine, IAsyncStreamReader<Str
         {
             CheckPath(new VolumeCall(call) { Verb = VolumeVerb.VolumeWrite });
             PathArrival.Check(call.Name);
+            engine.Volumes.ReplacedFiles.CheckRoomFor(call.Name);
         }
         return Locate(call.Name);
     }

@@ -46,6 +46,8 @@ public sealed class PathArrival(string path, string id)
 
     public void Delete() => FileTree.DeleteLeftover(Place);
 
+    internal void LeaveOldFiles() => DurableFile.Rename(OldFiles, Path.Combine(path, $"{Prefix}{id}.{Old}"));
+
     internal static void DeleteUnfinished(string path)
     {
         if (!Directory.Exists(path))

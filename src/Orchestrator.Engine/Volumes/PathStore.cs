@@ -42,7 +42,8 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
                 foreach (var inner in All.Where(r => r.Path.StartsWith(path + "/", StringComparison.Ordinal)))
                     Save(inner with { Stamp = null });
                 Save(new(path, InodeOf(path), known?.CreatedAtUnixMs ?? Now, arrival));
-                replaced?.KeepFiles(arrived.OldFiles, path, "other files have arrived", known?.Stamp);
+                if (replaced?.KeepFiles(arrived.OldFiles, path, "other files have arrived", known?.Stamp) == false)
+                    arrived.LeaveOldFiles();
                 arrived.Delete();
             }
         if (!Path.Exists(path) || (PathArrival.IsEmpty(path) && !IsKnown(path)))
@@ -65,6 +66,7 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
     /// <summary>Receives files beside the present ones. <see cref="Settle"/> later replaces these.</summary>
     public Task<T> TakeAsync<T>(string path, string arrival, Func<string, Task<T>> fill)
     {
+        replaced?.CheckRoomFor(path);
         lock (_lock)
             if (Find(path) is null)
                 Save(new(path, 0, Now));

@@ -139,17 +139,33 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
         Changed?.Invoke();
     }
 
+    /// <exception cref="ContainerException">The directory is on another disk, and its copy would not fit.</exception>
+    public void CheckRoomFor(string path)
+    {
+        if (!Directory.Exists(path) || PathArrival.IsEmpty(path)
+            || PathArrival.DiskOf(path) == PathArrival.DiskOf(root))
+            return;
+        DurableFile.MakeDirectory(root);
+        DiskRoom.TakenBy(path).CheckFits(
+            $"the present files of {path} cannot be kept on the agent's disk: their copy",
+            DiskRoom.FreeAt(root) with { Bytes = Math.Max(0, SpareBytes()) },
+            $"; first stop their services, and move the files out of {path} or delete them");
+    }
+
     /// <summary>Keeps the files of any directory, which may be gone afterwards. Files on another disk are copied, if
     /// there is room.</summary>
-    internal void KeepFiles(string files, string volume, string reason, DataStamp? stamp)
+    /// <returns>False if the files are not kept, so that they must not be deleted.</returns>
+    internal bool KeepFiles(string files, string volume, string reason, DataStamp? stamp)
     {
         if (!Directory.Exists(files) || PathArrival.IsEmpty(files))
-            return;
+            return true;
         var directory = Directory.CreateDirectory(Path.Combine(root, $".{Guid.NewGuid():N}.new"), Private).FullName;
-        if (TryMove(files, Path.Combine(directory, Data)) || TryCopy(files, Path.Combine(directory, Data)))
+        var isKept = TryMove(files, Path.Combine(directory, Data)) || TryCopy(files, Path.Combine(directory, Data));
+        if (isKept)
             Keep(directory, volume, reason, stamp);
         else
             FileTree.DeleteLeftover(directory);
+        return isKept;
     }
 
     private static bool TryMove(string from, string to)

@@ -195,6 +195,30 @@ public sealed class ReplacedStoreTests : IDisposable
         Assert.Equal(["old"], Contents(pool.Volumes));
     }
 
+    [Fact]
+    public async Task A_restore_is_refused_if_the_files_of_another_disk_cannot_be_kept()
+    {
+        using var media = SmallDisk.Mount();
+        media.Fill("film");
+
+        var refusal = await Assert.ThrowsAsync<ContainerException>(
+            () => _volumes.TakeAsync(media.Path, "restore", _ => Task.FromResult(0)));
+
+        Assert.Contains("cannot be kept", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Files_stay_on_their_disk_if_the_room_for_their_copy_is_gone_after_the_check()
+    {
+        using var media = SmallDisk.Mount();
+        await _volumes.TakeAsync(media.Path, "restore", _ => Task.FromResult(0));
+        await File.WriteAllBytesAsync(Path.Combine(media.Path, "film"), new byte[38 * Mebibyte], Stop);
+
+        _volumes.Settle(media.Path, "restore");
+
+        Assert.True(File.Exists(Path.Combine(media.Path, ".orc-arrival.restore.old/film")));
+    }
+
     private static IEnumerable<string> Contents(VolumeStore volumes) => volumes.ReplacedFiles.List()
         .Select(record => Read(volumes.ReplacedFiles.PathOf(record.Id))).Order(StringComparer.Ordinal);
 
