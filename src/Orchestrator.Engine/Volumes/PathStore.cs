@@ -12,6 +12,8 @@ namespace Orchestrator.Engine.Volumes;
 [SuppressMessage("Naming", "CA1725", Justification = "The name of such a volume is its path.")]
 public sealed class PathStore(string records, ReplacedStore? replaced = null) : IVolumePlace
 {
+    private const int MaxBareDirectories = 100;
+
     private readonly Lock _lock = new();
 
     public IReadOnlyList<PathRecord> All => !Directory.Exists(records) ? []
@@ -46,7 +48,7 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
                     arrived.LeaveOldFiles();
                 arrived.Delete();
             }
-        if (!Path.Exists(path) || (PathArrival.IsEmpty(path) && !IsKnown(path)))
+        if (!Path.Exists(path) || ((PathArrival.IsEmpty(path) || IsBareMountPoint(path)) && !IsKnown(path)))
             throw new ContainerException(
                 $"the data of {path} should be on this machine, but it is missing, perhaps because a disk is not "
                 + $"mounted; bring it back, restore it with `orc volume backup restore {path}` or `orc volume restore "
@@ -85,6 +87,15 @@ public sealed class PathStore(string records, ReplacedStore? replaced = null) : 
     {
         if (File.Exists(FileOf(path)))
             DurableFile.Delete(FileOf(path));
+    }
+
+    // A start without the disk leaves empty directories below its mount point, for example with Docker.
+    private bool IsBareMountPoint(string path)
+    {
+        if (!Directory.Exists(path) || Find(path) is not { Inode: > 0 } known || known.Inode == InodeOf(path))
+            return false;
+        return new DirectoryInfo(path).EnumerateFileSystemInfos("*", SearchOption.AllDirectories).Index()
+            .All(entry => entry is { Index: < MaxBareDirectories, Item: DirectoryInfo { LinkTarget: null } });
     }
 
     // A directory may be empty for a good reason if a container had it before, or if it arrived within its parent.

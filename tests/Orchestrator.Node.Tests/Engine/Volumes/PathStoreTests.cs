@@ -104,6 +104,18 @@ public sealed class PathStoreTests : IDisposable
         Assert.Contains("mount or copy them here", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Empty_directories_below_a_mount_point_do_not_pass_for_the_disk()
+    {
+        _store.Note(_data);
+        Directory.Move(_data, _data + ".unmounted");
+        var inner = Directory.CreateDirectory(Path.Combine(_data, "downloads/films")).FullName;
+
+        Assert.Throws<ContainerException>(() => _store.Settle(_data, ""));
+        File.WriteAllText(Path.Combine(inner, "copied"), "");
+        _store.Settle(_data, "");
+    }
+
     private static Assignment Replica(params string[] paths) => new()
     {
         Spec = new()
