@@ -6,18 +6,17 @@ namespace Orchestrator.Testing;
 /// <summary>A file system of 40 MB in memory, for tests that fill it.</summary>
 public sealed class SmallDisk : IDisposable
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-disk-");
+    private readonly DirectoryInfo _directory;
 
-    private SmallDisk()
-    {
-    }
+    private SmallDisk(DirectoryInfo directory) => _directory = directory;
 
     public string Path => _directory.FullName;
 
     /// <summary>Skips the test where nothing can be mounted.</summary>
-    public static SmallDisk Mount()
+    public static SmallDisk Mount(string? path = null)
     {
-        var disk = new SmallDisk();
+        var disk = new SmallDisk(
+            path is null ? Directory.CreateTempSubdirectory("orc-disk-") : Directory.CreateDirectory(path));
         if (Run("mount", "-t", "tmpfs", "-o", "size=40m", "tmpfs", disk.Path))
             return disk;
         disk._directory.Delete();

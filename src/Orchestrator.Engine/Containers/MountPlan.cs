@@ -46,7 +46,10 @@ internal sealed class MountPlan(VolumeStore volumes, LayerView image, string con
     }
 
     private static PlannedMount Bind(string target, string source, bool readOnly, string propagation = "") =>
-        new(target, "bind", source, ["rbind", readOnly ? "ro" : "rw", propagation.Length > 0 ? propagation : "rprivate"]);
+        new(target, "bind", source, ["rbind", .. Access(readOnly), propagation.Length > 0 ? propagation : "rprivate"]);
+
+    // Without "rro", a disk that is mounted inside the source would stay writable.
+    private static string[] Access(bool readOnly) => readOnly ? ["ro", "rro"] : ["rw"];
 
     private string BindSource(BindMount bind)
     {

@@ -121,6 +121,19 @@ public sealed class ContainerEngineTests
     }
 
     [Fact]
+    public async Task A_disk_inside_a_read_only_mount_is_read_only_too()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var source = Path.Combine(lab.Options.DataDirectory, "library");
+        using var disk = SmallDisk.Mount(Path.Combine(source, "usb"));
+
+        var (_, output) = await lab.RunAsync(lab.Shell(
+            "touch /library/usb/x", o => o with { Mounts = [new BindMount(source, "/library", ReadOnly: true)] }));
+
+        Assert.Contains("Read-only file system", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task No_link_in_a_volume_leads_out_of_it_whenever_it_is_made()
     {
         await using var lab = await EngineLab.OpenAsync();
