@@ -33,7 +33,7 @@ internal static class MountReader
     private static readonly Keys<MountSpec> s_bindKeys = new("bind")
     {
         { "recursive", ReadRecursive },
-        { "propagation", (f, m) => m.Propagation = ReadPropagation(f, f.OneOf(s_propagations)) },
+        { "propagation", (f, m) => m.Propagation = Propagation(f.OneOf(s_propagations)) },
         { "selinux", (f, _) => f.Warn("has no effect: SELinux is not used") },
         { "create_host_path", (f, m) => m.CreateHostPath = f.Flag() ?? false },
     };
@@ -127,7 +127,7 @@ internal static class MountReader
         else if (option == "nocopy" && mount.Type == MountType.Volume)
             mount.NoCopy = true;
         else if (s_propagations.Contains(option) && mount.Type == MountType.Bind)
-            mount.Propagation = ReadPropagation(item, option);
+            mount.Propagation = Propagation(option);
         else if (option is "z" or "Z" or "cached" or "delegated" or "consistent")
             item.Report.Warn(item.Node.At, item.Path, $"the option {option} has no effect here");
         else
@@ -139,15 +139,6 @@ internal static class MountReader
     private static void ReadRecursive(Field field, MountSpec mount) => field.RefuseIf(
         field.Text("enabled") is not (null or "enabled"),
         "mounts below the source are always included, which cannot be changed; leave `recursive` out");
-
-    private static string ReadPropagation(Field field, string? word)
-    {
-        if (word is "rshared" or "shared")
-            field.Report.Warn(field.Node.At, field.Path,
-                $"{word} works in one direction only: the container sees new mounts of the node, but the node does not "
-                + "see those of the container");
-        return Propagation(word);
-    }
 
     // Returns the mount propagation for the spec. The default becomes an empty text, as in specs from earlier releases.
     // Otherwise the spec would differ after an upgrade, and `orc apply` would replace the replicas.
