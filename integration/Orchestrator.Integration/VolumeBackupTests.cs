@@ -50,7 +50,7 @@ public sealed class VolumeBackupTests : IAsyncLifetime
         await Wait.UntilAsync("the next backup", () => Task.FromResult(Backups().Length == 2), s_patience);
         await Wait.UntilAsync("a backup by hand", async () =>
             (await _lab.OrcAsync("volume", "backup", "now", Volume)).ExitCode == 0);
-        Assert.Equal(2, Backups().Length);
+        await Wait.UntilAsync("the next period", () => Task.FromResult(Backups().Length == 2), s_patience);
         Assert.False(File.Exists(first));
 
         Assert.Contains("can be restored", (await _lab.OrcAsync("volume", "backup", "verify", Volume)).Succeeded());

@@ -21,7 +21,14 @@ internal static class BackupPlaces
         this IBackupPlace place, BackupNames names, string id, int keep, DateTimeOffset madeAt,
         CancellationToken cancellation)
     {
-        foreach (var old in names.Outdated(await place.ListAsync(names.Start, cancellation), id, keep, madeAt))
+        var stored = await place.ListAsync(names.Start, cancellation);
+        await place.DeleteAllAsync(names.Outdated(stored, id, keep, madeAt), cancellation);
+    }
+
+    public static async Task DeleteAllAsync(
+        this IBackupPlace place, IEnumerable<string> names, CancellationToken cancellation)
+    {
+        foreach (var old in names)
         {
             // If a file system or S3 server answers only after the time limit, another server may have made newer
             // backups. Then this list of old ones is outdated.

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Jobs;
 
 namespace Orchestrator.Control.Backups;
 
@@ -21,7 +22,7 @@ internal sealed class VolumeRetention(
             && (attempt != _names.Of(_id, madeAt) || schedule.Record.Done is null))
             await place.DeleteAsync(attempt, cancellation);
         if (isGood)
-            await place.PruneAsync(_names, _id, _plan.Keep, madeAt, cancellation);
+            await place.DeleteAllAsync(FindOutdated(await place.ListAsync(_names.Start, cancellation)), cancellation);
         if (!before.Any(BackupNames.IsIncremental))
             return;
         var kept = await place.ListAsync(_names.Start, cancellation);
@@ -29,9 +30,27 @@ internal sealed class VolumeRetention(
             return;
         // A snapshot without a file stays as long as a backup would, because its file may have been lost by mistake.
         IEnumerable<string> Outdated(IEnumerable<string> snapshots) =>
-            isGood ? _names.Outdated(kept.Union(snapshots), _id, _plan.Keep, madeAt) : [];
+            isGood ? FindOutdated([.. kept.Union(snapshots)]) : [];
         var made = (_names with { Incremental = true }).Of(_id, madeAt);
         await new IncrementalBackup(place, _plan, secrets, made) { IsOnlyServer = cluster.Servers.Count == 1 }
             .ForgetAsync(snapshots => Outdated(snapshots).Append(attempt).Except(kept), cancellation);
+    }
+
+    private IEnumerable<string> FindOutdated(IReadOnlyList<string> names) =>
+        _names.Outdated(names, _id, _plan.Keep, madeAt).Except(LastOfEachPeriod(names).Take(_plan.Keep - 1));
+
+    // Backups by hand must not shorten the history that the schedule promises.
+    private IEnumerable<string> LastOfEachPeriod(IEnumerable<string> names)
+    {
+        var times = CronSchedule.Parse(_plan.Schedule).Schedule;
+        var laterMs = madeAt.ToUnixTimeMilliseconds();
+        foreach (var name in _names.All(names, madeAt).Where(name => _names.IsOf(name, _id)))
+        {
+            var madeMs = BackupNames.TimeOf(name).ToUnixTimeMilliseconds();
+            if (times?.After(madeMs, null) is not { } nextMs || nextMs > laterMs)
+                continue;
+            laterMs = madeMs;
+            yield return name;
+        }
     }
 }

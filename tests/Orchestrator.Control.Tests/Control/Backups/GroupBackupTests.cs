@@ -64,6 +64,17 @@ public sealed class GroupBackupTests : IDisposable
         Assert.InRange(call, 8, 20);
     }
 
+    [Fact]
+    public async Task Backups_by_hand_leave_the_last_one_of_earlier_days()
+    {
+        foreach (var day in new[] { 1, 2, 2.5, 3, 3.25 })
+            _pair.Plant(day);
+
+        await _pair.SaveAsync(3.5);
+
+        Assert.Equal(NamesOf(2.5, 3.25, 3.5), _pair.Place.Files);
+    }
+
     private static async Task<bool> FailsAsync(int call)
     {
         using var pair = new SavedPair();
@@ -83,7 +94,7 @@ public sealed class GroupBackupTests : IDisposable
         return pair.Place.HasFailed;
     }
 
-    private IEnumerable<string> NamesOf(params int[] days) =>
+    private IEnumerable<string> NamesOf(params double[] days) =>
         from volume in _pair.Cluster.VolumeSchedules from day in days select _pair.NameOf(volume.Volume, day);
 
     private IEnumerable<string> VolumesWith(string flag) => _pair.Steps

@@ -33,13 +33,13 @@ internal sealed class SavedPair : IDisposable
 
     public List<VolumeBackup> Parts { get; private set; } = [];
 
-    public static DateTimeOffset Day(int number) => DateTimeOffset.UnixEpoch.AddDays(number);
+    public static DateTimeOffset Day(double number) => DateTimeOffset.UnixEpoch.AddDays(number);
 
-    public string NameOf(string volume, int day) =>
+    public string NameOf(string volume, double day) =>
         BackupNames.OfVolume(ScheduleOf(volume), Cluster).Of(BackupNames.IdOf(Cluster), Day(day));
 
     /// <summary>Makes a backup, and records it as a leader does.</summary>
-    public async Task SaveAsync(int day)
+    public async Task SaveAsync(double day)
     {
         await StoreAsync(day);
         Record(day);
@@ -47,14 +47,14 @@ internal sealed class SavedPair : IDisposable
 
     /// <summary>Records a backup whose files nobody reads. They are empty, because each key takes long to derive.
     /// </summary>
-    public void Plant(int day)
+    public void Plant(double day)
     {
         foreach (var schedule in Cluster.VolumeSchedules)
             File.WriteAllText(Place.PathOf(NameOf(schedule.Volume, day)), "");
         Record(day);
     }
 
-    public Task StoreAsync(int day)
+    public Task StoreAsync(double day)
     {
         Steps.Clear();
         Parts =
@@ -75,7 +75,7 @@ internal sealed class SavedPair : IDisposable
         _directory.Delete(recursive: true);
     }
 
-    private void Record(int day)
+    private void Record(double day)
     {
         foreach (var schedule in Cluster.VolumeSchedules)
             schedule.Record.Done = new ClusterBackupReport
