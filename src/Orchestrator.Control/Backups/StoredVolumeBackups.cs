@@ -44,7 +44,7 @@ internal sealed class StoredVolumeBackups(
         // The first file is opened before replicas are stopped, so that a wrong password stops nothing.
         using var first = await parts[0].OpenAsync(cancellation);
         var progress = new TransferProgress(responses);
-        await progress.BeginAsync($"gets the files of {parts[0].Name}", cancellation);
+        await progress.BeginAsync($"gets the files of {parts[0].Name}{DescribeOthers(parts)}", cancellation);
         List<RestoredTar> tars =
         [
             new RestoredTar(PlaceOf(schedule, request), first.ReadAsync(cancellation)),
@@ -94,6 +94,10 @@ internal sealed class StoredVolumeBackups(
             await proposals.CommitAsync(
                 Actors.Leader, cancellation, VolumeSchedules.SetDoubt(schedule, isDoubtful: true));
     }
+
+    private static string DescribeOthers(IEnumerable<StoredPart> parts) =>
+        string.Join(", ", parts.Skip(1).Select(part => part.Schedule.Volume)) is { Length: > 0 } others
+            ? $"; the restore also replaces the files of {others}, unless you add --alone" : "";
 
     private static ListVolumeBackupsResponse Overview(ClusterState state) => new()
     {
