@@ -17,14 +17,29 @@ internal sealed class FileRisks(StackChange stack, ILookup<string, WrittenData> 
 
     // People delete their own files on purpose. Another checkout may lack files only because Git ignores them.
     private IEnumerable<Risk> Deleted(PathEdits edits) =>
-        from known in stack.State.Stacks.GetValueOrDefault(stack.Name) is { } found && edits.RemovedCount > 0
-            ? ApplyOrigins.Of(stack.State, found).Where(origin => origin.SendsFiles()).Take(1) : []
-        where known.User.Length > 0 && known.User != stack.Put?.AppliedBy
+        from user in stack.State.Stacks.GetValueOrDefault(stack.Name) is { } found && edits.RemovedCount > 0
+            ? SendersOf(found, edits.Path) : []
+        where user.Length > 0 && user != stack.Put?.AppliedBy
         select stack.Create(
             RiskKind.DeletedFiles, "", edits.Path,
             $"the apply would delete {edits.RemovedCount} of the files in {edits.Path}, which the last apply of "
-            + $"{known.User} had",
+            + $"{user} had",
             $"add the files to this project, or {SendNothing}").Identify(edits.Version);
+
+    // The last apply may have lacked the directory, so the apply that has brought the present files counts, too.
+    private IEnumerable<string> SendersOf(Stack known, string path)
+    {
+        var present = VersionIn(known.Spec, path);
+        var first = EarlierApplies.Of(stack.State, known).Reverse()
+            .TakeWhile(apply => present is not null && VersionIn(apply.Spec, path) == present).TakeLast(1);
+        return ApplyOrigins.Of(stack.State, known).Where(origin => origin.SendsFiles()).Take(1)
+            .Select(origin => origin.User)
+            .Union(first.Select(apply => apply.User).Where(user => user != StackHistories.RunningUser));
+    }
+
+    private static string? VersionIn(StackSpec spec, string path) => spec.Services
+        .SelectMany(service => service.Container.Mounts).FirstOrDefault(mount => mount.Files?.Path == path)
+        ?.Files.Version;
 
     private IEnumerable<Risk> OfReturn(ServiceChange service) =>
         from mount in service.After.Container.Mounts
