@@ -18,7 +18,7 @@ internal static class Adoption
     /// The spec revision of an adopted replica whose spec matches no known version of its service. Such a replica is
     /// replaced by a rollout.
     /// </summary>
-    private const ulong UnknownRevision = 0;
+    public const ulong UnknownRevision = 0;
 
     /// <summary>
     /// Adds the unclaimed replicas of a stack to its services, after a user has applied the stack again.
@@ -91,7 +91,22 @@ internal static class Adoption
         if (draft.Service(held.ServiceId) is null)
             Unclaimed.Put(draft, node, held);
         else
+        {
             Adopt(draft, node, held);
+            PauseForOtherData(draft, node, held);
+        }
+    }
+
+    // The settings of the backup would return the service to data that it has left since, so a person must decide.
+    private static void PauseForOtherData(Draft draft, Node node, FoundReplica held)
+    {
+        if (draft.Level < FormatLevel.Fifth || draft.Replica(held.ReplicaId) is not { SpecRevision: UnknownRevision }
+            || draft.Service(held.ServiceId) is not { Rollout: not null } service)
+            return;
+        var earlier = MountedData.Of(service.Stack, Filled(service.Spec, service, node, held), held.Slot);
+        var written = MountedData.Of(service.Stack, held.Spec, held.Slot).FindAll(mount => mount.IsWritable);
+        if (written.Exists(mount => earlier.Exists(old => old.Target == mount.Target && !old.HasFilesOf(mount))))
+            draft.Put(new Service(service) { Rollout = { State = RolloutState.RolloutRunning, Held = true } });
     }
 
     private static void EndReturn(Draft draft, string nodeId)

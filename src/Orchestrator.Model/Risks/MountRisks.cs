@@ -1,3 +1,4 @@
+using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -34,7 +35,7 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
         {
             var now = MountsOf(service.After, data.Slot);
             var next = now.Find(mount => mount.Target == data.Mount.Target);
-            if (next is not null && !IsSame(service, data, next))
+            if (next is not null && !IsSame(service, data, next) && !IsAdopted(id, data.Slot, next))
                 yield return new Parting(service.After.Name, data, next);
             if (next is not null || stack.IsReturn || IsStillMounted(data))
                 continue;
@@ -61,6 +62,11 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
     // A record knows no subpath, and the user has already agreed to a mount that the service has now.
     private bool IsSame(ServiceChange service, WrittenData data, MountedData next) => data.IsMounted
         ? next.HasFilesOf(data.Mount) : next.Volume == data.Mount.Volume || WasMounted(service, data.Slot, next);
+
+    // After a restore of the servers, the running replica is newer than the service's spec.
+    private bool IsAdopted(string id, int slot, MountedData next) => State.ReplicasOf(id).Slot(slot).All.Any(replica =>
+        replica.IsLive() && replica.SpecRevision == Adoption.UnknownRevision
+        && MountsOf(replica.Spec, slot).Contains(next));
 
     private bool WasMounted(ServiceChange service, int slot, MountedData mount) =>
         service.Before is { } before && MountsOf(before.Spec, slot).Contains(mount);

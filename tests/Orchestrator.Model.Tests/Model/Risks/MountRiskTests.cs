@@ -165,4 +165,23 @@ public sealed class MountRiskTests
 
         Assert.Equal(RiskKind.NoBackups, Assert.Single(_shop.Apply(s_specs["other volume"]())).Kind);
     }
+
+    [Theory]
+    [InlineData("path", "other path")]
+    [InlineData("volume", "other volume")]
+    public void Restored_servers_do_not_return_a_service_to_its_earlier_data(string before, string after)
+    {
+        _shop.Apply(s_specs[before]());
+        var backup = _shop.Cluster.State;
+        _shop.Apply(s_specs[after]());
+        var running = _shop.Cluster.Live("db").Single().Id;
+
+        _shop.Cluster.Restore(backup);
+        _shop.Cluster.Settle(5000);
+
+        Assert.Equal(running, _shop.Cluster.Live("db").Single().Id);
+        Assert.Empty(_shop.Apply(s_specs[after]()));
+        _shop.Cluster.Settle(5000);
+        Assert.False(_shop.Cluster.State.Services["shop/db"].IsUnderWay());
+    }
 }
