@@ -19,6 +19,6 @@ public sealed record Need(string Field, string Kind, string Value = "")
             + Quote(Permit);
 
     // The owner will copy this command, and the value comes from somebody with fewer rights.
-    private static string Quote(string word) => word.All(c => char.IsAsciiLetterOrDigit(c) || "/:._-".Contains(c))
+    internal static string Quote(string word) => word.All(c => char.IsAsciiLetterOrDigit(c) || "/:._-".Contains(c))
         ? word : $"'{string.Concat(word.Select(c => c == '\'' || char.IsControl(c) ? '?' : c))}'";
 }

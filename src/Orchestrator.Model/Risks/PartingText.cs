@@ -1,3 +1,4 @@
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Volumes;
 
@@ -68,7 +69,7 @@ internal sealed class PartingText(StackChange stack, Parting parting, bool isSti
     {
         var (from, to, slot) = (parting.Data.Volume.PresentName(), next.Volume, $".{parting.Data.Slot}");
         if (DataPaths.IsPath(from) || DataPaths.IsPath(to))
-            return $"orc volume rename {from} {to} --stop";
+            return $"orc volume rename {Need.Quote(from)} {Need.Quote(to)} --stop";
         var areOfSlots = from.EndsWith(slot, StringComparison.Ordinal) && to.EndsWith(slot, StringComparison.Ordinal)
             && !stack.State.Volumes.ContainsKey(from[..^slot.Length]);
         return areOfSlots ? $"orc volume rename {from[..^slot.Length]} {to[..^slot.Length]}"

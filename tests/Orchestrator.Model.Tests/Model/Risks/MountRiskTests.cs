@@ -23,6 +23,7 @@ public sealed class MountRiskTests
         ["part"] = () => Db(Path("/home/ann/shop/data/17")),
         ["part in place"] = () => Db(new(Path("/home/ann/shop/data/17")) { Target = "/data/17" }),
         ["other path"] = () => Db(Path("/builds/shop/data")),
+        ["path with space"] = () => Db(Path("/mnt/TV Shows")),
         ["unnamed"] = () => Unnamed(),
         ["renamed unnamed"] = () => Unnamed("sql"),
         ["renamed"] = () => Db(Volume("data"), "sql", "postgres:18"),
@@ -46,6 +47,7 @@ public sealed class MountRiskTests
     [InlineData("volume", "all renamed", "service sql would not get the data of shop/db")]
     [InlineData("volume", "all renamed and moved", "service sql would not get the data of shop/db")]
     [InlineData("path", "other path", "its data in the path /home/ann/shop/data on a")]
+    [InlineData("path", "path with space", "rename /home/ann/shop/data '/mnt/TV Shows' --stop")]
     [InlineData("path", "part", "the files stay where they are")]
     [InlineData("unnamed", "volume", "its data in volume shop_db.1.data-")]
     [InlineData("unnamed", "renamed unnamed", "the data of shop/db in volume shop_db.1.data-")]
