@@ -141,6 +141,9 @@ internal sealed class RunChanges(SourceEdit edit)
         if (run.State != GitRunState.AwaitsApproval || run.BaseRevision != RevisionOf(run))
             return Conflict($"the plan of run {run.Number} awaits no approval, or is outdated; "
                 + $"`orc git runs {_source.Name}` shows the present one");
+        if (edit.Draft.Level >= FormatLevel.Fifth && !run.IsRepair
+            && _source.Problem is { Kind: GitProblemKind.Rewritten or GitProblemKind.NoRef } problem)
+            return Conflict($"the commit of run {run.Number} may have been withdrawn: {problem.Message}");
         (run.State, run.Message, run.ApprovedBy, run.Attempts) = (GitRunState.Queued, "", approval.ApprovedBy, 0);
         return null;
     }

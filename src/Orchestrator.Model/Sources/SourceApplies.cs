@@ -10,8 +10,10 @@ internal static class SourceApplies
 {
     public static Refusal? Note(Draft draft, Change change, Operation operation)
     {
-        if (draft.Sources.IsEmpty || change.Actor is not { Kind: ActorKind.ActorPerson } actor
-            || StackOf(operation) is not { } name)
+        if (draft.Sources.IsEmpty || change.Actor is not { Kind: ActorKind.ActorPerson } actor)
+            return null;
+        OutdatePlans(draft, operation);
+        if (StackOf(operation) is not { } name)
             return null;
         var origin = draft.Accounts.Logins.GetValueOrDefault(actor.Login)?.Run;
         if (origin?.Pull is not null)
@@ -36,6 +38,22 @@ internal static class SourceApplies
         { SteerRollout: { Verb: RolloutVerb.RolloutUndo } undo } => ServiceIds.StackOf(undo.ServiceId),
         _ => null,
     };
+
+    // These changes leave the revision of the stack as it is, but an apply would undo them.
+    private static void OutdatePlans(Draft draft, Operation operation)
+    {
+        var id = operation.SteerRollout is { Verb: RolloutVerb.RolloutUndo } undo ? undo.ServiceId
+            : operation.ScaleService?.ServiceId ?? operation.RemoveService?.ServiceId;
+        if (id is null || draft.Level < FormatLevel.Fifth || draft.Service(id) is not { Run: null } service)
+            return;
+        bool IsPlan(GitRun run) => run.Stack == service.Stack && run.BaseRevision > 0 && !run.HasEnded();
+        if (draft.Sources.Values.FirstOrDefault(source => source.Runs.Any(IsPlan)) is not { } known)
+            return;
+        var edit = new SourceEdit(draft, known);
+        foreach (var run in edit.Source.Runs.Where(IsPlan))
+            run.BaseRevision = 0;
+        edit.Save();
+    }
 
     private static void NotePerson(SourceEdit edit, GitStack stack, Operation operation, string user)
     {
