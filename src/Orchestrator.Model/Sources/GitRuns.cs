@@ -33,6 +33,11 @@ public static class GitRuns
     public static bool HasLeftFailure(this GitRun run) =>
         run is { State: GitRunState.Failed, AppliedRevision: > 0, RolledBack: false };
 
+    /// <summary>Returns the failed run whose spec no later run has replaced, or null.</summary>
+    public static GitRun? FindLeftFailure(this GitSource source, string stack) =>
+        source.Runs.LastOrDefault(run => run.Stack == stack && run.AppliedRevision > 0) is { } last
+        && last.HasLeftFailure() ? last : null;
+
     /// <summary>Returns the digests that a spec has, by <see cref="KeyOf"/>.</summary>
     public static Dictionary<string, string> DigestsIn(IEnumerable<ServiceSpec> services) => services
         .Where(service => service.Container.ImageDigest.Length > 0)

@@ -91,6 +91,9 @@ internal static class SourceApplies
         if (draft.Histories.GetValueOrDefault(run.Stack)?.Applies is [.., var last] && !last.Spec.Equals(spec)
             && (last.Origin is null || stack.Deployed is not null))
             run.EarlierApply = FindSkipped(edit, last)?.EarlierApply ?? last.Number;
+        if (draft.Level >= FormatLevel.Fifth)
+            run.EndedHold = stack.HeldBy.Length > 0 ? stack.HeldBy
+                : edit.Source.FindLeftFailure(run.Stack)?.EndedHold ?? "";
         (run.AppliedRevision, stack.HeldBy) = (draft.Revision, "");
         var paths = edit.Owner.Rights.OwnsCluster
             ? OwnPaths.Find(edit.Source, draft.Stack, draft.Accounts, spec, draft.Level) : [];
@@ -108,6 +111,7 @@ internal static class SourceApplies
         if (!SourceSteps.MayRollBack(edit.Source, run, edit.Draft.Histories.GetValueOrDefault(run.Stack)))
             return Refuse.Conflict($"somebody has changed stack {run.Stack} meanwhile");
         run.RolledBack = true;
+        edit.Source.FindStack(run.Stack)!.HeldBy = run.EndedHold;
         return null;
     }
 }

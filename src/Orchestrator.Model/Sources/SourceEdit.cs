@@ -68,7 +68,7 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
     {
         var old = Source.Runs.Where(run => run.Pull is null).GroupBy(run => run.Stack).SelectMany(FindOld)
             .Concat(FindOldOfPulls());
-        foreach (var run in old.Where(run => run.HasEnded() && !IsNeeded(run)).ToList())
+        foreach (var run in old.Where(run => run.HasEnded() && !IsNeeded(run) && !PreventsRepair(run)).ToList())
             Source.Runs.Remove(run);
         foreach (var run in Source.Runs.Where(run => run.Findings is not null && run.HasEnded() && !IsNeeded(run)))
             run.Findings = null;
@@ -96,6 +96,9 @@ internal sealed class SourceEdit(Draft draft, GitSource stored)
 
     private bool IsNeeded(GitRun run) =>
         Source.FindStack(run.Stack) is not null && Source.LastCommitRunOf(run.Stack)?.Number == run.Number;
+
+    private bool PreventsRepair(GitRun run) => draft.Level >= FormatLevel.Fifth
+        && Source.FindStack(run.Stack) is not null && Source.FindLeftFailure(run.Stack)?.Number == run.Number;
 
     // A run stays longer while the forge lacks its result, so that no commit stays pending there.
     private IEnumerable<GitRun> FindOld(IGrouping<string, GitRun> runs) =>

@@ -38,7 +38,7 @@ public static class SourceSteps
             from drift in drifts
             where source.Settings.RepairsDrift && source.FindStack(drift.Stack) is { HeldBy: "" }
             let last = source.LastRunOf(drift.Stack)
-            where last is not null && last.HasEnded() && !last.HasLeftFailure()
+            where last is not null && last.HasEnded() && source.FindLeftFailure(drift.Stack) is null
             where !last.IsRepair
                 || (last.State != GitRunState.Failed && Math.Abs(nowMs - last.FinishedMs) >= RepairGapMs)
             select new GitRun { Stack = drift.Stack, IsRepair = true };

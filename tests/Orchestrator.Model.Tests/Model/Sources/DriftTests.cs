@@ -212,6 +212,38 @@ public sealed class DriftTests
         Assert.Equal("source infra: no answer", Assert.Single(cluster.Findings).Problem);
     }
 
+    [Fact]
+    public void A_rollback_by_hand_holds_again_when_the_next_commit_fails()
+    {
+        var cluster = Deployed(repairs: true);
+        cluster.Apply(null, Shop("earlier"), reverts: true);
+        cluster.Push("shop=2");
+        var attempt = cluster.Begin();
+        cluster.Apply(attempt, Shop("bad"));
+
+        Assert.Null(cluster.Apply(attempt, Shop("earlier"), reverts: true));
+        cluster.End(GitRunState.Failed);
+
+        Assert.Empty(Repairs(cluster));
+    }
+
+    [Fact]
+    public void Invalid_commits_do_not_let_a_repair_replace_a_failure_that_was_kept()
+    {
+        var cluster = Deployed(repairs: true);
+        cluster.Push("shop=2");
+        cluster.Apply(cluster.Begin(), Shop("migrated"));
+        cluster.End(GitRunState.Failed);
+
+        for (var i = 0; i < 12; i++)
+        {
+            cluster.Push($"shop=typo{i}");
+            cluster.Begin();
+            cluster.End(GitRunState.Failed);
+            Assert.Empty(Repairs(cluster));
+        }
+    }
+
     private static SourceCluster Deployed(bool repairs)
     {
         var cluster = Following(settings => settings.RepairsDrift = repairs);
