@@ -86,7 +86,7 @@ internal static class SourceApplies
             return Refuse.Forbidden(lack);
         if (run.ApprovedBy.Length > 0 && run.BaseRevision != (draft.Stack(run.Stack)?.Revision ?? 0))
             return Refuse.Conflict($"stack {run.Stack} has changed since the approved plan");
-        StackHistories.NoteRunning(draft, run.Stack);
+        StackHistories.NoteRunning(draft, run.Stack, withScale: !run.IsRepair && stack.Deployed is not null);
         // A source whose applies have all failed has nothing good to return to.
         if (draft.Histories.GetValueOrDefault(run.Stack)?.Applies is [.., var last] && !last.Spec.Equals(spec)
             && (last.Origin is null || stack.Deployed is not null))

@@ -21,10 +21,12 @@ internal static class StackHistories
 
     /// <summary>Call this before a change of the stack. If a rollback or a removal has changed its services since the
     /// last apply, they get an entry, to which a rollback of this change returns.</summary>
-    public static void NoteRunning(Draft draft, string name)
+    /// <param name="withScale">True if a service that was only scaled counts as changed.</param>
+    public static void NoteRunning(Draft draft, string name, bool withScale = false)
     {
         if (draft.Level < FormatLevel.Fifth || draft.Histories.GetValueOrDefault(name)?.Applies is not [.., var last]
-            || last.Spec.Services.All(listed => RunsAsListed(draft, name, listed)) || last.User == RunningUser)
+            || last.Spec.Services.All(listed => RunsAsListed(draft, name, listed, withScale))
+            || last.User == RunningUser)
             return;
         var entry = new StackApply
         {
@@ -61,8 +63,9 @@ internal static class StackHistories
         draft.Level >= FormatLevel.Fifth && draft.Secrets.Find(put.TextVersion) is not null
             ? new KeptText { Version = put.TextVersion, Revision = draft.Revision } : null;
 
-    private static bool RunsAsListed(Draft draft, string stack, ServiceSpec listed) =>
+    private static bool RunsAsListed(Draft draft, string stack, ServiceSpec listed, bool withScale) =>
         draft.Service(ServiceIds.Of(stack, listed.Name)) is { Removing: false } service
+        && (!withScale || listed.Autoscale is not null || service.Spec.Replicas == listed.Replicas)
         && !SpecDifference.ReplacesReplicas(service.Spec.WithoutDemands(), listed);
 
     private static StackApply ApplyOf(Stack stack, int number, PutStack put) => new StackApply

@@ -1,6 +1,7 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Sources;
+using Orchestrator.Model.Stacks;
 using Xunit;
 using static Orchestrator.Tests.Model.Sources.SourceCluster;
 
@@ -242,6 +243,19 @@ public sealed class DriftTests
             cluster.End(GitRunState.Failed);
             Assert.Empty(Repairs(cluster));
         }
+    }
+
+    [Theory, InlineData(0), InlineData(3)]
+    public void The_rollback_of_a_failed_commit_brings_a_scale_back(int replicas)
+    {
+        var cluster = Deployed(repairs: false);
+        cluster.Act(null, Specs.Scale("shop/web", replicas));
+        cluster.Push("shop=2");
+        cluster.Apply(cluster.Begin(), Shop("bad"));
+
+        var target = cluster.State.Histories["shop"].Applies.Single(each => each.Number == cluster.Last().EarlierApply);
+
+        Assert.Equal(replicas, EarlierApplies.Restore(cluster.State, target).Services[0].Replicas);
     }
 
     private static SourceCluster Deployed(bool repairs)
