@@ -7,6 +7,7 @@ using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 
@@ -103,6 +104,10 @@ internal sealed class StackCalls(
             : applies.LastOrDefault(a => a.Number == request.Number)) ?? throw Refusals.NotFound(
                 $"stack {request.Stack} has no {(request.Number == 0 ? "earlier apply" : $"apply {request.Number}")}; "
                 + $"`orc stack history {request.Stack}` lists those that are kept");
+        if (request.Number == 0 && GitRuns.HasFailed(state, apply))
+            throw Refusals.Precondition(
+                $"apply {apply.Number} has failed, and stack {request.Stack} was rolled back already; choose an apply "
+                + $"from `orc stack history {request.Stack}`, and name it with --to");
         caller.Actor.Call?.Action += $" to apply {apply.Number}";
         var spec = EarlierApplies.Restore(state, apply);
         resolver.Confine(caller, state).Check(spec);

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Orchestrator.Control.Sources;
 using Orchestrator.Model;
 using Orchestrator.Tests.Control.Dispatching;
@@ -54,6 +55,8 @@ public sealed class SourceRunTests
         Assert.Equal([good.Commit, run.Commit, good.Commit], team.Applies.Select(apply => apply.Origin.Commit));
         Assert.Empty(team.Cluster.State.Services["shop/web"].Spec.Container.Command);
         Assert.Equal(good.Commit.Id, team.Node.Orders.OfType<ReadOrder>().Last().Ancestor);
+        Assert.Contains("was rolled back already", await team.Cluster.Owner.RefusedAsync(
+            "Api/RevertStack", "'stack':'shop'", StatusCode.FailedPrecondition));
     }
 
     [Fact]
