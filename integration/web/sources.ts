@@ -31,6 +31,8 @@ async function steer(page: Page): Promise<void> {
   await confirm(page, `orc git repair ${stack}`);
   await awaitText(page.getByRole("log"), "replicas");
   await inspect(page, "approval", "Awaits approval");
+  await follow(page, `Source ${source}`);
+  await follow(page, "Review the plan");
   await press(page, "Approve");
   await confirm(page, `orc git approve ${source}`);
   await awaitText(page.getByRole("log"), "all services are up");

@@ -6,7 +6,7 @@ import { Empty, Loaded, Notice } from "../ui/Loaded";
 import { Card, Page } from "../ui/layout";
 import { Ago, Prose } from "../ui/marks";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
-import { Approve, DeployAgain, Repair, SourceActions } from "./actions";
+import { DeployAgain, Repair, ReviewPlan, SourceActions } from "./actions";
 import { Commit, RunLink, StateBadge } from "./marks";
 import { AddSource, SourceEdits } from "./SourceEdits";
 import { SourceKeys } from "./SourceKeys";
@@ -129,6 +129,6 @@ function runColumns(source: Source): Column<Run>[] {
     textColumn("Stack", (run) => run.stack),
     { title: "Commit", cell: (run) => <Commit commit={run.commit} /> },
     timeColumn("Begun", (run) => run.createdMs),
-    actionColumn((run) => <Approve source={source} run={run} />),
+    actionColumn((run) => <ReviewPlan source={source} run={run} />),
   ];
 }

@@ -1,6 +1,7 @@
 import { callApi } from "../api/client";
 import { may } from "../api/session";
 import { Action } from "../ui/Action";
+import { Notice } from "../ui/Loaded";
 import { linkTo } from "../ui/route";
 import { Commit } from "./marks";
 import { awaitsApproval, commitToDeploy, mayOnSource, type Run, type Source } from "./states";
@@ -30,6 +31,11 @@ export function SourceActions({ source }: { source: Source }) {
   );
 }
 
+/** Only the page of a run shows its plan, so a list offers no approval. */
+export function ReviewPlan({ source, run }: { source: Source; run: Run }) {
+  return awaitsApproval(run) ? <a href={linkTo(`runs/${source.name}/${run.number}`)}>Review the plan</a> : null;
+}
+
 export function Approve({ source, run }: { source: Source; run: Run }) {
   if (!awaitsApproval(run) || !may("deploy", run.stack)) return null;
   return (
@@ -42,6 +48,9 @@ export function Approve({ source, run }: { source: Source; run: Run }) {
       <p>
         <Commit commit={run.commit} />
       </p>
+      {run.accepted.length > 0 && (
+        <Notice tone="warn">This plan can cost data. Its log names each risk, and your approval accepts them.</Notice>
+      )}
     </Action>
   );
 }
