@@ -25,6 +25,23 @@ internal static class Rescues
             if (scheduler.Place(service.Id, PlacementRules.For(service, replica), 1).Placed is [var node])
                 round.MoveTo(service, replica, node);
         }
+        foreach (var replica in silent.SelectMany(node => state.ReplicasOn(node.Id).All.Values))
+            if (replica is { Rebalancing: true, Desired: DesiredState.DesiredRunning } && replica.IsLive())
+                Redirect(round, scheduler, replica);
+    }
+
+    // The nodes of one site fall silent one after the other, so a successor may have gone to the next of them.
+    private static void Redirect(Round round, Scheduler scheduler, Replica replica)
+    {
+        var (state, service) = (round.State, round.State.Services[replica.ServiceId]);
+        var others = state.ReplicasOf(service.Id).Slot(replica.Slot).All.Where(r => r.Id != replica.Id && r.IsLive());
+        if (others.ToList() is not [{ Desired: DesiredState.DesiredRunning, RunningMs: 0 } successor]
+            || replica.SpecRevision != service.SpecRevision
+            || !state.Nodes.GetValueOrDefault(successor.NodeId).IsSilent()
+            || scheduler.Place(service.Id, PlacementRules.For(service, replica), 1).Placed is not [var node])
+            return;
+        round.Shut(successor, null);
+        round.MoveTo(service, replica, node);
     }
 
     private static bool IsUp(Node node) => node.Status != NodeStatus.NodeDown;
