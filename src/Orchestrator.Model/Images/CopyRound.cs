@@ -39,7 +39,7 @@ internal sealed class CopyRound
     // Chooses the nodes that may delete the manifest. Those with the least content keep it.
     private SetCopies? Release(RegistryManifest manifest, IEnumerable<string> live)
     {
-        var kept = live.OrderBy(id => _bytes.GetValueOrDefault(id, long.MaxValue))
+        var kept = live.OrderBy(IsOutboundOnly).ThenBy(id => _bytes.GetValueOrDefault(id, long.MaxValue))
             .ThenBy(id => id, StringComparer.Ordinal).Take(_wanted).ToList();
         var surplus = manifest.NodeIds.Concat(manifest.AskedNodeIds).Except(kept, StringComparer.Ordinal).ToList();
         Count(manifest, surplus, -1);
@@ -54,7 +54,8 @@ internal sealed class CopyRound
         if (lacking <= 0)
             return null;
         var free = _bytes.Keys.Where(id => !manifest.NodeIds.Contains(id) && !manifest.AskedNodeIds.Contains(id))
-            .OrderBy(id => _bytes[id]).ThenBy(id => id, StringComparer.Ordinal).ToLookup(id => HasFailed(manifest, id));
+            .OrderBy(IsOutboundOnly).ThenBy(id => _bytes[id]).ThenBy(id => id, StringComparer.Ordinal)
+            .ToLookup(id => HasFailed(manifest, id));
         var chosen = free[false].Take(lacking).ToList();
         var trying = asked[true].Take(lacking - chosen.Count).ToList();
         chosen.AddRange(free[true].Take(lacking - chosen.Count - trying.Count));
@@ -64,6 +65,9 @@ internal sealed class CopyRound
         var staying = asked[false].Concat(trying);
         return Change(manifest, chosen, manifest.AskedNodeIds.Except(staying, StringComparer.Ordinal));
     }
+
+    // Such workers often share one line, so that they drop out together.
+    private bool IsOutboundOnly(string nodeId) => _state.Nodes[nodeId].Description is { OutboundOnly: true };
 
     private bool HasFailed(RegistryManifest manifest, string nodeId) =>
         manifest.Failed.Any(f => f.NodeId == nodeId && _nowMs - f.AtMs < CopyPlan.RetryAfterMs);

@@ -217,6 +217,19 @@ public sealed class CopyPlanTests
         }
     }
 
+    [Fact]
+    public void A_worker_behind_a_router_is_the_last_choice_for_a_copy()
+    {
+        AddNodes("a", "b", "c");
+        var atHome = new NodeDescription(_cluster.State.Nodes["b"].Description) { OutboundOnly = true };
+        _cluster.Do(new Operation { PutNode = new PutNode { Id = "b", Hostname = "b", Description = atHome } });
+        _cluster.Do(Push(Image(1), "a", "latest"));
+
+        Plan();
+
+        Assert.Equal("a|c", Holders());
+    }
+
     private static bool Decide(FakeCluster cluster)
     {
         var operations = CopyPlan.Next(cluster.State, cluster.NowMs);
