@@ -393,8 +393,9 @@ internal sealed partial class ServiceRound(
     }
 
     // Returns whether the slot never ran this spec, or wakes. Only such a start waits for other services (depends_on).
-    // Otherwise a replica that ran before starts again at once.
+    // Otherwise a replica that ran before starts again at once, unless it joins an owner that must be healthy.
     private bool IsFirstStart(SlotView view, Replica replica) => service.IsWaking()
+        || SidecarLinks.AwaitsHealthyOwner(replica.Spec)
         || !view.Ended.Concat(view.Up).Any(r => r.SpecRevision == replica.SpecRevision && r.Observed.StartedMs > 0);
 
     /// <summary>Begins to replace replicas that have an earlier spec, as far as the rollout allows it. The old replica

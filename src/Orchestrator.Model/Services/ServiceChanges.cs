@@ -68,6 +68,9 @@ internal static class ServiceChanges
             return Refuse.Invalid($"service {service.Id}: it runs once on every node (mode global); constraints say on which");
         if (service.Spec.Autoscale is { } auto && (scale.Replicas < auto.Min || scale.Replicas > auto.Max))
             return Refuse.Invalid($"service {service.Id}: replicas is {scale.Replicas}; x-orc-autoscale keeps it within {auto.Min} to {auto.Max}: change that in the file");
+        if (draft.Level >= FormatLevel.Fifth && scale.Replicas > 1 && FindSidecar(draft, service) is { } sidecar)
+            return Refuse.Invalid(
+                $"service {service.Id}: replicas is {scale.Replicas}, but its sidecar {sidecar.Name} joins only one");
         if (service.Spec.Replicas == scale.Replicas)
             return null;
         var next = service.Clone();
@@ -75,6 +78,9 @@ internal static class ServiceChanges
         draft.Put(next);
         return null;
     }
+
+    private static ServiceSpec? FindSidecar(Draft draft, Service owner) => draft.Stack(owner.Stack)?.Spec.Services
+        .FirstOrDefault(spec => spec.Affinity.Count > 0 && SidecarLinks.OwnersOf(spec).Contains(owner.Name));
 
     public static Refusal? Remove(Draft draft, string id)
     {

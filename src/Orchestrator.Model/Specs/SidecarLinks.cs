@@ -16,6 +16,10 @@ public static class SidecarLinks
         : new[] { spec.NetworkMode, container.PidMode, container.IpcMode }.Select(OwnerIn).OfType<string>()
             .Concat(container.VolumesFrom.Select(from => from.Split(':')[0])).Distinct(StringComparer.Ordinal);
 
+    /// <summary>True if each start waits for a healthy owner, which may first have to build a tunnel.</summary>
+    internal static bool AwaitsHealthyOwner(ServiceSpec spec) => spec.Affinity.Count > 0 && spec.DependsOn.Any(
+        need => need.Condition == DependencyCondition.ServiceHealthy && OwnersOf(spec).Contains(need.Service));
+
     /// <summary>Returns a name for each link of the service, as a sidecar or as an owner. The scheduler treats them
     /// like common volumes that never exist, so that the data and the needs of a whole group decide its node.</summary>
     internal static IEnumerable<string> Ties(StackSpec? stack, ServiceSpec spec)
