@@ -26,7 +26,8 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
     }
 
     public IEnumerable<Risk> Find() => stack.Services.SelectMany(
-        service => Partings(service).Concat(Successions(service)).SelectMany(RisksOf).Concat(OfDevices(service)));
+        service => Partings(service).Concat(Successions(service)).SelectMany(RisksOf).Concat(OfDevices(service)))
+        .Concat(OfBackupCommands());
 
     private IEnumerable<Parting> Partings(ServiceChange service)
     {
@@ -88,6 +89,18 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
         if (parting.LosesBackups(State))
             yield return text.NoBackups();
     }
+
+    private IEnumerable<Risk> OfBackupCommands() =>
+        from old in stack.IsReturn ? [] : stack.Leaving.ExceptBy(stack.Staying.Select(spec => spec.Name), s => s.Name)
+        from schedule in State.Cluster?.VolumeSchedules ?? []
+        where (schedule.Service == old.Name || schedule.Service == old.Id)
+            && schedule.Before.Count + schedule.After.Count > 0
+        from next in stack.Staying.Where(spec => MountsOf(spec, 1).Exists(m => m.Volume == schedule.Volume)).Take(1)
+        select stack.Create(
+            RiskKind.NoBackups, next.Name, schedule.Volume,
+            $"the backups of {MountedData.Describe(schedule.Volume)} would fail, because their commands run in service "
+            + old.Name,
+            "after the apply, repeat orc volume backup schedule with another --service").Identify(old.Name);
 
     // A volume with a device has no record, so only a replica that has started tells that it may have data.
     private IEnumerable<Risk> OfDevices(ServiceChange service) =>

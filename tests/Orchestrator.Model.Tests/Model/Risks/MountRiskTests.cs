@@ -186,4 +186,16 @@ public sealed class MountRiskTests
         _shop.Cluster.Settle(5000);
         Assert.False(_shop.Cluster.State.Services["shop/db"].IsUnderWay());
     }
+
+    [Fact]
+    public void Renaming_the_service_that_runs_the_commands_of_a_backup_is_a_risk()
+    {
+        _shop.Apply(s_specs["volume"]());
+        _shop.Schedule("shop_data");
+        var plain = _shop.Cluster.State.Cluster!.VolumeSchedules[0];
+        var withDump = new VolumeSchedule(plain) { Service = "db", Before = { "dump" } };
+        _shop.Cluster.Do(new Operation { PutVolumeSchedule = withDump });
+
+        Assert.Equal(RiskKind.NoBackups, Assert.Single(_shop.Apply(s_specs["renamed"]())).Kind);
+    }
 }
