@@ -308,6 +308,8 @@ internal sealed class Ingress : IAsyncDisposable
         await process.Ended;
         if (_stop.IsCancellationRequested)
             return;
+        if (!process.IsRetired)
+            _logger.LogWarning("process {Pid} of the HTTP routes has ended or stopped answering", process.Hello.Pid);
         lock (_lock)
         {
             _processes = [.. _processes.Where(p => p != process)];
