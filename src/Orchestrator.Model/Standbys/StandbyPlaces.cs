@@ -39,7 +39,7 @@ public static class StandbyPlaces
         if (facts.On(group.Record.NodeId, group).Any(copy => copy.IsStuck)
             && facts.ProblemOn(group.OwnerId, group) is null && NextInTurn(group, facts) is { } next)
             return next.Id;
-        if (group.Standby is { } present && (present.Status == NodeStatus.NodeReady
+        if (group.Standby is { } present && (present.Answers()
             ? Obstacle(group, facts, present) is null || MayBeOnTrial(group, facts, present)
             : !group.MustLeave && facts.SilenceOf(present.Id).Ms < PatienceMs))
             return present.Id;
