@@ -135,8 +135,10 @@ public sealed class ContentStore : IDisposable
             needs = [.. _needs];
         var removed = _holds.Clean(held =>
         {
+            // The files are listed first, because the records know nothing of a blob that arrives after their answer.
+            var files = BlobFiles();
             var kept = held.Concat(needs.SelectMany(n => n())).Select(PathOf).ToHashSet(StringComparer.Ordinal);
-            return BlobFiles().Where(path => !kept.Contains(path)).Select(Retire).ToList();
+            return files.Where(path => !kept.Contains(path)).Select(Retire).ToList();
         });
         foreach (var path in removed)
             File.Delete(path);

@@ -94,4 +94,19 @@ public sealed class ContentStoreTests : IDisposable
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
             File.GetUnixFileMode(_content.Root));
     }
+
+    [Fact]
+    public void A_blob_that_arrives_during_a_clean_up_stays()
+    {
+        var late = Store.PathOf(Digest.Parse($"sha256:{new string('a', 64)}"));
+        Store.Protect(() =>
+        {
+            Store.WriteFile(late, []);
+            return [];
+        });
+
+        Store.RemoveUnneeded();
+
+        Assert.True(File.Exists(late));
+    }
 }
