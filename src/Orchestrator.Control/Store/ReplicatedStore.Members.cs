@@ -122,6 +122,19 @@ public sealed partial class ReplicatedStore
         await node.Machine.TakeSnapshotAsync(cancellation).ConfigureAwait(false);
     }
 
+    private static async Task<bool> TryRemoveAsync(RaftNode node, EndPoint member, CancellationToken cancellation)
+    {
+        try
+        {
+            return await node.RemoveMemberAsync(member, cancellation).ConfigureAwait(false);
+        }
+        // A leader that removes itself steps down while it applies that entry, which can end its own wait for it.
+        catch (Exception e) when (IsLossOfLeadership(e) && !node.Members.Contains(RaftAddress.Format(member)))
+        {
+            return true;
+        }
+    }
+
     private static async Task RemoveAsync(RaftNode node, EndPoint member, CancellationToken cancellation)
     {
         var address = RaftAddress.Format(member);
@@ -132,7 +145,7 @@ public sealed partial class ReplicatedStore
         // Try the removal several times. DotNext updates its own list of members a moment late, so it may refuse the
         // removal at first.
         var began = Stopwatch.GetTimestamp();
-        while (!await node.RemoveMemberAsync(member, cancellation).ConfigureAwait(false))
+        while (!await TryRemoveAsync(node, member, cancellation).ConfigureAwait(false))
         {
             if (Stopwatch.GetElapsedTime(began) > s_catchUpTimeout)
                 throw new MembershipException($"{address} was not removed");
