@@ -6,6 +6,7 @@ using Orchestrator.Compose;
 using Orchestrator.Compose.Loading;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Specs;
 using Orchestrator.Oci.Archives;
 
 namespace Orchestrator.Cli.ProjectFiles;
@@ -79,7 +80,7 @@ internal sealed class OfferedProject
         try
         {
             if (HasFiles(path.Local, offered.Delivery))
-                Add(offered, ProjectArchive.Pack(path.Local, path.Project));
+                Add(offered, ProjectArchive.Pack(path.Local, path.Project, MountsGit(offered)));
             else if (Directory.Exists(path.Local))
                 AddEmpty(offered, path);
         }
@@ -88,6 +89,9 @@ internal sealed class OfferedProject
             offered.Problem = e.Message.TrimEnd('.');
         }
     }
+
+    private static bool MountsGit(OfferedPath offered) =>
+        offered.Sources.Any(source => DataPaths.IsWithin(source, $"{offered.Path}/.git"));
 
     private static bool HasFiles(string path, Delivery delivery)
     {

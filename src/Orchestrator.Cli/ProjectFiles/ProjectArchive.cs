@@ -10,19 +10,23 @@ internal static class ProjectArchive
 {
     /// <exception cref="IOException">The files are too large, or a link leaves the project.</exception>
     /// <exception cref="UnauthorizedAccessException">A file cannot be read.</exception>
-    public static byte[] Pack(string path, string project)
+    /// <param name="withGit">The project's own repository is usually left out, because it can hold credentials.</param>
+    public static byte[] Pack(string path, string project, bool withGit = false)
     {
         using var tar = new MemoryStream();
         // All files are listed first, so that a huge directory is refused without being read.
-        LocalEntries.Pack([.. List(path, new ProjectLinks(project))], tar);
+        LocalEntries.Pack([.. List(path, project, withGit)], tar);
         CheckLimits(tar.Length, 0);
         return tar.ToArray();
     }
 
-    private static IEnumerable<(FileSystemInfo File, TarEntry Entry)> List(string path, ProjectLinks links)
+    private static IEnumerable<(FileSystemInfo File, TarEntry Entry)> List(string path, string project, bool withGit)
     {
+        var links = new ProjectLinks(project);
         var (top, bytes, count) = (LocalEntries.At(links.Follow(path)), 0L, 0);
-        foreach (var (file, entry) in LocalEntries.Walk(top, top is DirectoryInfo ? "." : "file"))
+        var skipped = !withGit && Path.GetRelativePath(path, project) == "." ? ".git" : null;
+        var all = LocalEntries.Walk(top, top is DirectoryInfo ? "." : "file", name => name != skipped);
+        foreach (var (file, entry) in all.Where(found => found.Entry.DisplayName != skipped))
         {
             CheckLimits(bytes += entry.Size, ++count);
             if (entry.Kind == TarEntryKind.SymbolicLink)

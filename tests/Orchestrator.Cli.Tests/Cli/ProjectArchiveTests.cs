@@ -65,5 +65,16 @@ public sealed class ProjectArchiveTests : IDisposable
         Assert.Contains("more than 64 MiB", Assert.Throws<IOException>(() => Pack("conf")).Message);
     }
 
+    [Theory, InlineData(".git", false), InlineData("conf/.git", true)]
+    public void Only_the_repository_of_the_project_itself_is_left_out(string repository, bool isSent)
+    {
+        var before = Pack("");
+
+        Directory.CreateDirectory($"{Project}/{repository}");
+        File.WriteAllText($"{Project}/{repository}/config", "extraheader = AUTHORIZATION");
+
+        Assert.Equal(isSent, !before.SequenceEqual(Pack("")));
+    }
+
     private byte[] Pack(string path) => ProjectArchive.Pack($"{Project}/{path}", Project);
 }
