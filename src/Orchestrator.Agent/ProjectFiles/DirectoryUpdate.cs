@@ -19,6 +19,7 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
     private const uint Private = 0x1c0, ModesWithoutSetId = 0x3ff;
 
     private readonly HashSet<string> _placed = new(StringComparer.Ordinal);
+    private long? _senderUid;
 
     /// <summary>If true, new entries get the owner of the directory, because their archive has no real owners.
     /// </summary>
@@ -35,6 +36,8 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
         while (reader.Next() is { } entry)
             if (ArchiveListing.NameOf(entry) is var name && left.Remove(name, out var next))
                 Write(staging, name, next, entry, reader);
+            else if (name.Length == 0)
+                _senderUid = entry.Uid;
         staging.SyncFileSystem();
         record.Pending.Add(edits.ToDictionary());
         save();
@@ -93,8 +96,9 @@ internal sealed class DirectoryUpdate(SharedTree tree, SentDirectory record, Act
     {
         var key = Bytes(KeyOf(name));
         FileStatus? old = tree.StatusOf(name) is { Kind: FileKind.Regular } status ? status : null;
-        var (uid, gid) =
-            InheritsOwner && tree.Top.Status("."u8) is { } top ? (top.Uid, top.Gid) : (entry.Uid, entry.Gid);
+        // The owner of the whole checkout is only the user who applies, such as a CI job.
+        var inherits = InheritsOwner || entry.Uid == _senderUid;
+        var (uid, gid) = inherits && tree.Top.Status("."u8) is { } top ? (top.Uid, top.Gid) : (entry.Uid, entry.Gid);
         if (entry.Kind == TarEntryKind.SymbolicLink && staging.TryMakeSymbolicLink(key, entry.LinkName))
             staging.SetOwner(key, uid, gid);
         if (entry.Kind == TarEntryKind.Directory && staging.TryMakeDirectory(key, Private))

@@ -36,7 +36,7 @@ public sealed class DirectoryPlan(
         IReadOnlyDictionary<string, ListedFile> offered, IReadOnlyList<string> parts)
     {
         var edits = new SortedDictionary<string, ListedFile>(StringComparer.Ordinal);
-        foreach (var name in sent.Keys.Union(offered.Keys, StringComparer.Ordinal))
+        foreach (var name in sent.Keys.Except(FindKeptDirectories(offered)).Union(offered.Keys, StringComparer.Ordinal))
         {
             var (old, next) = (sent.GetValueOrDefault(name), offered.GetValueOrDefault(name) ?? new ListedFile());
             var isInPart = parts.Any(part =>
@@ -83,6 +83,21 @@ public sealed class DirectoryPlan(
         let isDirectory = (edit.Value.Content.Length > 0 ? edit.Value : old)?.Content == Directory
         orderby edit.Key.StartsWith('.')
         select $"{VerbOf(old, edit.Value)} {edit.Key}{(isDirectory ? "/" : "")}";
+
+    // Git stores no empty directories, so a clone lacks those into which the program is going to write.
+    private HashSet<string> FindKeptDirectories(IReadOnlyDictionary<string, ListedFile> offered)
+    {
+        var filled = sent.Where(entry => entry.Value.Content != Directory).SelectMany(entry => WithParents(entry.Key));
+        var empty = sent.Keys.Except(filled).Except(offered.Keys).ToHashSet(StringComparer.Ordinal);
+        bool Stays(string name) => empty.Contains(name) || offered.GetValueOrDefault(name)?.Content == Directory;
+        return [.. empty.Where(name => WithParents(name).All(Stays))];
+    }
+
+    private static IEnumerable<string> WithParents(string name)
+    {
+        for (; name.Length > 0; name = name[..Math.Max(0, name.LastIndexOf('/'))])
+            yield return name;
+    }
 
     // A database such as SQLite writes into a journal first. Its file has changed then, although the bytes have not.
     private string? FindJournaled() =>
