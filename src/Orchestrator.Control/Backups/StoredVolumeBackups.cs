@@ -41,6 +41,7 @@ internal sealed class StoredVolumeBackups(
         // An external volume can connect a service with the volumes of another stack.
         foreach (var other in parts.Skip(1))
             caller.Need(Right.Own, store.State.Volumes.GetValueOrDefault(other.Schedule.Volume)?.Stack ?? "");
+        RefuseSharedPath(schedule, parts.Skip(1));
         // The first file is opened before replicas are stopped, so that a wrong password stops nothing.
         using var first = await parts[0].OpenAsync(cancellation);
         var progress = new TransferProgress(responses);
@@ -81,6 +82,16 @@ internal sealed class StoredVolumeBackups(
     {
         await store.ReadBarrierAsync(cancellation);
         return VolumeScheduling.Find(store.State, name?.Volume ?? "", name?.Node ?? "");
+    }
+
+    // A person who restores the settings of one program rarely means the media disk of all others.
+    private void RefuseSharedPath(VolumeSchedule schedule, IEnumerable<StoredPart> others)
+    {
+        if (new SavedData(store.State).FindSharedPath(schedule, others.Select(part => part.Schedule)) is { } shared)
+            throw Refusals.Precondition(
+                $"{schedule.Volume} was saved together with {shared.Name}, in which other services write; add --alone "
+                + $"to restore only {schedule.Volume}, or restore all with `orc cluster restore {shared.Volume.Stack} "
+                + "--replace`");
     }
 
     private RestorePlace PlaceOf(VolumeSchedule schedule, RestoreVolumeBackupRequest request) => request.To.Length > 0

@@ -25,6 +25,8 @@ public sealed record DataCopy(Volume Volume, VolumeCopy Copy, string Hostname)
     public string Name => Volume.Copies.Count(each => !each.LeftBehind) > 1
         ? $"{Volume.PresentName()}@{Hostname}" : Volume.PresentName();
 
+    internal IEnumerable<string> Writers => Mounts.Where(mount => mount.Writes).Select(mount => mount.Service.Id);
+
     internal bool HasWriterOf(DataCopy other) => Copy.NodeId == other.Copy.NodeId && Mounts.Any(own =>
         own.Writes && other.Mounts.Any(its => its.Writes && (its.Service.Id, its.Slot) == (own.Service.Id, own.Slot)));
 }

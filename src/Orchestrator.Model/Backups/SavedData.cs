@@ -55,6 +55,12 @@ public sealed class SavedData
         : CompanionsOf(data).FindAll(other => !HasTimesOf(other, data)
             && other is not ({ Schedule.OfCluster: true } or { Schedule: null, Exemption: not BackupGap.None }));
 
+    /// <summary>Returns a path among the others that has a writer which the schedule's own data lacks, or null.
+    /// </summary>
+    public DataCopy? FindSharedPath(VolumeSchedule schedule, IEnumerable<VolumeSchedule> others) =>
+        Find(schedule) is not { } data ? null : others.Select(Find).OfType<DataCopy>()
+            .FirstOrDefault(other => DataPaths.IsPath(other.Volume.Name) && other.Writers.Except(data.Writers).Any());
+
     /// <summary>Returns whether a schedule makes no backups for now. It stays, so that they can be restored.</summary>
     public bool Rests(VolumeSchedule schedule)
     {
@@ -71,7 +77,7 @@ public sealed class SavedData
     // An inner path stands alone only if the outer one would not save it.
     private static bool Contains(DataCopy outer, DataCopy inner) =>
         outer.Volume != inner.Volume && DataPaths.IsWithin(inner.Volume.Name, outer.Volume.Name)
-        && (outer.Schedule is not null
+        && (outer is { Schedule.OfCluster: false } or { Schedule: not null, IsLeftOut: false }
             || (outer.Exemption == BackupGap.None && inner.Schedule is not { OfCluster: false }));
 
     private IEnumerable<DataCopy> CopiesOf(Volume volume)
