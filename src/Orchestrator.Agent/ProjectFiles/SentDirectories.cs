@@ -7,6 +7,7 @@ using Orchestrator.Execution;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.ProjectFiles;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.Specs;
 using Orchestrator.Oci.Archives;
 
@@ -63,14 +64,18 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
     });
 
     /// <summary>Tells whether a volume or a path has data. Returns null if its directory is missing.</summary>
-    public DataSurvey? Survey(string name)
+    public DataSurvey? Survey(string asked)
     {
+        var (name, part) = asked.Split(RiskFacts.PartSeparator, 2) is [var top, var inner] ? (top, inner) : (asked, "");
+        if (part.Split('/').Contains(".."))
+            return null;
         if (volumes.Identify(name) is null || volumes.PathOf(name) is var path && !Directory.Exists(path))
             return null;
         var sent = With(path, (tree, record) => PlanOf(path, tree, record).FindChanged() is not null
-            ? new DataSurvey { IsData = true } : new DataSurvey { IsEmpty = HasOnly(tree, record.Files.Keys) });
+            ? new DataSurvey { IsData = true } : new DataSurvey { IsEmpty = HasOnly(tree, record.Files.Keys, part) });
         using var whole = SharedTree.Open(path);
-        return sent ?? new DataSurvey { IsEmpty = HasOnly(whole, []) };
+        return sent is null || (sent.IsData && part.Length > 0)
+            ? new DataSurvey { IsEmpty = HasOnly(whole, [], part) } : sent;
     }
 
     public bool HasRecord(string path) => Load(path) is not null;
@@ -103,9 +108,9 @@ internal sealed class SentDirectories(string records, VolumeStore volumes)
         });
 
     // Programs and images often make empty directories, which are no data.
-    private static bool HasOnly(SharedTree tree, ICollection<string> sent)
+    private static bool HasOnly(SharedTree tree, ICollection<string> sent, string part)
     {
-        var open = new Stack<string>(tree.EntriesOf(""));
+        var open = new Stack<string>(tree.EntriesOf(part));
         for (var count = 0; open.TryPop(out var name); count++)
         {
             var isDirectory = tree.StatusOf(name)?.Kind == FileKind.Directory;

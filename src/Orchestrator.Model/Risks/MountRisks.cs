@@ -27,7 +27,7 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
 
     public IEnumerable<Risk> Find() => stack.Services.SelectMany(
         service => Partings(service).Concat(Successions(service)).SelectMany(RisksOf).Concat(OfDevices(service)))
-        .Concat(OfBackupCommands());
+        .Concat(stack.IsReturn ? [] : stack.Services.SelectMany(OfInnerMounts)).Concat(OfBackupCommands());
 
     private IEnumerable<Parting> Partings(ServiceChange service)
     {
@@ -89,6 +89,21 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
         if (parting.LosesBackups(State))
             yield return text.NoBackups();
     }
+
+    private IEnumerable<Risk> OfInnerMounts(ServiceChange service) =>
+        from data in service.Before is { } old ? Asked(WrittenData.Of(records[old.Id], old), service.After) : []
+        let now = MountsOf(service.After, data.Slot)
+        where data.IsMounted && data.Mount.Detail.Length == 0 && now.Contains(data.Mount)
+        from next in now.ExceptBy(MountsOf(service.Before!.Spec, data.Slot).Select(m => m.Target), m => m.Target)
+        where next.IsWritable && DataPaths.IsWithin(next.Target, data.Mount.Target)
+        let part = next.Target[data.Mount.Target.Length..].TrimStart('/')
+        where next.Volume != $"{data.Volume.Name}/{part}"
+            && !facts.IsEmpty(data.Volume.Name + RiskFacts.PartSeparator + part, data.Copy)
+        select stack.Create(
+            RiskKind.OtherData, service.After.Name, data.Volume.Name,
+            $"service {service.After.Name} would no longer see its files in {next.Target}, because {next.Describe()} "
+            + $"would hide that part of {data.Mount.Describe()}",
+            "to keep the data, undo this change, or copy the files first").Identify(next.Target);
 
     private IEnumerable<Risk> OfBackupCommands() =>
         from old in stack.IsReturn ? [] : stack.Leaving.ExceptBy(stack.Staying.Select(spec => spec.Name), s => s.Name)

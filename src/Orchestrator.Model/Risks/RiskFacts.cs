@@ -3,6 +3,9 @@ namespace Orchestrator.Model.Risks;
 /// <summary>The facts about a change that only the client or the nodes know.</summary>
 public sealed record RiskFacts
 {
+    /// <summary>Joins the name of a volume and a path within it, for a survey of that part alone.</summary>
+    public const string PartSeparator = "//";
+
     public static RiskFacts None { get; } = new RiskFacts();
 
     public IReadOnlyList<UnsetVariable> Unset { get; init; } = [];

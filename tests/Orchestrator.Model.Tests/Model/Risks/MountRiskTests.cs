@@ -30,6 +30,7 @@ public sealed class MountRiskTests
         ["all renamed"] = () => Db(Volume("files"), "sql", "postgres:18"),
         ["all renamed and moved"] = () => Db(new() { Source = "files", Target = "/pg" }, "sql", "postgres:18"),
         ["other program"] = () => Db(new() { Source = "files", Target = "/cache" }, "cache", "redis"),
+        ["inner volume"] = () => Db(Volume("data")).With(spec => spec.Container.UnnamedVolumes.Add("/data/pg")),
         ["nothing"] = () => Specs.Service("db"),
     };
 
@@ -44,6 +45,7 @@ public sealed class MountRiskTests
     [InlineData("nfs", "other nfs", "from :/b")]
     [InlineData("volume", "path", "would mount the path /home/ann/shop/data")]
     [InlineData("volume", "nothing", "mount it again")]
+    [InlineData("volume", "inner volume", "would no longer see its files in /data/pg")]
     [InlineData("volume", "all renamed", "service sql would not get the data of shop/db")]
     [InlineData("volume", "all renamed and moved", "service sql would not get the data of shop/db")]
     [InlineData("path", "other path", "its data in the path /home/ann/shop/data on a")]

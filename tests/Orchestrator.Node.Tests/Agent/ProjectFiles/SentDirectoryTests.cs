@@ -269,6 +269,15 @@ public sealed class SentDirectoryTests : IDisposable
         Assert.Equal("a=2 cache/ cache/locks/", Tree());
     }
 
+    [Theory, InlineData("d", false), InlineData("e", true), InlineData("missing/deep", true), InlineData("..", null)]
+    public void A_survey_of_a_part_ignores_the_rest(string part, bool? isEmpty)
+    {
+        Fill(First);
+        Write("d/own=x");
+
+        Assert.Equal(isEmpty, Directories.Survey($"{Config}//{part}")?.IsEmpty);
+    }
+
     private static string[] Parts(string tree) => tree.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private static string Sorted(string tree) => string.Join(' ', Parts(tree).Order(StringComparer.Ordinal));
