@@ -101,7 +101,7 @@ internal sealed partial class ServiceRound(
     /// that have ended.</summary>
     private int Retire(SlotView view)
     {
-        foreach (var replica in view.Up.Where(r => !IsOnlyAttemptOfNode(r)).ToList())
+        foreach (var replica in view.Up.Where(r => !IsOnlyAttemptOfNode(r) && !Rescues.StandsIn(round.State, r)).ToList())
             view.Shut(replica);
         var isNeeded = HasDoneItsWork(view) || MayReturn(view)
             || (view.Ended.LastOrDefault() is { } last && IsOnlyAttemptOfNode(last));

@@ -5,7 +5,7 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Replicas;
 
-/// <summary>Takes back the replicas of a node that returns, if their successors have not started. A restart would gain
+/// <summary>Takes back the replicas of a node that returns, if their successors do not serve yet. A restart would gain
 /// nothing then.</summary>
 internal static class ReturningReplicas
 {
@@ -78,8 +78,12 @@ internal static class ReturningReplicas
     // A later replica of another version belongs to an update, for which this replica would have to stop anyway.
     private static bool IsReplaced(Draft draft, Replica lost) => Rivals(draft, lost).Any(other =>
         other.SpecRevision != lost.SpecRevision ? other.CreatedRevision > lost.CreatedRevision
-        : other.IsLive() ? other.State() >= ReplicaState.Starting && other.Desired == DesiredState.DesiredRunning
+        : other.IsLive() ? HasTakenOver(draft, other, lost) && other.Desired == DesiredState.DesiredRunning
         : other.State() == ReplicaState.Complete && other.CreatedRevision > lost.CreatedRevision);
+
+    private static bool HasTakenOver(Draft draft, Replica successor, Replica lost) =>
+        draft.Level >= FormatLevel.Fifth && lost.LostAs is { Health: not Health.Starting, NotReady: false }
+            ? successor.IsServing() : successor.State() >= ReplicaState.Starting;
 
     // The two versions of a blue-green rollout have a replica each in the same slot.
     private static IEnumerable<Replica> Rivals(Draft draft, Replica lost) =>

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Fencing;
 
-/// <summary>A node that returns keeps each replica whose successor has not started.</summary>
+/// <summary>A node that returns keeps each replica whose successor does not serve yet.</summary>
 public sealed class ReturningReplicaTests
 {
     private readonly FakeCluster _cluster = new();
@@ -97,6 +97,43 @@ public sealed class ReturningReplicaTests
 
         Assert.NotEqual(before.Single(), Assert.Single(Ids()));
         Assert.Equal(1, _cluster.Running("shop/web"));
+    }
+
+    [Fact]
+    public void A_successor_that_is_not_ready_gives_way()
+    {
+        _cluster.Apply(Specs.Service("web"));
+        _cluster.AddNode("b");
+
+        CutAndReturn(_ =>
+        {
+            _cluster.Settle();
+            _cluster.SetReady(_cluster.Live("web").Single(), ready: false);
+        });
+
+        Assert.Equal("a", _cluster.Live("web").Single().NodeId);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_scale_down_keeps_the_last_replica_that_answers_until_the_remaining_slot_serves(bool returns)
+    {
+        var cluster = new FakeCluster { HasShippedTimes = true };
+        Array.ForEach(["a", "b", "c"], node => cluster.AddNode(node));
+        cluster.Apply(Specs.Service("web", replicas: 2));
+        cluster.Settle(2000);
+        var lost = cluster.Live("web").Single(replica => replica.Slot == 1).NodeId;
+        cluster.Cut(lost);
+
+        cluster.Do(Specs.Scale("shop/web", 1));
+        for (var step = 0; step < (returns ? 20 : 400); step++)
+        {
+            cluster.Step();
+            Assert.Contains(cluster.Live("web"), replica => replica.NodeId != lost && replica.IsServing());
+        }
+        cluster.Return(returns ? [lost] : []);
+        cluster.Settle();
+
+        Assert.Equal(1, cluster.Live("web").Single().Slot);
     }
 
     private List<string> Ids() => _cluster.Live("web").ConvertAll(r => r.Id);
