@@ -100,7 +100,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         StandbyGroup.HandingOver or StandbyGroup.Converting when group.HasEpochs => EndHold(group),
         not ("" or StandbyGroup.HandingOver or StandbyGroup.Converting) => null,
         _ when group.Policy is null => NeedsRecord(group) ? null : new() { Drop = true },
-        _ when !group.IsOwnerReady => TurnToCopy(group) ?? FailOver(group),
+        _ when !group.IsOwnerReady => TurnToCopy(group) ?? TurnToNewerCopy(group) ?? FailOver(group),
         _ => new OwnerComparison(group, facts).Decide() ?? Tend(group),
     };
 
@@ -155,6 +155,17 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         var nodeId = facts.Holders(group).Select(holder => holder.Node.Id).FirstOrDefault("");
         return nodeId == group.Record.NodeId ? null
             : new ChangeStandby { Assign = new VolumeStandby { Policy = group.Policy, NodeId = nodeId } };
+    }
+
+    // The present standby may still have had an old copy when it took the place of the former one.
+    private ChangeStandby? TurnToNewerCopy(StandbyGroup group)
+    {
+        if (group.Users.Any() || facts.CopyOn(group.Record.NodeId, group) is not { } present)
+            return null;
+        var newer = facts.Holders(group).Where(holder => holder.Copy.FreshMs > present.FreshMs)
+            .Select(holder => holder.Node).FirstOrDefault(node => StandbyPlaces.Obstacle(group, facts, node) is null);
+        return newer is null ? null
+            : new ChangeStandby { Assign = new VolumeStandby { Policy = group.Policy, NodeId = newer.Id } };
     }
 
     private ChangeStandby? FailOver(StandbyGroup group) =>

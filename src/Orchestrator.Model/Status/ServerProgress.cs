@@ -45,9 +45,10 @@ internal static class ServerProgress
             };
         if (good >= status.Asked && status.Misplaced == 0 && !service.HasNoTraffic())
             return WhileWatched(service, found, newest, waiting);
+        var failsOver = missing.Exists(next => AwaitsFailover(next, service.Spec, replicas));
         return missing.Count == 0 && status.Misplaced + status.Unreachable > 0
             ? found with { Outcome = Outcome.Waiting, Detail = status.Misplaced > 0 ? Misplaced : Unreachable }
-            : Lacking(found, missing, service.Spec, waiting);
+            : Lacking(found, missing, service.Spec, failsOver ? waiting with { Waited = TimeSpan.Zero } : waiting);
     }
 
     /// <summary>Names the replica that best explains why the service is not up.</summary>
@@ -66,6 +67,12 @@ internal static class ServerProgress
 
     public static bool IsDone(Replica replica, ServiceSpec spec) =>
         replica.State() == ReplicaState.Complete && spec.IsJob();
+
+    // Such a replica has no node between the end of the owner's lease and the promotion of the standby.
+    private static bool AwaitsFailover(Replica next, ServiceSpec spec, IEnumerable<Replica> replicas) =>
+        next.HasNoPlace() && spec.Container?.Mounts.Any(mount => mount.Standby?.MaxLossMs > 0) == true
+        && replicas.Where(r => (r.ServiceId, r.Slot) == (next.ServiceId, next.Slot) && r.IsPlaced())
+            .MaxBy(r => r.CreatedRevision)?.State() == ReplicaState.Orphaned;
 
     // Users of Swarm repeat work by a long restart delay. With a short one, the program is a server that has ended.
     private static bool AwaitsNextRun(Replica next, ServiceSpec spec, IEnumerable<Replica> replicas) =>
