@@ -18,7 +18,7 @@ internal static class StartCondition
     public static Explanation? WaitsFor(ClusterState state, Service service, IReadOnlySet<string> leaving)
     {
         foreach (var dependency in service.Spec.DependsOn)
-            if (!IsMet(state, service.Stack, dependency, leaving))
+            if (!IsMet(state, service.Stack, dependency, leaving) && !IsExcused(state, service, dependency))
                 return Explanation.Dependency(
                     dependency.Service, Name(dependency.Condition) + Obstacle(state, service.Stack, dependency));
         return null;
@@ -30,7 +30,14 @@ internal static class StartCondition
 
     /// <summary>Returns how a job has failed whose success the service waits for, or null if none has.</summary>
     public static string? FindFailingJob(ClusterState state, Service service) =>
-        (from dependency in service.Spec.DependsOn
+        FindFailingJob(state, service, service.Spec.DependsOn);
+
+    // A version that has run before must be able to return, even if its migration refuses the newer schema.
+    private static bool IsExcused(ClusterState state, Service service, Dependency dependency) =>
+        service.IsRollback() && service.Rollout.Good && FindFailingJob(state, service, [dependency]) is not null;
+
+    private static string? FindFailingJob(ClusterState state, Service service, IEnumerable<Dependency> dependencies) =>
+        (from dependency in dependencies
          where dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully
          let job = state.Services.GetValueOrDefault(ServiceIds.Of(service.Stack, dependency.Service))
          where job is not null

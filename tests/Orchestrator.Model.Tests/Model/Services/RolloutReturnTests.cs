@@ -98,6 +98,33 @@ public sealed class RolloutReturnTests
         Assert.Equal(done, _cluster.State.Replicas.Keys);
     }
 
+    [Fact]
+    public void A_good_version_returns_although_its_migration_fails_the_second_time()
+    {
+        Migrate("first", exitCode: 0);
+        _cluster.Settle(2000);
+        Migrate("second", exitCode: 0);
+
+        Migrate("first", exitCode: 1, reverts: true);
+        _cluster.Do(Specs.Scale("shop/web", 3));
+        _cluster.Settle(2000);
+
+        Assert.Equal(3, _cluster.Running("shop/web"));
+    }
+
+    private void Migrate(string image, int exitCode, bool reverts = false)
+    {
+        var job = Specs.Service("migrate", image: image);
+        job.Restart = new RestartPolicy { Condition = RestartCondition.None };
+        var web = Specs.Service("web", image: image).With(spec => spec.DependsOn.Add(
+            new Dependency { Service = "migrate", Condition = DependencyCondition.ServiceCompletedSuccessfully }));
+        var put = Specs.Put(Specs.Stack("shop", job, web));
+        put.PutStack.Reverts = reverts;
+        _cluster.Do(put);
+        _cluster.Settle();
+        _cluster.End(_cluster.Live("migrate").Single(), exitCode);
+    }
+
     private Service Web => _cluster.State.Services["shop/web"];
 
     private ChangeResult Undo(int version = 0) =>
