@@ -61,11 +61,20 @@ internal sealed class HeadChange(SourceEdit edit, ReadHead read)
             : StackClaims.Claim(edit.Draft, _source, stack) ?? "";
         var changes = !StepProtocol.AreEqual(stack.Digest.Span, found.Digest.Span) || stack.Obstacle != obstacle
             || (_renewsWaiting && _source.LastCommitRunOf(stack.Name)?.Waits() == true);
+        var hindrance = obstacle.Length > 0 ? obstacle : FindHold(stack, found);
         (stack.Directory, stack.Digest) = (found.Directory, found.Digest);
         (stack.Obstacle, stack.Vanished) = (obstacle, false);
-        if (changes && edit.AddRun(stack.Name, read.Commit) is var run && obstacle.Length > 0)
-            edit.End(run, GitRunState.Failed, obstacle);
+        if (changes && edit.AddRun(stack.Name, read.Commit) is var run && hindrance is not null)
+            edit.End(run, GitRunState.Failed, hindrance);
     }
+
+    // A new variable or setting must not bring back the very commit that a person has rolled back.
+    private string? FindHold(GitStack stack, ReadStack found) =>
+        edit.Draft.Level >= FormatLevel.Fifth && stack is { HeldBy.Length: > 0, Obstacle: "" }
+        && _source.Head?.Id == read.Commit.Id && stack.Directory == found.Directory
+        && edit.Draft.Stack(stack.Name) is not null && _source.LastCommitRunOf(stack.Name)?.Waits() != true
+            ? $"{stack.HeldBy} has rolled back this commit, so the change is not deployed; push a correction, or run "
+                + $"`orc git deploy {_source.Name}`" : null;
 
     private void ReportUndeployed()
     {

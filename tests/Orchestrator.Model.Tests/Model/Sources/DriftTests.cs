@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Model.Sources;
@@ -256,6 +257,26 @@ public sealed class DriftTests
         var target = cluster.State.Histories["shop"].Applies.Single(each => each.Number == cluster.Last().EarlierApply);
 
         Assert.Equal(replicas, EarlierApplies.Restore(cluster.State, target).Services[0].Replicas);
+    }
+
+    [Fact]
+    public void A_new_variable_does_not_deploy_the_commit_that_a_person_has_rolled_back()
+    {
+        var cluster = Deployed(repairs: false);
+        cluster.Apply(null, Shop("earlier"), reverts: true);
+        var stack = new ReadStack
+        {
+            Name = "shop", Directory = cluster.Source.Stacks[0].Directory, Digest = ByteString.CopyFromUtf8("other"),
+        };
+        var read = new ReadHead
+        {
+            Commit = cluster.Source.Head, SettingsRevision = cluster.Source.SettingsRevision, Stacks = { stack },
+        };
+
+        cluster.Do(new ChangeSource { ReadHead = read });
+
+        Assert.Empty(SourceSteps.FindDue(cluster.Source));
+        Assert.Contains("has rolled back this commit", cluster.Last().Message);
     }
 
     private static SourceCluster Deployed(bool repairs)
