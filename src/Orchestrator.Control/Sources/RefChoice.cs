@@ -69,7 +69,11 @@ internal sealed record RefChoice(string Ref, GitCommit Commit, string Ancestor, 
         || (source.Accepted.Length > 0 && id.StartsWith(source.Accepted, StringComparison.Ordinal));
 
     private static SemVersion? VersionOf(GitCommit commit) =>
-        SemVersion.TryParse(commit.Tag, Styles, out var version, 100) ? version : null;
+        SemVersion.TryParse(commit.Tag, Styles, out var version, 100)
+            ? version.WithMetadata(version.MetadataIdentifiers.Select(part => PadNumber(part.Value))) : null;
+
+    // The parts after "+" are compared as text, but build 10 must follow build 9.
+    private static string PadNumber(string part) => part.All(char.IsAsciiDigit) ? part.PadLeft(20, '0') : part;
 
     private static RefChoice Missing(string message) =>
         new RefChoice("", new GitCommit(), "", new GitProblem { Kind = GitProblemKind.NoRef, Message = message });

@@ -9,6 +9,7 @@ public sealed class RefChoiceTests
     [Theory]
     [InlineData("1.x", "v1.9.0 v1.10.0 v2.0.0 v1.11.0-rc.1 nightly", "v1.10.0")]
     [InlineData(">=1.2 <3", "1.1.0 2.5 3.0.0", "2.5")]
+    [InlineData("1.x", "v1.6.0+9 v1.6.0+10", "v1.6.0+10")]
     [InlineData("~1.2", "v1.2.3 v1.3.0", "v1.2.3")]
     [InlineData(">=2.0.0-0", "v2.0.0-rc.2 v2.0.0-rc.10", "v2.0.0-rc.10")]
     [InlineData(">=2024", "v2024.12.1 v2025.01.1", "v2025.01.1")]
