@@ -79,7 +79,8 @@ public sealed class Following(
     // A restore may have brought older files, or ended the node's record of those that were sent.
     private bool HasOtherFiles(Node node) => current is not null && IsData(node)
         && state.Volumes.GetValueOrDefault(offer.Path)?.Copies
-            .Any(copy => copy.NodeId == node.Id && copy.RestoredRevision > 0) == true;
+            .Any(copy => copy.NodeId == node.Id
+                && (copy.RestoredRevision > 0 || (copy.Arrival.Length > 0 && FactsOf(node) is null))) == true;
 
     private bool RunsOffered(Node node) => state.ReplicasOn(node.Id).All.Values
         .Where(replica => replica.State() == ReplicaState.Running).SelectMany(replica => replica.Spec.Container.Mounts)
@@ -106,7 +107,7 @@ public sealed class Following(
     }
 
     private static string InTheWay(Node node, DirectoryFacts facts) => $"on {node.Hostname}, {facts.Obstacle}; remove "
-        + "it on this machine or with `orc exec`, or add `x-orc-send: false` to send nothing";
+        + "your file from the project, or add `x-orc-send: false` to send nothing";
 
     private IEnumerable<string> Stuck(bool isNew) => Answering
         .Where(node => answers.FindingOf(node, offer.Path) != NodePath.PathOwn && IsData(node))

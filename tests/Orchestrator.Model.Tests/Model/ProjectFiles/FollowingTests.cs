@@ -151,6 +151,23 @@ public sealed class FollowingTests
         Assert.Equal(isInPart, warning.Contains($"an apply that mounted {Config}/sub", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void An_unchanged_apply_warns_of_other_files_that_were_restored_on_another_node()
+    {
+        var other = _node == "a" ? "b" : "a";
+        _nodes.Cluster.Do(Specs.Scale("shop/web", 0));
+        _nodes.Cluster.Settle();
+        _nodes.Cluster.Do(
+            new Operation { HoldVolume = new HoldVolume { Name = Config, NodeId = _node, Reason = "is restored" } },
+            new Operation
+            {
+                ReleaseVolume = new ReleaseVolume { Name = Config, NodeId = _node, MovedTo = other, Arrival = "x" },
+            });
+        _nodes.Say(other, Config, NodePath.PathDelivered, new PathFacts());
+
+        Assert.Contains("not those that were sent", Assert.Single(Decide("v1").Warnings));
+    }
+
     private void Mount(string path, Delivery delivery, string version)
     {
         var web = Specs.Service("web").Bind(path, readOnly: delivery == Delivery.ReadOnlyDirectory);
