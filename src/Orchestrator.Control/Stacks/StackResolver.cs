@@ -79,6 +79,7 @@ internal sealed class StackResolver(
             Facts = new RiskFacts
             {
                 CipherTexts = new CipherFiles(state, spec.Name, caller, key).Find(sent, offer), Edits = project.Edits,
+                EmptiedSecrets = StackSecrets.FindEmptied(spec, contents, state, key),
             },
         };
     }

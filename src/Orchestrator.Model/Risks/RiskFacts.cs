@@ -13,6 +13,9 @@ public sealed record RiskFacts
     /// <summary>The secrets, configs and files that would become cipher text, such as "secret password".</summary>
     public IReadOnlyList<string> CipherTexts { get; init; } = [];
 
+    /// <summary>The names of the secrets that have a content, and would get an empty one.</summary>
+    public IReadOnlyList<string> EmptiedSecrets { get; init; } = [];
+
     public IReadOnlyList<PathEdits> Edits { get; init; } = [];
 
     /// <summary>Returns what a node has in a volume, by the volume's name and the node's id. It returns null if the

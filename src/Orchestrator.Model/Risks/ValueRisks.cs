@@ -11,6 +11,7 @@ internal sealed class ValueRisks(StackChange stack, RiskFacts facts)
     public IEnumerable<Risk> Find() => stack.Put is null || stack.IsReturn ? [] :
     [
         .. stack.Services.SelectMany(Emptied), .. EmptiedContents(stack.Put.Spec),
+        .. facts.EmptiedSecrets.Select(EmptySecret),
         .. stack.Services.SelectMany(Ciphered), .. facts.CipherTexts.Select(subject => Cipher("", subject, subject)),
     ];
 
@@ -49,6 +50,11 @@ internal sealed class ValueRisks(StackChange stack, RiskFacts facts)
         $"{ShortText.Line(unset.Place, 200)}: {subject} would lose its value, or a part of it, because the variable "
         + $"{ShortText.Line(unset.Name, 100)} is not set",
         "set the variable, for example in .env").Identify(subject);
+
+    // CI services pass an undefined secret on as an empty text.
+    private Risk EmptySecret(string name) => stack.Create(
+        RiskKind.UnsetVariable, "", name, $"secret {name} would become empty",
+        "give its variable or its file a value").Identify("empty");
 
     private Risk Cipher(string service, string data, string subject) => stack.Create(
         RiskKind.CipherText, service, data, $"{subject} would be text that SOPS has encrypted", Decrypt).Identify("");

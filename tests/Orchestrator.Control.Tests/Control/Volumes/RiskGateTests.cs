@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
 using Orchestrator.Model.Risks;
@@ -71,6 +72,20 @@ public sealed class RiskGateTests : IAsyncLifetime
         Assert.Equal((epoch, "b"), (cluster.Group.Record.Epoch, cluster.Group.Record.NodeId));
         var listed = await cluster.Api.ListVolumesAsync(new() { Names = { "shop_files" } }, cancellationToken: Stop);
         Assert.Equal((Data, "shop/db.1"), (listed.Volumes.Single().Name, listed.Volumes.Single().UsedBy.Single()));
+    }
+
+    [Theory, InlineData("", 1), InlineData("\n", 1), InlineData("other", 0)]
+    public async Task A_secret_that_becomes_empty_is_a_risk(string content, int risks)
+    {
+        await using var cluster = await StartAsync();
+        var spec = Specs.Stack("mail", Specs.Service("web", image: Image)).WithSecret("web", "password", "");
+        spec.Secrets[0].Content = ByteString.CopyFromUtf8("sesame");
+        await cluster.Api.ApplyStackAsync(new ApplyStackRequest { Spec = spec }, cancellationToken: Stop);
+        spec.Secrets[0].Content = ByteString.CopyFromUtf8(content);
+
+        var plan = await cluster.Api.PlanStackAsync(new PlanStackRequest { Spec = spec }, cancellationToken: Stop);
+
+        Assert.Equal(risks, plan.Risks.Count);
     }
 
     private StackSpec Renamed()
