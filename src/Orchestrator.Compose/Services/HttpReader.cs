@@ -28,7 +28,8 @@ internal static class HttpReader
         service.Afterwards(() => field.RefuseIf(
             service.Spec.NetworkMode.Length > 0,
             $"cannot be used with `network_mode: {service.Spec.NetworkMode}`, because HTTP routes reach replicas "
-            + "through a network; leave `network_mode` out"));
+            + "through a network; " + (service.Spec.NetworkMode.Split(':') is [_, var owner]
+                ? $"give the route to {owner}, which has the same ports" : "leave `network_mode` out")));
     }
 
     /// <summary>Reads an item of x-orc-http, which is one route for each of its hosts.</summary>

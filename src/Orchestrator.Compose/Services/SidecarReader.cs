@@ -57,8 +57,9 @@ internal static class SidecarReader
         var owner = others.Find(s => s.Name == name);
         link.Field.RefuseIf(owner is null, name is not null && stack.Inactive.Contains(name)
             ? LinkReader.Missing(name, stack)
-            : $"got \"{link.Mode}\", but no other service of this file has this name; write service: and one of "
-                + string.Join(", ", others.Select(s => s.Name)));
+            : $"got \"{link.Mode}\", but no other service of this file has this name; "
+                + (others.Count == 0 ? "put both services into one stack"
+                    : $"write service: and one of {string.Join(", ", others.Select(s => s.Name))}"));
         return owner;
     }
 
