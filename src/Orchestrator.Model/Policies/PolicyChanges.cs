@@ -5,7 +5,20 @@ namespace Orchestrator.Model.Policies;
 /// <summary>Changes the permits and quotas of stacks, and enforces the quotas.</summary>
 internal static class PolicyChanges
 {
+    /// <summary>The update of a stack that is being renamed also holds for its new name.</summary>
     public static Refusal? Update(Draft draft, UpdatePolicyRequest update)
+    {
+        if (UpdateOne(draft, update) is { } refusal)
+            return refusal;
+        if (draft.Stack(update.Stack)?.RenamedTo is not { Length: > 0 } name || draft.Stack(name) is not null)
+            return null;
+        var copy = new UpdatePolicyRequest(update) { Stack = name };
+        copy.Deny.Clear();
+        copy.Deny.Add(update.Deny.Intersect(draft.Accounts.PolicyOf(name).Permits));
+        return UpdateOne(draft, copy);
+    }
+
+    private static Refusal? UpdateOne(Draft draft, UpdatePolicyRequest update)
     {
         var known = draft.Accounts.PolicyOf(update.Stack);
         if (FindError(update, known, draft.Level) is { } error)

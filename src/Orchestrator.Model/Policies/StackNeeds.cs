@@ -139,7 +139,9 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
 
     private bool IsContested(HttpRoute route)
     {
-        var own = (state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Services ?? []).SelectMany(service => service.Http);
+        var stack = state.Stacks.GetValueOrDefault(spec.Name)
+            ?? state.Stacks.Values.FirstOrDefault(former => former.RenamedTo == spec.Name && spec.Name.Length > 0);
+        var own = (stack?.Spec.Services ?? []).SelectMany(service => service.Http);
         if (own.Any(known => HttpRoutes.Name(known) == HttpRoutes.Name(route)))
             return false;
         return route.Host.StartsWith('*')

@@ -26,7 +26,8 @@ internal sealed record StackChange(
             .ToLookup(service => service.Stack);
         var puts = change.Operations.Select(operation => operation.PutStack).OfType<PutStack>().ToList();
         var isUndo = change.Operations.Any(operation => operation.SteerRollout?.Verb == RolloutVerb.RolloutUndo);
-        var removed = touched.SelectMany(services => services).Where(service => service.Removing)
+        var removed = touched.SelectMany(services => services)
+            .Where(service => service.Removing && !PreviewNames.IsPreview(service.Stack))
             .Select(service => Present(before, service.Id)).OfType<Service>().ToList();
         return from name in touched.Select(services => services.Key).Union(puts.Select(put => put.Spec.Name))
                where !PreviewNames.IsPreview(name)

@@ -27,12 +27,8 @@ public static class StackRenames
         foreach (var volume in Renames(draft, stack, rename.To).ToList())
             if (VolumeRenames.Apply(draft, volume) is { } refusal)
                 return refusal;
-        if (draft.Accounts.Policies.TryGetValue(stack.Name, out var policy)
-            && !draft.Accounts.Policies.ContainsKey(rename.To))
-            draft.Accounts = draft.Accounts with
-            {
-                Policies = draft.Accounts.Policies.Add(rename.To, new StackPolicy(policy) { Stack = rename.To }),
-            };
+        if (CopyPolicy(draft, stack, rename.To) is { } conflict)
+            return conflict;
         draft.Amend(new Stack(stack) { RenamedTo = rename.To == stack.Name ? "" : rename.To });
         return null;
     }
@@ -49,11 +45,31 @@ public static class StackRenames
         foreach (var path in draft.Volumes.Where(v => v.Stack == former.Name && DataPaths.IsPath(v.Name)).ToList())
             draft.Edit(path.Name).Stack = name;
         FollowingSchedules.RenameStack(draft, former.Name, name);
+        var alerts = draft.Alerts.Clone();
+        foreach (var channel in alerts.Channels.Where(channel => channel.Stack == former.Name))
+            channel.Stack = name;
+        draft.Alerts = alerts;
         return former;
     }
 
     internal static IEnumerable<string> NamesAfter(Stack? known, Stack? former) =>
         former?.FormerNames.Append(former.Name).TakeLast(FormerNamesMost) ?? known?.FormerNames ?? [];
+
+    private static Refusal? CopyPolicy(Draft draft, Stack stack, string to)
+    {
+        var policies = draft.Accounts.Policies;
+        if (to == stack.RenamedTo || !policies.TryGetValue(stack.Name, out var policy))
+            return null;
+        StackPolicy CopyFor(string name) => new StackPolicy(policy) { Stack = name };
+        if (policies.TryGetValue(to, out var other) && !other.Equals(CopyFor(to)))
+            return Refuse.Conflict(
+                $"the name {to} has other permits, quotas or demands than stack {stack.Name}; take them back first, so "
+                + $"that it gets those of {stack.Name}");
+        if (CopyFor(stack.RenamedTo).Equals(policies.GetValueOrDefault(stack.RenamedTo)))
+            policies = policies.Remove(stack.RenamedTo);
+        draft.Accounts = draft.Accounts with { Policies = policies.SetItem(to, CopyFor(to)) };
+        return null;
+    }
 
     // A volume with `name:` in the file keeps that name, as it would with Docker.
     private static IEnumerable<RenameVolume> Renames(Draft draft, Stack stack, string to)

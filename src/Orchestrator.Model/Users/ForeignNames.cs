@@ -17,6 +17,7 @@ public sealed partial class ForeignNames(ClusterState state, Rights rights)
         if (text.Length == 0 || rights.Has(Right.View, Rights.Cluster))
             return text;
         text = OfStack().Replace(text, found => IsForeign(found.Groups[1].Value) ? "another stack" : found.Value);
+        text = RenamedStack().Replace(text, found => IsForeign(found.Value) ? "OLD_NAME" : found.Value);
         return Word().Replace(text, found =>
             IsHidden(found.Value) && !Typed.Contains($"\"{found.Value}\"", StringComparison.Ordinal)
                 ? "(of another stack)" : found.Value);
@@ -40,6 +41,9 @@ public sealed partial class ForeignNames(ClusterState state, Rights rights)
 
     [GeneratedRegex(@"(?:(?:service|network|volume) \S+|an earlier volume) of stack ([\w-]+(?:\.[a-z0-9-]+)?)")]
     private static partial Regex OfStack();
+
+    [GeneratedRegex(@"(?<=orc stack rename )[\w.-]+")]
+    private static partial Regex RenamedStack();
 
     [GeneratedRegex(@"[^\s,;:'""()]*[^\s,;:'""().]")]
     private static partial Regex Word();
