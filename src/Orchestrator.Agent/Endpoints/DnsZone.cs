@@ -112,9 +112,19 @@ public sealed class DnsZone
     private List<Answer> Find(string name, IEnumerable<string> networks, string stack)
     {
         List<Answer> found = [.. networks.SelectMany(network => FindOn(network, name, stack))];
+        found.RemoveAll(a => a.Endpoint.Stack != stack && IsSlotOfOwnService(name, a, networks, stack));
         if (found.Exists(a => !a.IsSecondary))
             found.RemoveAll(a => a.IsSecondary);
         return found.FindAll(a => a.Endpoint.Stack == stack) is { Count: > 0 } own ? own : found;
+    }
+
+    // While the client's own db.1 restarts, that name must not lead to the database of another stack.
+    private bool IsSlotOfOwnService(string name, Answer foreign, IEnumerable<string> networks, string stack)
+    {
+        var service = foreign.Endpoint.Name.ToLowerInvariant();
+        return !foreign.IsOfService && name.StartsWith(service, StringComparison.Ordinal)
+            && name[service.Length..] is ['.' or '-', .. var slot] && slot.All(char.IsAsciiDigit)
+            && networks.SelectMany(network => FindOn(network, service, stack)).Any(own => own.Endpoint.Stack == stack);
     }
 
     // Docker's names of single containers are not stored, because each change of a large service would renew them all.

@@ -105,12 +105,20 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
         var near = (from other in _others
                     from joined in other.Spec.Networks
                     where NetworkNames.IdOf(other.Stack, joined) == id
-                    select (other.Stack, Names: NamesOf(other.Spec, joined))).ToList();
+                    select (other.Stack, other.CreatedMs, Names: NamesOf(other.Spec, joined))).ToList();
         return needs.Concat(NamesOf(service, attachment)
-            .Where(name => near.Exists(other => IsNameOf(other.Stack, other.Names, name))
+            .Where(name => near.Exists(other =>
+                    IsNameOf(other.Stack, other.Names, name) && !(HeldSinceMs(service, id, name) < other.CreatedMs))
                 || (near.Count + needs.Length > 0 && name.Any(c => c is '.' or '{')))
             .Select(name => new Need($"the name {name} in network {attachment.Network}", "host", name)));
     }
+
+    // A service that joins later must not take away the right to a name.
+    private long? HeldSinceMs(ServiceSpec service, string network, string name) =>
+        state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name)) is { Removing: false } known
+        && known.Spec.Networks.Any(joined =>
+            NetworkNames.IdOf(spec.Name, joined) == network && NamesOf(known.Spec, joined).Contains(name))
+            ? known.CreatedMs : null;
 
     // DNS also answers for single replicas, as "db-1" and "bank-db-1".
     private static bool IsNameOf(string stack, IEnumerable<string> names, string name) =>

@@ -76,6 +76,18 @@ public sealed class DnsZoneTests
         Assert.Equal([0, 1, 0, 1, 0, 0, 0, 1], reply[4..12]);
     }
 
+    [Theory]
+    [InlineData("db.1", "shop", false)]
+    [InlineData("db.1.infra", "shop", true)]
+    [InlineData("db.1", "blog", true)]
+    public void The_name_of_an_absent_replica_does_not_lead_to_another_stack(string name, string client, bool isFound)
+    {
+        var foreign = new ServiceEndpoint(Service("db", [1], 1)) { ServiceId = "infra/db", Stack = "infra" };
+        var zone = new DnsZone([Service("db", [], 2), foreign]);
+
+        Assert.Equal(isFound, zone.Find(name, s_networks, out _, client) is not null);
+    }
+
     private static ServiceEndpoint Service(string name, int[] slots, int kind)
     {
         var network = new EndpointNetwork { NetworkId = s_networks[kind % 2], VirtualIp = $"10.160.0.{name[^1] % 4}" };
