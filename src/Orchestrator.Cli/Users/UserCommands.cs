@@ -54,7 +54,10 @@ internal static class UserCommands
         return shell.On(new("set", "Replace the roles of a user") { name, roles }, async (session, parse, stop) =>
         {
             var user = new Grantee { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } };
+            // The list comes first, because callers can take away their own right to it.
+            var logins = (await session.Accounts.ListLoginsAsync(new(), cancellationToken: stop)).Logins;
             await session.Accounts.SetUserRolesAsync(user, cancellationToken: stop);
+            session.Warn(OutgrownTokens.Warnings(user, logins));
             return session.Say(user, $"user {user.Name} has the roles {GrantText.Format(user.Grants)}");
         });
     }

@@ -40,7 +40,7 @@ internal sealed class SourceLookup(ServerParts parts)
         var source = await FindAsync(name, caller, stop);
         return AccessTo(source, caller).Manages ? source : throw Refusals.Denied(
             $"permission denied: only {AccountRecords.NameOf(source.Owner)} and the cluster's owner may change the "
-            + $"settings and keys of source {name}");
+            + $"settings and keys of source {name}, and they need the role deployer on all its stacks");
     }
 
     public async Task<SourceWork> FindMemoryAsync(CancellationToken stop) =>

@@ -8,7 +8,7 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
 {
     /// <summary>Settings and keys decide what the source's credentials read, so no role on a stack may change them.
     /// </summary>
-    public bool Manages => rights.OwnsCluster || owner.Is(login);
+    public bool Manages => rights.OwnsCluster || (owner.Is(login) && Owned.All(s => rights.Has(Right.Deploy, s)));
 
     public bool Sees => SeesAll || Owned.Any(stack => rights.Has(Right.View, stack));
 
@@ -50,6 +50,9 @@ public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rig
         };
         if (!SeesEach)
             shown.Settings.Adopted.Clear();
+        // The subject of a commit for other stacks tells what these are doing.
+        if (!SeesEach && source.Head is { } head && shown.Runs.All(run => run.Commit.Id != head.Id))
+            shown.Head = new GitCommit(head) { Subject = "(for another stack)", Author = "somebody" };
         return new SourceStatus
         {
             Source = shown, Owner = owner.Name, Drifts = { drifts.Where(drift => SeesStack(drift.Stack)) },

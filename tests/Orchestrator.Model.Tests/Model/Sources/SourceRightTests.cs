@@ -139,6 +139,31 @@ public sealed class SourceRightTests
         Assert.False(access.ReadsLog(cluster.Last()));
     }
 
+    [Theory, InlineData("shop", true), InlineData("bakery", false)]
+    public void Whoever_has_added_a_source_manages_it_only_with_the_role_on_its_stacks(string stack, bool manages)
+    {
+        var cluster = OfDeployer();
+        cluster.Push("shop=1");
+        var (source, rights) = (cluster.Source, new Rights([new Grant { Stack = stack, Role = UserRole.Deployer }]));
+
+        var access = new SourceAccess(source, SourceOwner.Of(cluster.State, source, 0), rights, source.Owner);
+
+        Assert.Equal((manages, manages), (access.Manages, access.Sees));
+    }
+
+    [Theory, InlineData("shop", false), InlineData("bank", true)]
+    public void The_subject_of_a_commit_is_only_for_those_whom_it_concerns(string stack, bool isShown)
+    {
+        var cluster = Following();
+        cluster.Push("shop=1", "bank=1");
+        cluster.Push("shop=1", "bank=2");
+        var (source, rights) = (cluster.Source, new Rights([new Grant { Stack = stack, Role = UserRole.Viewer }]));
+
+        var shown = new SourceAccess(source, SourceOwner.Of(cluster.State, source, 0), rights, null).Show([], []);
+
+        Assert.Equal(isShown, shown.Source.Head.Subject == source.Head.Subject);
+    }
+
     private static SourceCluster OfDeployer()
     {
         var cluster = new SourceCluster();
