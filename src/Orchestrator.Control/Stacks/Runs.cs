@@ -115,6 +115,7 @@ internal sealed class Runs(ReplicatedStore store, Proposals proposals, ImageReso
         var spec = from.WithoutDemands().Clone();
         (spec.Replicas, spec.Mode, spec.Restart) = (1, ServiceMode.Replicated, own.Restart);
         spec.DependsOn.Clear();
+        spec.Http.Clear();
         spec.Constraints.AddRange(own.Constraints);
         (spec.Job, spec.Autoscale, spec.MinAvailable) = (own.Job, null, 0);
         spec.Sleep = null;

@@ -101,6 +101,22 @@ public sealed class RunsTests
         Assert.Contains("is no job; orc run --service shop/web", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_command_in_the_environment_of_a_service_does_not_take_its_route()
+    {
+        await using var group = await ServerGroup.StartAsync(1);
+        var api = new ApiClient(group.Channel(Role.Admin));
+        var web = Specs.Service("web", 1, "nowhere.invalid/web:1").With(spec => spec.Container.PullPolicy = "never");
+        var apply = new ApplyStackRequest { Spec = Specs.Stack("shop", web.Route("shop.test")) };
+        await api.ApplyStackAsync(apply, cancellationToken: ServerGroup.Deadline);
+        var run = new StartRunRequest { Service = "shop/web", Spec = new ServiceSpec { Container = new() } };
+        await api.StartRunAsync(run, cancellationToken: ServerGroup.Deadline);
+
+        var again = await api.ApplyStackAsync(apply, cancellationToken: ServerGroup.Deadline);
+
+        Assert.All(again.Actions, action => Assert.Equal(PlannedVerb.Unchanged, action.Verb));
+    }
+
     private static StackSpec Stack(string zone) => Specs.Stack("shop", Specs.Service("backup", 1, "nowhere.invalid/tool:1").With(s =>
     {
         s.Container.PullPolicy = "never";
