@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Calls;
+using Orchestrator.Cli.Contexts;
 using Orchestrator.Cli.Output;
 using Orchestrator.Model;
 using Orchestrator.Transport;
@@ -65,11 +66,14 @@ internal static class RegistryCommands
     }
 
     private static Command Authority(Shell shell) => shell.On(
-        new Command("ca", "Print the certificate with which Docker trusts the cluster's registry"), (session, _, _) =>
+        new Command("ca", "Print the certificate with which Docker trusts the cluster's registry"),
+        async (session, _, stop) =>
     {
-        var pem = AdminContext.Load(session.ContextPath).Ca;
+        var pem = ClusterConnection.HasTokenVariable
+            ? (await session.Api.GetWebAsync(new(), cancellationToken: stop)).CaCertificatePem
+            : AdminContext.Load(session.ContextPath).Ca;
         session.Out.WriteLine(pem[Math.Max(0, pem.IndexOf("-----", StringComparison.Ordinal))..].TrimEnd());
-        return Task.FromResult(ExitCode.Done);
+        return ExitCode.Done;
     });
 
     private static RemoveFromRegistryRequest Read(string name)
