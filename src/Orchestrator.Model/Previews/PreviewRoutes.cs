@@ -1,5 +1,6 @@
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Model.Previews;
 
@@ -20,12 +21,15 @@ public sealed class PreviewRoutes(StackSpec spec, StackSpec? present)
         var own = (present?.Services ?? []).SelectMany(service => service.Http).Select(route => route.Host);
         var hosts = PreviewHosts.Of(
             spec.Name, spec.Preview?.Domain ?? "", [.. routes.Select(r => r.Host).Except(own)]);
+        var trusted = spec.Services.Select(service => service.Http.SelectMany(UserHeadersOf).ToList()).ToList();
         foreach (var route in routes)
         {
             route.Host = hosts.GetValueOrDefault(route.Host, route.Host);
             ChooseTls(route);
             Protect(route, notes);
         }
+        foreach (var (service, headers) in spec.Services.Zip(trusted))
+            RemoveHeaders(service, headers);
         PreviewSpec.RemoveAll(spec.Secrets, secret => secret is { Kind: SecretKind.Secret, Name: Secret });
         if (routes.Count > 0)
             spec.Secrets.Add(new SecretSpec { Name = Secret });
@@ -33,6 +37,22 @@ public sealed class PreviewRoutes(StackSpec spec, StackSpec? present)
             TellAddress(service.Container, service.Http.FirstOrDefault() ?? routes.FirstOrDefault());
         notes.AddRange(LoginDomains.Warnings(spec));
         return hosts;
+    }
+
+    private static IEnumerable<string> UserHeadersOf(HttpRoute route) => (route.Options?.ForwardAuth?.CopyHeaders ?? [])
+        .Append(route.Options?.BasicAuth?.UserHeader ?? "")
+        .Except(["", "Authorization", "Cookie"], StringComparer.OrdinalIgnoreCase);
+
+    // The program still trusts the headers of a forward_auth that the preview lacks, so no client may send them.
+    private static void RemoveHeaders(ServiceSpec service, List<string> trusted)
+    {
+        foreach (var route in service.Http)
+        {
+            var guarded = service.Http.Where(other => other.ContainerPort() == route.ContainerPort())
+                .SelectMany(UserHeadersOf).Concat(route.Options.RequestHeaders.Keys);
+            foreach (var name in trusted.Except(guarded, StringComparer.OrdinalIgnoreCase).ToList())
+                route.Options.RequestHeaders[name] = "";
+        }
     }
 
     private void ChooseTls(HttpRoute route)

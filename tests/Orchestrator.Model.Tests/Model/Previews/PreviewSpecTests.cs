@@ -175,6 +175,17 @@ public sealed class PreviewSpecTests
         Assert.Equal(["tier"], PreviewLabels.Of("shop", file.Services[0].Labels).Keys);
     }
 
+    [Fact]
+    public void No_client_can_send_the_headers_of_a_dropped_forward_auth()
+    {
+        var spec = Load(Shop).Spec!;
+        spec.Services[0].Http[0].Options.ForwardAuth.CopyHeaders.Add("Remote-User");
+
+        var routes = PreviewSpec.Of(spec).Spec.Services[0].Http;
+
+        Assert.All(routes, route => Assert.Equal("", route.Options.RequestHeaders["Remote-User"]));
+    }
+
     internal static ComposeResult Load(string text, string? name = "shop.pr-1")
     {
         Stream? Open(string path) => path == "c.yaml" ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
