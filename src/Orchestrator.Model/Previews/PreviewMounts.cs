@@ -8,6 +8,7 @@ namespace Orchestrator.Model.Previews;
 public static class PreviewMounts
 {
     private const int PathNameMost = 50;
+    private const string PathPrefix = "path-";
 
     /// <summary>Returns the offer without its writable paths, which are volumes in a preview.</summary>
     public static ProjectOffer? Reduce(ProjectOffer? offer) => offer is null ? null
@@ -23,7 +24,7 @@ public static class PreviewMounts
         return copy;
     }
 
-    internal static void Separate(StackSpec spec, List<string> notes)
+    internal static void Separate(StackSpec spec, StackSpec? present, List<string> notes)
     {
         var mounts = spec.Services.SelectMany(service => service.Container.Mounts).ToList();
         foreach (var mount in mounts.Where(mount => mount.Type == MountType.Volume))
@@ -42,7 +43,7 @@ public static class PreviewMounts
             from outer in writable.Where(path => inner.Key.StartsWith($"{path.Key}/", StringComparison.Ordinal)).Take(1)
             select $"{inner.Key}: in the preview, it shares no files with {outer.Key}; use one volume with `subpath`");
         foreach (var path in writable)
-            notes.Add($"{path.Key}: the preview has the volume {Replace(spec, path.Key, path)} in place of this path");
+            notes.Add($"{path.Key}: the preview has the volume {Replace(spec, present, path)} in place of this path");
     }
 
     private static void Separate(StackSpec spec, MountSpec mount)
@@ -54,9 +55,9 @@ public static class PreviewMounts
         mount.KeptVolumes.Clear();
     }
 
-    private static string Replace(StackSpec spec, string path, IEnumerable<MountSpec> mounts)
+    private static string Replace(StackSpec spec, StackSpec? present, IGrouping<string, MountSpec> mounts)
     {
-        var name = NameFor(spec, path, mounts);
+        var name = FindPresentName(spec, present, mounts) ?? NameFor(spec, mounts.Key, mounts);
         if (spec.Volumes.All(volume => volume.Name != name))
             spec.Volumes.Add(new VolumeSpec { Name = name });
         foreach (var mount in mounts)
@@ -68,6 +69,21 @@ public static class PreviewMounts
         return name;
     }
 
+    // A commit may add or rename a service that mounts the path, and the preview must keep its files then.
+    private static string? FindPresentName(StackSpec spec, StackSpec? present, IEnumerable<MountSpec> mounts) =>
+        (from service in spec.Services
+         from mount in service.Container.Mounts.Where(own => mounts.Any(each => ReferenceEquals(each, own)))
+         from old in present?.Services.Where(old => old.Name == service.Name || Lacks(spec, old)) ?? []
+         where old.Name == service.Name || Lacks(present!, service)
+         from known in old.Container.Mounts
+         where known.Target == mount.Target && known.Source.StartsWith(PathPrefix, StringComparison.Ordinal)
+         where spec.Volumes.All(taken => taken.Name != known.Source)
+         orderby old.Name != service.Name
+         select known.Source).FirstOrDefault();
+
+    private static bool Lacks(StackSpec stack, ServiceSpec service) =>
+        stack.Services.All(other => other.Name != service.Name);
+
     // The path depends on the directory from which the project is applied, so the name comes from a mount of it.
     private static string NameFor(StackSpec spec, string path, IEnumerable<MountSpec> mounts)
     {
@@ -75,6 +91,8 @@ public static class PreviewMounts
                      from mount in service.Container.Mounts
                      where !mount.ReadOnly && mounts.Any(each => ReferenceEquals(each, mount))
                      select $"{service.Name}:{mount.Target}";
-        return $"path-{PreviewNames.Hashed(places.Min(StringComparer.Ordinal) ?? path, PathNameMost)}";
+        var name = PathPrefix + PreviewNames.Hashed(places.Min(StringComparer.Ordinal) ?? path, PathNameMost);
+        // Another path has kept this name if a commit splits one directory into two.
+        return spec.Volumes.Any(taken => taken.Name == name) ? $"{name}-2" : name;
     }
 }

@@ -28,7 +28,7 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
     {
         var (spec, notes) = (sent.Clone(), new List<string>());
         LeaveOutServices(spec);
-        PreviewMounts.Separate(spec, notes);
+        PreviewMounts.Separate(spec, present, notes);
         SeparateNetworks(spec, notes);
         RenameLabels(spec);
         foreach (var service in spec.Services)

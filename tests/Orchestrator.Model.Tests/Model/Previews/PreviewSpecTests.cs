@@ -186,6 +186,18 @@ public sealed class PreviewSpecTests
         Assert.All(routes, route => Assert.Equal("", route.Options.RequestHeaders["Remote-User"]));
     }
 
+    [Theory]
+    [InlineData("web: {image: a, volumes: [/srv/d:/d]}, backup: {image: a, volumes: [/srv/d:/src]}")]
+    [InlineData("app: {image: a, volumes: [/srv/d:/d]}")]
+    public void A_path_keeps_its_volume_when_a_commit_adds_or_renames_a_service(string services)
+    {
+        var first = PreviewSpec.Of(Load("services: {web: {image: a, volumes: [/srv/d:/d]}}").Spec!).Spec;
+
+        var second = PreviewSpec.Of(Load($"services: {{{services}}}").Spec!, first).Spec;
+
+        Assert.Equal(first.Volumes, second.Volumes);
+    }
+
     internal static ComposeResult Load(string text, string? name = "shop.pr-1")
     {
         Stream? Open(string path) => path == "c.yaml" ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
