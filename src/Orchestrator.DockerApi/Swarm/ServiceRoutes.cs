@@ -79,7 +79,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
             throw DockerException.Conflict(
                 $"the last update of {service.Id} has replaced no replica, so a rollback would undo the one before it; "
                 + $"take it back with another update, or run `orc rollout undo {service.Id}`");
-        if (rollsBack && service.History.Count == 0)
+        if (rollsBack && service.History is [] or [.., { Message.Length: > 0 }])
             throw DockerException.OfSwarm(
                 StatusCode.FailedPrecondition, $"service {ClusterCalls.IdOf(service)} does not have a previous spec");
         var warnings = rollsBack ? [] : await ChangeAsync(call, cluster, body, service);

@@ -227,8 +227,11 @@ internal static class Rollouts
     {
         if (service.Rollout.State == RolloutState.RolloutCanary)
             service.Rollout.ResumedMs = draft.NowMs;
+        // A failed version that ends its rollout without replicas keeps its message, and so never counts as good.
+        var keepsFailure = draft.Level >= FormatLevel.Fifth && service.Spec is { Replicas: 0, Job: null }
+            && service.Spec.Mode == ServiceMode.Replicated && service.Rollout.State == RolloutState.RolloutPaused;
         service.Rollout.State = set.State;
-        if (set.Message.Length > 0 || !service.IsRollback())
+        if (set.Message.Length > 0 || !(service.IsRollback() || keepsFailure))
             service.Rollout.Message = set.Message;
         if (set.State != RolloutState.RolloutComplete)
             return;
@@ -256,6 +259,8 @@ internal static class Rollouts
         if (version == service.Version)
             return Refuse.Conflict($"service {service.Id}: it is at version {version} already");
         var to = version != 0 ? service.History.LastOrDefault(v => v.Version == version) : FindUsual(service);
+        if (version == 0 && draft.Level >= FormatLevel.Fifth && to is { Message.Length: > 0 })
+            to = null;
         if (to is null && version == 0 && service.History.Count > 0)
             return Refuse.Conflict(
                 $"service {service.Id}: its earlier versions were undone or have failed; name one{Kept(service)}");
@@ -319,6 +324,10 @@ internal static class Rollouts
         return null;
     }
 
+    private static bool HasProvedItself(Service service) => service.Rollout is { Good: true }
+        || (service.Rollout is { State: RolloutState.RolloutComplete } done
+            && (done.Message.Length == 0 || service.IsRollback()));
+
     private static void Retire(Service service, long nowMs, string message)
     {
         service.History.Add(new ServiceVersion
@@ -327,7 +336,7 @@ internal static class Rollouts
             SpecRevision = service.SpecRevision,
             Spec = service.Spec,
             ReplacedMs = nowMs,
-            Good = message.Length == 0 && (service.Rollout is { State: RolloutState.RolloutComplete } or { Good: true }),
+            Good = message.Length == 0 && HasProvedItself(service),
             Message = message,
         });
         var (good, earlier) = (LastGood(service), service.VersionWithTraffic());

@@ -112,6 +112,39 @@ public sealed class RolloutReturnTests
         Assert.Equal(3, _cluster.Running("shop/web"));
     }
 
+    [Fact]
+    public void Scaling_a_failed_version_to_zero_does_not_make_it_a_good_one()
+    {
+        FailUpdate(FailureAction.Pause);
+        _cluster.Do(Specs.Scale("shop/web", 0));
+        _cluster.Settle();
+        _cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web", 1, "third"))));
+
+        Undo();
+
+        Assert.Equal(1, Web.Version);
+    }
+
+    [Fact]
+    public void An_undo_after_an_automatic_rollback_does_not_bring_the_failed_version_back()
+    {
+        FailUpdate(FailureAction.Rollback);
+
+        Assert.Contains("were undone or have failed", Undo().Refusal?.Message);
+    }
+
+    private void FailUpdate(FailureAction action)
+    {
+        _cluster.Apply(Specs.Service("web"));
+        _cluster.Settle(2000);
+        var next = Specs.Service("web", 1, "next");
+        next.Update = new RolloutPolicy { FailureAction = action, MonitorMs = 60_000 };
+        _cluster.Do(Specs.Put(Specs.Stack("shop", next)));
+        _cluster.Settle();
+        _cluster.End(_cluster.Live("web").Single(), exitCode: 1);
+        _cluster.Settle();
+    }
+
     private void Migrate(string image, int exitCode, bool reverts = false)
     {
         var job = Specs.Service("migrate", image: image);
