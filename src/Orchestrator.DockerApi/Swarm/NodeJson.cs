@@ -40,11 +40,14 @@ internal static class NodeJson
             },
             ["Description"] = Describe(node.Hostname, node.Description ?? new()),
             ["Status"] = new JsonObject { ["State"] = StateOf(node), ["Addr"] = node.Description?.Address },
-            ["ManagerStatus"] = ServerOf(node, cluster) is not { } server ? null : new JsonObject
-            {
-                ["Leader"] = server.Id == cluster.LeaderId, ["Addr"] = server.ApiAddress,
-                ["Reachability"] = IsReachable(server, cluster) ? "reachable" : "unreachable",
-            },
+        }).With(ShowManager(node, cluster));
+
+    // Ansible takes each node for a manager that has the field, even if it is null.
+    private static JsonObject ShowManager(Node node, GetClusterInfoResponse cluster) =>
+        ServerOf(node, cluster) is not { } server ? [] : Json.One("ManagerStatus", new JsonObject
+        {
+            ["Leader"] = server.Id == cluster.LeaderId, ["Addr"] = server.ApiAddress,
+            ["Reachability"] = IsReachable(server, cluster) ? "reachable" : "unreachable",
         });
 
     private static bool IsReachable(ServerMember server, GetClusterInfoResponse cluster) =>

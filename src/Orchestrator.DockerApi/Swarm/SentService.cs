@@ -9,14 +9,17 @@ namespace Orchestrator.DockerApi.Swarm;
 /// <summary>Shows the spec of a service as its client has sent it, because tools compare the two.</summary>
 internal static class SentService
 {
-    private const string ChangedVersion = "OrcChangedVersion";
+    private const string ChangedVersion = "OrcChangedVersion", SeenRollback = "OrcSeenRollback";
 
     /// <summary>Returns the JSON to keep. Swarm also keeps the count of forced updates, but here any count forces one.
     /// </summary>
-    /// <param name="changedVersion">The version of the service that the request changes, or null.</param>
-    public static string Keep(RequestJson body, string? changedVersion)
+    /// <param name="present">The service that the request updates, or null.</param>
+    public static string Keep(RequestJson body, Service? present, bool isChanged)
     {
-        var sent = Json.Map(body.Names, name => name, body.Copy).With(Json.One(ChangedVersion, changedVersion));
+        var sent = Json.Map(body.Names, name => name, body.Copy);
+        sent[ChangedVersion] = isChanged ? $"{present!.Version}" : null;
+        if (present?.Rollout is { RolledBack: > 0 } rollback)
+            sent[SeenRollback] = $"{rollback.StartedMs}";
         (sent["TaskTemplate"] as JsonObject)?.Remove("ForceUpdate");
         return sent.ToJsonString();
     }
@@ -51,6 +54,13 @@ internal static class SentService
         Find(service, stacks, networks) is not null
         && $"{JsonNode.Parse(stacks.FindSent(service)!)![ChangedVersion]}" == $"{service.Version}";
 
+    /// <summary>Tells whether a client has updated the service since its rollback. Swarm forgets the rollback then, and
+    /// CI jobs fail for as long as they see it.</summary>
+    public static bool HasLeftRollback(Service service, KnownStacks stacks, IReadOnlyList<Network> networks) =>
+        service.Rollout is { RolledBack: > 0, State: RolloutState.RolloutComplete }
+        && Find(service, stacks, networks) is not null
+        && $"{JsonNode.Parse(stacks.FindSent(service)!)![SeenRollback]}" == $"{service.Rollout.StartedMs}";
+
     // Go merges fields whose names differ only in case, also beyond ASCII. So a client would read more than we do.
     private static bool IsAmbiguous(JsonNode? node) => node switch
     {
@@ -65,6 +75,7 @@ internal static class SentService
     {
         var sent = parsed?.AsObject() ?? [];
         sent.Remove(ChangedVersion);
+        sent.Remove(SeenRollback);
         sent["Labels"] ??= new JsonObject();
         var task = sent["TaskTemplate"] ??= new JsonObject();
         task["ForceUpdate"] = 0;
@@ -77,6 +88,8 @@ internal static class SentService
             sent["Labels"]![SwarmNames.ImageLabel] = spec.Container.Image;
         if (spec is { Mode: not ServiceMode.Global, Job: null })
             sent["Mode"] = Json.One("Replicated", Json.One("Replicas", spec.Replicas));
+        if (spec.Job is not null)
+            sent["Mode"] = ServiceJson.ShowMode(spec);
         return sent;
     }
 

@@ -34,7 +34,7 @@ internal static class ServiceJson
         return head.With(new()
         {
             ["Spec"] = SentService.Find(service, stacks, networks) ?? ShowSpec(stack, service.Spec),
-            ["UpdateStatus"] = ShowUpdate(service),
+            ["UpdateStatus"] = SentService.HasLeftRollback(service, stacks, networks) ? null : ShowUpdate(service),
             ["PreviousSpec"] = service.History.MaxBy(old => old.ReplacedMs) is { } last
                 ? ShowSpec(stack, last.Spec) : null,
             ["Endpoint"] = new JsonObject
@@ -63,7 +63,7 @@ internal static class ServiceJson
         ["UpdateConfig"] = Show(spec.Update), ["RollbackConfig"] = Show(spec.Rollback), ["Mode"] = ShowMode(spec),
     };
 
-    private static JsonObject ShowMode(ServiceSpec spec) => spec switch
+    public static JsonObject ShowMode(ServiceSpec spec) => spec switch
     {
         { Mode: ServiceMode.Global } => Json.Set([spec.Job is null ? "Global" : "GlobalJob"]),
         { Job: null } => Json.One("Replicated", Json.One("Replicas", spec.Replicas)),

@@ -174,7 +174,7 @@ internal sealed class ServiceRoutes(SwarmAccess swarm, MachineNetworks networks)
             Spec = spec, ExpectedServices = { [request.Name] = present?.SpecRevision ?? 0 },
             KeepsVersions = !request.IsFromFile && !IsForced(body),
             Accept = { RiskLabel.Read(spec.Services[0].Labels) },
-            DockerSpecs = { [request.Name] = SentService.Keep(body, isChanged ? $"{present!.Version}" : null) },
+            DockerSpecs = { [request.Name] = SentService.Keep(body, present, isChanged) },
         };
         try
         {

@@ -173,6 +173,42 @@ public sealed class RequestTests
             }
     }
 
+    [Fact]
+    public void A_job_is_shown_with_the_numbers_that_its_client_has_left_out()
+    {
+        const string sent = """
+            {"Name": "once", "Mode": {"ReplicatedJob": {}}, "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}}}
+            """;
+        var stack = new Stack { Name = "once", Spec = ReadService(Parse(sent)), DockerSpecs = { ["once"] = sent } };
+        var service = new Model.Service { Stack = "once", Name = "once", Spec = stack.Spec.Services[0] };
+
+        var job = SentService.Find(service, new KnownStacks([stack]), [])!["Mode"]!["ReplicatedJob"]!;
+
+        Assert.Equal((1, 1), ((int?)job["MaxConcurrent"], (int?)job["TotalCompletions"]));
+    }
+
+    [Theory, InlineData(false, "rollback_completed"), InlineData(true, null)]
+    public void An_update_ends_the_status_of_an_earlier_rollback(bool isUpdated, string? state)
+    {
+        var stack = new Stack { Name = "shop", Spec = ReadService(Parse(Service)) };
+        var service = new Model.Service
+        {
+            Stack = "shop", Name = "web", Spec = stack.Spec.Services[0],
+            History = { new ServiceVersion { Spec = stack.Spec.Services[0] } },
+            Rollout = new Rollout { RolledBack = 2, State = RolloutState.RolloutComplete },
+        };
+        stack.DockerSpecs["web"] = SentService.Keep(Parse(Service), isUpdated ? service : null, isChanged: false);
+        var network = new Network { Id = "shop_back", Stack = "shop", Name = "back" };
+
+        var shown = ServiceJson.Show(new ServiceStatus { Service = service }, new KnownStacks([stack]), [network]);
+
+        Assert.Equal(state, (string?)shown["UpdateStatus"]?["State"]);
+    }
+
+    [Fact]
+    public void A_worker_lacks_the_field_of_managers() =>
+        Assert.False(NodeJson.Show(new Model.Node(), new GetClusterInfoResponse()).ContainsKey("ManagerStatus"));
+
     private static IEnumerable<JsonNode> Walk(JsonNode? node) => node switch
     {
         JsonObject fields => fields.SelectMany(field => Walk(field.Value)).Prepend(node),
