@@ -38,7 +38,8 @@ internal sealed class SecretRendering(
     // Returns the content of another secret or config, which a template inserts. That content is not expanded itself,
     // because two templates could include each other endlessly.
     private byte[] Other(SecretMount mount, SecretKind kind, string name) =>
-        replica.Spec.Container.Secrets.FirstOrDefault(m => m.Kind == kind && m.Source == name) is { } other && contents.GetValueOrDefault(other.Version) is { } content
+        replica.Spec.Container.Secrets.Where(m => m.Kind == kind && FileTemplate.IsNamed(m, name))
+            .MinBy(m => m.Source != name) is { } other && contents.GetValueOrDefault(other.Version) is { } content
             ? content.Content.ToByteArray()
             : throw new ContainerException(
                 $"{mount.Source} is a template that uses the secret or config {name}, which the service does not have; "

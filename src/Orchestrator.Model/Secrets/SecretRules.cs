@@ -86,7 +86,8 @@ public static class SecretRules
     // encrypted content cannot be read here, but it was checked before it was encrypted.
     private static Placeholder Unmounted(SecretSpec secret, ContainerSpec container) =>
         secret.Template && FileTemplate.TryParse(secret.Content.Span, out var template, out _)
-            ? template.Placeholders.FirstOrDefault(p => p.Word is "secret" or "config" && !container.Secrets.Any(m => Name(m.Kind) == p.Word && m.Source == p.Argument))
+            ? template.Placeholders.FirstOrDefault(p => p.Word is "secret" or "config"
+                && !container.Secrets.Any(m => Name(m.Kind) == p.Word && FileTemplate.IsNamed(m, p.Argument)))
             : default;
 
     private static bool Is(SecretSpec secret, SecretMount mount) => secret.Kind == mount.Kind && secret.Name == mount.Source;

@@ -31,6 +31,10 @@ public sealed class FileTemplate
         return isRead;
     }
 
+    /// <summary>Returns whether a template can insert a file by this name. Swarm knows it by its target.</summary>
+    public static bool IsNamed(SecretMount mount, string name) => mount.Source == name || mount.Target == name
+        || mount.Target == (mount.Kind == SecretKind.Secret ? $"/run/secrets/{name}" : $"/{name}");
+
     /// <param name="value">Returns the value of a placeholder.</param>
     public byte[] Render(Func<Placeholder, byte[]> value) =>
         Encoding.Latin1.GetBytes(_text.Render(p => Encoding.Latin1.GetString(value(p))));

@@ -21,6 +21,10 @@ public sealed class SecretRenderingTests
         Assert.Contains("uses the secret or config other", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_template_can_name_a_secret_by_its_target() =>
+        Assert.Equal("hunter2", Rendered("{{secret \"login\"}}"));
+
     private static string Rendered(string template)
     {
         var replica = new Assignment
@@ -34,7 +38,7 @@ public sealed class SecretRenderingTests
                     Secrets =
                     {
                         new SecretMount { Source = "page", Kind = SecretKind.Config, Version = "1" },
-                        new SecretMount { Source = "pw", Version = "2" },
+                        new SecretMount { Source = "pw", Target = "/run/secrets/login", Version = "2" },
                         new SecretMount { Source = "raw", Kind = SecretKind.Config, Version = "3" },
                     },
                 },
