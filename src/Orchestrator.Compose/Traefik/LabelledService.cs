@@ -30,8 +30,9 @@ internal sealed class LabelledService
     /// <summary>The port of a router that no label names, if the image may well expose a lower one.</summary>
     public string? GuessedPort { get; private set; }
 
-    public bool IsDisabled =>
-        _rest.All.Any(l => $"{l.Key}={l.Value}".Equals("enable=false", StringComparison.OrdinalIgnoreCase));
+    public bool IsDisabled => Has("enable=false");
+
+    public bool IsEnabled => Has("enable=true");
 
     /// <summary>Refuses the labels for TCP, for UDP and of Traefik 1.</summary>
     public void RefuseRest() => _rest.RefuseRest();
@@ -52,6 +53,9 @@ internal sealed class LabelledService
         labels.Ignore("loadbalancer.sticky");
         labels.RefuseRest();
     }
+
+    private bool Has(string label) =>
+        _rest.All.Any(l => $"{l.Key}={l.Value}".Equals(label, StringComparison.OrdinalIgnoreCase));
 
     private LabelGroup FindBalancer(LabelGroup router) =>
         router.Take("service") is { } named ? LabelGroup.Find(_balancers, "service", named.Value, named)

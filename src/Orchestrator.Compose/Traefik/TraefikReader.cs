@@ -4,6 +4,7 @@ using Orchestrator.Compose.Fields;
 using Orchestrator.Compose.Services;
 using Orchestrator.Compose.Yaml;
 using Orchestrator.Model;
+using Orchestrator.Model.Specs;
 
 namespace Orchestrator.Compose.Traefik;
 
@@ -34,6 +35,8 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
         List<LabelGroup> middlewares = [.. services.SelectMany(s => s.Labels.Middlewares)];
         open.ForEach(service => reader.Translate(service.Labels, middlewares, obstacle));
         reader.Compare();
+        var isOptIn = services.Exists(service => service.Labels.IsEnabled);
+        open.ForEach(service => reader.CheckReach(service.Draft, service.Labels, isOptIn));
         open.ForEach(service => reader.Finish(service.Draft, service.Labels));
     }
 
@@ -68,6 +71,32 @@ internal sealed partial class TraefikReader(StackDraft stack, bool makesRoutes)
                 error.Field.Length > 0 ? $"{error.Field}: {error.Message}" : error.Message);
         return routes;
     }
+
+    // Traefik's own settings decide which labels count, and a router that it has ignored may be an unprotected one.
+    private void CheckReach(ServiceDraft draft, LabelledService service, bool isOptIn)
+    {
+        var (ofSwarm, ofContainer) = (RulesIn(draft.Spec.Labels.Keys), RulesIn(draft.Container.Labels.Keys));
+        if (ofSwarm.Count > 0 && ofContainer.Except(ofSwarm).FirstOrDefault() is { } rule)
+            Fail(service, service.Place.Node.At, $"the label {rule}",
+                "Traefik reads either labels or deploy.labels, and they have different routers; remove one set");
+        if (!makesRoutes || _failed.Contains(service))
+            return;
+        if (isOptIn && !service.IsEnabled && service.Routers.Count > 0)
+            service.Place.Warn(
+                "the service gets routes, although it lacks the label traefik.enable=true of the others; add "
+                + "traefik.enable=false if it must stay private");
+        foreach (var router in _routers.Where(router => router.Service == service))
+            if (Check(router).Exists(route => route.Host[0] == '*' && route.IsProtected()))
+                router.Rule.Field.Warn(
+                    $"the router \"{router.Name}\" does not protect the hosts of other stacks, whatever its priority "
+                    + "is; give each of their routers the middleware");
+    }
+
+    private static List<string> RulesIn(IEnumerable<string> labels) =>
+    [
+        .. labels.Where(key => key.StartsWith($"{Prefix}http.routers.", StringComparison.OrdinalIgnoreCase)
+            && key.EndsWith(".rule", StringComparison.OrdinalIgnoreCase)),
+    ];
 
     private void Finish(ServiceDraft draft, LabelledService service)
     {

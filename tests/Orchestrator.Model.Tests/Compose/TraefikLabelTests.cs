@@ -108,6 +108,30 @@ public sealed class TraefikLabelTests
             iter: 2000);
     }
 
+    [Fact]
+    public void A_router_for_development_beside_those_for_Swarm_is_refused()
+    {
+        var result = Load("routes", [], "    deploy: {labels: ['traefik.http.routers.live.rule=Host(`b`)']}");
+
+        Assert.Contains("either labels or deploy.labels", Assert.Single(result.Errors).Message);
+    }
+
+    [Fact]
+    public void A_service_that_Traefik_may_have_left_out_gets_a_warning()
+    {
+        var result = Load("routes", [], "  other: {image: a, labels: [traefik.enable=true]}");
+
+        Assert.Contains(result.Warnings, warning => warning.Message.Contains("if it must stay private"));
+    }
+
+    [Fact]
+    public void A_guard_for_all_hosts_gets_a_warning()
+    {
+        var result = Load("routes", ["routers.r.rule=PathPrefix(`/internal`)", Uses, Allow]);
+
+        Assert.Contains("does not protect the hosts of other stacks", Assert.Single(result.Warnings).Message);
+    }
+
     private static ComposeResult Load(string mode, string[] labels, string more = "")
     {
         var all = labels.Append("routers.r.rule=Host(`a`)").DistinctBy(label => label.Split('=')[0])
