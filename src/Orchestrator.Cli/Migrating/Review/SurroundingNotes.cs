@@ -38,7 +38,8 @@ internal static class SurroundingNotes
     private static string DescribeSocket(DockerStack stack, bool isInPlace) =>
         (isInPlace ? "docker.sock shows no replicas while the node has Docker, and then" : "docker.sock shows")
         + $" only this stack; `orc stack allow {stack.Name} docker:read` shows all containers of the node, and the "
-        + "permit docker:root allows changes";
+        + "permit docker:root allows changes; programs that list Swarm's services, such as Traefik, need docker:root "
+        + "and a token for the node (docs/guides/docker.md)";
 
     private static IEnumerable<string> DescribeState(DockerContainer container)
     {

@@ -127,6 +127,8 @@ internal sealed class SwarmService(StackDraft draft, Workload workload, ServiceD
         task["Placement"].Ignore("Platforms");
         task["ContainerSpec"].Ignore("Image");
         draft.Notes.AddRange(_spec.FindUnread().Select(path => $"service {workload.Name}: {path} is not carried over"));
+        draft.Notes.AddRange(PlaceholderNotes.Of(task["ContainerSpec"], data.Mounts.Count > 0)
+            .Select(note => $"service {workload.Name}: {note}"));
         if (workload.IsJob)
             draft.Notes.Add($"service {workload.Name} is a job, which the cluster will run again");
     }
