@@ -72,6 +72,7 @@ internal sealed class StackResolver(
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
         warnings.AddRange([.. ImportWarnings.Of(state, spec), .. LabelWarnings.Of(state, spec)]);
+        warnings.AddRange(GlobalWarnings.Of(state, spec));
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
