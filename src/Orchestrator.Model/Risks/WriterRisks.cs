@@ -35,11 +35,16 @@ internal sealed class WriterRisks(
         where Covers(other.Data, data) || Covers(data, other.Data)
         // Users share a named volume between different services on purpose, so only the same service twice is a risk.
         where (DataPaths.IsPath(data) && !IsOfOneRepository(data, other.Service)) || IsTwin(spec, other.Service)
+            || HasHadThisName(other.Service)
         where WouldMeet(spec, other.Service, other.Data)
         select SecondWriter(spec, data, other.Service);
 
     private bool IsOfOneRepository(string path, Service other) =>
         DataPaths.IsWithin(path, DataPaths.GitRoot) && SharedPaths.AreSiblings(after, stack.Name, other.Stack);
+
+    // A renamed stack keeps its home, which is also the usual home of a new stack with the old name.
+    private bool HasHadThisName(Service other) =>
+        after.Stacks.GetValueOrDefault(other.Stack)?.FormerNames.Contains(stack.Name) == true;
 
     private bool WouldMeet(ServiceSpec spec, Service other, string data)
     {
@@ -49,7 +54,8 @@ internal sealed class WriterRisks(
             return after.Nodes.Values.Any(node => Allows(spec, node) && Allows(other.Spec, node));
         return copies.Exists(copy => copy.IsOnlyHere()
             && (after.Nodes.GetValueOrDefault(copy.NodeId) is not { } node || Allows(spec, node))
-            && (IsTwin(spec, other) || !WasShared(copy, other)) && !(copy.Filled && facts.IsEmpty(data, copy)));
+            && (IsTwin(spec, other) || HasHadThisName(other) || !WasShared(copy, other))
+            && !(copy.Filled && facts.IsEmpty(data, copy)));
     }
 
     // The stack may have been removed in between, so only the records tell that both have written at one time.

@@ -46,6 +46,8 @@ internal static class StackClaims
     {
         if (draft.Stack(stack) is not null)
             return $"stack {stack} exists already";
+        if (draft.RenamedStacks.Any(old => old.RenamedTo == stack && source.FindStack(old.Name)?.Owned == true))
+            return null;
         if (draft.Volumes.Any(volume => volume.Stack == stack))
             return $"an earlier stack {stack} has left volumes";
         // A user has typed the name of a single stack, and may have prepared its permits.

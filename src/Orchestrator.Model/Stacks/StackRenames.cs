@@ -1,4 +1,5 @@
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
@@ -45,6 +46,9 @@ public static class StackRenames
         foreach (var path in draft.Volumes.Where(v => v.Stack == former.Name && DataPaths.IsPath(v.Name)).ToList())
             draft.Edit(path.Name).Stack = name;
         FollowingSchedules.RenameStack(draft, former.Name, name);
+        // A later stack of the old name must not reach the data that has gone to the new one.
+        if (draft.Accounts.PolicyOf(former.Name).Permits is { Count: > 0 } permits)
+            PolicyChanges.Update(draft, new UpdatePolicyRequest { Stack = former.Name, Deny = { permits } });
         var alerts = draft.Alerts.Clone();
         foreach (var channel in alerts.Channels.Where(channel => channel.Stack == former.Name))
             channel.Stack = name;
@@ -61,7 +65,7 @@ public static class StackRenames
         if (to == stack.RenamedTo || !policies.TryGetValue(stack.Name, out var policy))
             return null;
         StackPolicy CopyFor(string name) => new StackPolicy(policy) { Stack = name };
-        if (policies.TryGetValue(to, out var other) && !other.Equals(CopyFor(to)))
+        if (policies.TryGetValue(to, out var other) && !IsPartOf(other, policy))
             return Refuse.Conflict(
                 $"the name {to} has other permits, quotas or demands than stack {stack.Name}; take them back first, so "
                 + $"that it gets those of {stack.Name}");
@@ -70,6 +74,9 @@ public static class StackRenames
         draft.Accounts = draft.Accounts with { Policies = policies.SetItem(to, CopyFor(to)) };
         return null;
     }
+
+    private static bool IsPartOf(StackPolicy part, StackPolicy whole) => !part.Permits.Except(whole.Permits).Any()
+        && part.Quota?.Equals(whole.Quota) != false && part.Demands?.Equals(whole.Demands) != false;
 
     // A volume with `name:` in the file keeps that name, as it would with Docker.
     private static IEnumerable<RenameVolume> Renames(Draft draft, Stack stack, string to)

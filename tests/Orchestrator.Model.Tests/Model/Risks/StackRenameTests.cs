@@ -89,6 +89,19 @@ public sealed class StackRenameTests
         Assert.Equal(isNamed, names.Hide("first run `orc stack rename shop bank`").Contains("shop"));
     }
 
+    [Fact]
+    public void A_new_stack_of_the_old_name_has_no_permits_and_does_not_get_the_data()
+    {
+        var (db, blog) = (Web.Bind("/srv/orc-stacks/shop/d"), Specs.Service("blog").Bind("/srv/orc-stacks/shop/d"));
+        _shop.Apply(db);
+        Rename("store");
+        _shop.Do(_shop.Put("store", db));
+
+        Assert.Empty(State.Accounts.PolicyOf("shop").Permits);
+        Assert.Equal(["port:25"], State.Accounts.PolicyOf("store").Permits);
+        Assert.Contains(_shop.Examine(_shop.Put("shop", blog)), risk => risk.Kind == RiskKind.SecondWriter);
+    }
+
     private void Update(UpdatePolicyRequest update) =>
         _shop.Cluster.Do(new Operation { ChangeAccounts = new ChangeAccounts { UpdatePolicy = update } });
 

@@ -164,6 +164,20 @@ public sealed class SourceRightTests
         Assert.Equal(isShown, shown.Source.Head.Subject == source.Head.Subject);
     }
 
+    [Fact]
+    public void A_renamed_stack_of_the_source_needs_no_adoption()
+    {
+        var cluster = Following();
+        cluster.Push("shop=1");
+        cluster.Deploy(Shop());
+        cluster.Permit("shop", "port:25");
+        cluster.Cluster.Do(new Operation { RenameStack = new RenameStack { Name = "shop", To = "store" } });
+
+        cluster.Push("store=1");
+
+        Assert.Equal("", cluster.Source.FindStack("store")!.Obstacle);
+    }
+
     private static SourceCluster OfDeployer()
     {
         var cluster = new SourceCluster();
