@@ -6,6 +6,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Restoring;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
@@ -42,6 +43,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
             throw Refusals.Precondition(
                 $"service {service.Id}: only canaries of version {service.Version} would remain; first run "
                 + $"`orc rollout promote {service.Id}` or `orc rollout abort {service.Id}`");
+        if (DatabaseFiles.FindSecondServer(service, new(service.Spec) { Replicas = request.Replicas }) is { } problem)
+            throw Refusals.Precondition($"{problem}; {DatabaseFiles.Remedy}");
         if (request.Replicas > service.Spec.Replicas)
             new Confinement(caller, store.State, null).CheckStart(service.Id);
         var scale = new Operation { ScaleService = new ScaleService { ServiceId = service.Id, Replicas = request.Replicas } };

@@ -26,7 +26,12 @@ internal sealed class WriterRisks(
     ];
 
     public IEnumerable<Risk> Find() =>
-        stack.Services.SelectMany(service => OfNewMounts(service.After).Concat(OfSandbox(service)));
+        stack.Services.SelectMany(service => OfNewMounts(service.After).Concat(OfSandbox(service)))
+            .Concat(stack.Services.SelectMany(OfMoreReplicas));
+
+    private IEnumerable<Risk> OfMoreReplicas(ServiceChange service) =>
+        service.Before is { } before && DatabaseFiles.FindSecondServer(before, service.After) is { } problem
+            ? [stack.Create(RiskKind.SecondWriter, before.Name, "", problem, DatabaseFiles.Remedy).Identify("")] : [];
 
     private IEnumerable<Risk> OfNewMounts(ServiceSpec spec) =>
         from data in spec.VolumeOverlap ? [] : WrittenBy(stack.Name, spec).Except(ExternalOf(spec))

@@ -73,6 +73,11 @@ function Dependents({ service: { stack, name } }: { service: Service }) {
   return names.length > 0 ? <Notice tone="warn">These services need it: {names.join(", ")}.</Notice> : null;
 }
 
+function sharesFiles({ spec }: Service): boolean {
+  if (!spec || spec.stableIdentity || spec.volumeOverlap) return false;
+  return !!spec.container?.mounts.some(({ type, readOnly }) => type !== "TMPFS" && !readOnly);
+}
+
 function Steering({ service, report }: { service: Service; report?: Report }) {
   const { id, rollout, spec } = service;
   const isPaused = rollout?.state === "ROLLOUT_PAUSED" || rollout?.held;
@@ -90,6 +95,12 @@ function Steering({ service, report }: { service: Service; report?: Report }) {
           <Field label="Replicas">
             <input type="number" name="count" min={0} defaultValue={`${service.spec?.replicas}`} required />
           </Field>
+          {spec.replicas <= 1 && sharesFiles(service) && (
+            <p class="notice warn">
+              Replicas on one machine write to the same files, which destroys a database. Those on other machines begin
+              without these files.
+            </p>
+          )}
         </Action>
       )}
       <Steer id={id} label="Restart" />

@@ -88,6 +88,22 @@ public sealed class RiskGateTests : IAsyncLifetime
         Assert.Equal(risks, plan.Risks.Count);
     }
 
+    [Fact]
+    public async Task A_database_is_not_scaled_to_two_servers_on_one_volume()
+    {
+        await using var cluster = await StartAsync();
+        var db = Specs.Service("db", image: Image).Mount("data");
+        db.Container.Mounts[0].Target = "/var/lib/mysql";
+        var apply = new ApplyStackRequest { Spec = Specs.Stack("blog", db).WithItsVolumes() };
+        await cluster.Api.ApplyStackAsync(apply, cancellationToken: Stop);
+        var scale = new ScaleServiceRequest { Service = "blog/db", Replicas = 2 };
+
+        var said = await RefusalAsync(
+            () => cluster.Api.ScaleServiceAsync(scale, cancellationToken: Stop).ResponseAsync);
+
+        Assert.Contains("destroys a database", said);
+    }
+
     private StackSpec Renamed()
     {
         var database = Specs.Service("db", image: Image).With(db => db.FenceAfterMs = 3_600_000);

@@ -80,4 +80,16 @@ public sealed class WriterRiskTests
 
         Assert.Equal(risks, found.Count(risk => risk.Kind == RiskKind.SharedLocks));
     }
+
+    [Theory]
+    [InlineData("/var/lib/postgresql/data", false, 1)]
+    [InlineData("/var/lib/postgresql/data", true, 0)]
+    [InlineData("/srv/uploads", false, 0)]
+    public void A_second_server_on_the_files_of_a_database_is_a_risk(string target, bool isStable, int risks)
+    {
+        var db = Db(new MountSpec { Source = "data", Target = target }).With(spec => spec.StableIdentity = isStable);
+        _shop.Apply(db);
+
+        Assert.Equal(risks, _shop.Apply(new ServiceSpec(db) { Replicas = 2 }).Count);
+    }
 }
