@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { callApi } from "../api/client";
 import { listServices, type Service } from "../api/cluster";
 import { may } from "../api/session";
@@ -25,8 +26,10 @@ export function ServiceActions({ service, report }: { service: Service; report?:
           label="Run now"
           title={`Run ${id} now?`}
           command={() => ["service", "run", id]}
-          run={() => callApi("Api/StartRun", { service: id })}
-        />
+          run={({ requestId }) => callApi("Api/StartRun", { service: id, requestId })}
+        >
+          <RequestId />
+        </Action>
       )}
       {service.status.condition === "CONDITION_SLEEPING" && (
         <Action
@@ -71,6 +74,12 @@ function Dependents({ service: { stack, name } }: { service: Service }) {
     .filter((other) => other.stack === stack && needs(other))
     .map((other) => other.name);
   return names.length > 0 ? <Notice tone="warn">These services need it: {names.join(", ")}.</Notice> : null;
+}
+
+/** The id lasts as long as its dialog, so a second tap after a lost answer starts no second run. */
+function RequestId() {
+  const [id] = useState(() => crypto.randomUUID());
+  return <input type="hidden" name="requestId" value={id} />;
 }
 
 function sharesFiles({ spec }: Service): boolean {
