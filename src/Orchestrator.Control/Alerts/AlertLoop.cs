@@ -63,7 +63,9 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
 
     private async Task DeliverAsync(AlertChannel channel, LeaderWork work, CancellationToken cancellation)
     {
+        // The end of a silence must not page for an outage that is over.
         var due = AlertRules.DueFor(channel, store.State.Alerts, proposals.NowMs)
+            .Where(alert => _tracker?.IsEnding(alert) != true || HasMissed(channel))
             .Take(WebhookFormats.AlertsMost(channel.Format)).ToList();
         if (due.Count == 0 && channel.Kind != ChannelKind.Ping && !HasMissed(channel))
             return;

@@ -17,6 +17,11 @@ public sealed class AlertTracker
     /// <summary>Those of <see cref="Current"/> that the last round has found. The others may be about to end.</summary>
     public IReadOnlyList<Alert> Present { get; private set; } = [];
 
+    /// <summary>Returns whether an open alert only waits for its end, because the last round has not found it.
+    /// </summary>
+    public bool IsEnding(Alert alert) =>
+        Current.Any(known => known.Id == alert.Id) && Present.All(found => found.Id != alert.Id);
+
     /// <returns>The change of the state, or null if it needs none.</returns>
     public ChangeAlerts? Next(AlertBook book, IEnumerable<Finding> findings, long nowMs)
     {

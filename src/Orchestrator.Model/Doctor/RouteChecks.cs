@@ -33,7 +33,8 @@ public static class RouteChecks
     public static IEnumerable<Finding> Unrepaired(ClusterState state, IEnumerable<Usage> used) =>
         from alert in state.Alerts.Alerts
         where alert is { EndedMs: 0, Finding.Subject: "route" }
-        where state.Services.GetValueOrDefault(alert.Finding.About) is { Spec: { Http.Count: > 0 } spec }
+        where state.Services.GetValueOrDefault(alert.Finding.About)
+            is { Stopped: false, Spec: { Http.Count: > 0 } spec }
             && spec is not { Mode: ServiceMode.Replicated, Replicas: 0 }
         let last = used.LastOrDefault(step =>
             step.Subject.StartsWith($"route:{alert.Finding.About} ", StringComparison.Ordinal))?.Values

@@ -7,7 +7,8 @@ namespace Orchestrator.Model.Doctor;
 /// <summary>Finds what is wrong with one service, and whether its users still reach it.</summary>
 internal sealed class ServiceCheck(ClusterState state, Service service, long nowMs)
 {
-    private const long SlowCrashMs = 900_000;
+    private const long SlowCrashMs = 900_000, MinHangMs = 600_000;
+    private const int MinSkippedRuns = 2;
 
     private readonly AskedSlots _asked = AskedSlots.Of(state, service);
 
@@ -44,7 +45,8 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
             return Describe(one);
         if (isDown && (service.Sleep?.Phase == SleepPhase.Failed || Slots.Count(slot => slot.IsDone) == _asked.Count))
             return FindUnserved();
-        return (FindSlowCrashes().FirstOrDefault() ?? FindFailedRun()) is not { } text ? null : new Finding
+        var text = FindSlowCrashes().FirstOrDefault() ?? FindFailedRun() ?? FindHangingRun();
+        return text is null ? null : new Finding
         {
             Subject = "service", Stack = service.Stack, About = Subjects.JobOf(service.Id), Problem = text,
             Remedy = $"correct the cause, which `orc logs --all {service.Id}` shows", RemedyKind = RemedyKind.ReadLog,
@@ -139,6 +141,16 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         where ranMs is > SlotCheck.CrashMs and < SlowCrashMs
         where nowMs - Math.Max(newest.CreatedMs, newest.RunningMs) < 2 * ranMs
         select $"{service.Id}.{last.Slot} fails repeatedly, last after {ranMs / 1000} s: {SlotCheck.EndOf(last)}";
+
+    private string? FindHangingRun()
+    {
+        if (service is not { Cron: { Message.Length: > 0, NextMs: > 0 } times, Spec.Job.Cron.Overlap: Overlap.Forbid })
+            return null;
+        var limitMs = Math.Max(MinHangMs, MinSkippedRuns * (times.NextMs - times.LastMs));
+        return service.Runs.Select(state.Services.GetValueOrDefault)
+            .FirstOrDefault(run => run?.Run.State == RunState.RunActive && nowMs - run.CreatedMs > limitMs) is { } old
+            ? $"{service.Id} skips its runs, because {old.Name} does not end; `orc service rm {old.Id}` ends it" : null;
+    }
 
     private string? FindFailedRun() =>
         service.Spec is not { Mode: ServiceMode.Replicated, Replicas: 0 } && service.Runs.Select(id =>

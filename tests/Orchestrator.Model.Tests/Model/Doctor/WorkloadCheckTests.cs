@@ -83,6 +83,8 @@ public sealed class WorkloadCheckTests
             new Usage { Subject = "route:shop/web a.example/", Values = { new float[7], 0.06f, 0.06f * share } });
 
         Assert.Equal(findings, RouteChecks.Unrepaired(_cluster.State, steps).Count());
+        _cluster.Do(new Operation { SwitchStack = new SwitchStack { Name = "shop", Stopped = true } });
+        Assert.Empty(RouteChecks.Unrepaired(_cluster.State, steps));
     }
 
     [Fact]
@@ -143,6 +145,21 @@ public sealed class WorkloadCheckTests
 
         Assert.Equal(isNat, findings.Exists(f => f.Remedy.Contains($"--advertise {seen},", StringComparison.Ordinal)));
         Assert.Equal(!isNat, findings.Exists(f => f.Subject == "vxlan"));
+    }
+
+    [Theory, InlineData(5, false), InlineData(15, true)]
+    public void A_run_that_keeps_the_later_ones_from_starting_is_named(int minutes, bool isNamed)
+    {
+        _cluster.AddNode("a");
+        _cluster.Apply(Specs.Service("dump").With(job => job.Job = new() { Cron = new() { Schedule = "* * * * *" } }));
+
+        for (var minute = 0; minute < minutes; minute++)
+        {
+            _cluster.Skip(60_000);
+            _cluster.Settle();
+        }
+
+        Assert.Equal(isNamed, Problems().Exists(problem => problem.Contains("skips its runs")));
     }
 
     private List<string> Problems() => [.. WorkloadChecks.Of(_cluster.State, _cluster.NowMs).Select(f => f.Problem)];
