@@ -101,7 +101,7 @@ internal sealed partial class ServiceRound(
     /// that have ended.</summary>
     private int Retire(SlotView view)
     {
-        foreach (var replica in view.Up.Where(r => !IsOnlyAttemptOfNode(r) && !Rescues.StandsIn(round.State, r)).ToList())
+        foreach (var replica in view.Up.FindAll(r => !IsOnlyAttemptOfNode(r) && !Rescues.StandsIn(round.State, r)))
             view.Shut(replica);
         var isNeeded = HasDoneItsWork(view) || MayReturn(view)
             || (view.Ended.LastOrDefault() is { } last && IsOnlyAttemptOfNode(last));
@@ -394,7 +394,9 @@ internal sealed partial class ServiceRound(
 
     // Returns whether the slot never ran this spec, or wakes. Only such a start waits for other services (depends_on).
     // Otherwise a replica that ran before starts again at once, unless it joins an owner that must be healthy.
-    private bool IsFirstStart(SlotView view, Replica replica) => service.IsWaking()
+    // A failed job would not stop a service that is awake, so it does not keep a sleeping one from waking.
+    private bool IsFirstStart(SlotView view, Replica replica) =>
+        (service.IsWaking() && StartCondition.FindFailingJob(round.State, service) is null)
         || SidecarLinks.AwaitsHealthyOwner(replica.Spec)
         || !view.Ended.Concat(view.Up).Any(r => r.SpecRevision == replica.SpecRevision && r.Observed.StartedMs > 0);
 

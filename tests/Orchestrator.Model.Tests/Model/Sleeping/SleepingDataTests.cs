@@ -23,4 +23,28 @@ public sealed class SleepingDataTests
 
         Assert.Equal(home, story.Cluster.Live("rooms").Single().NodeId);
     }
+
+    [Theory, InlineData("first"), InlineData("second")]
+    public void The_earlier_version_wakes_after_a_failed_migration(string image)
+    {
+        var story = new SleepStory();
+        Migrate(story, "first", exitCode: 0);
+        story.Until(() => story.Rests("web"));
+        Migrate(story, image, exitCode: 1);
+
+        story.Request("web");
+        story.Until(() => story.Cluster.Live("web").Exists(replica => replica.IsServing()));
+
+        Assert.Equal("first", story.Cluster.Live("web").Single().Spec.Container.Image);
+    }
+
+    private static void Migrate(SleepStory story, string image, int exitCode)
+    {
+        var job = Specs.Service("migrate", image: $"step:{exitCode}");
+        job.Restart = new RestartPolicy { Condition = RestartCondition.None };
+        story.Apply(job, SleepStory.Sleeper("web", image: image).With(spec => spec.DependsOn.Add(
+            new Dependency { Service = "migrate", Condition = DependencyCondition.ServiceCompletedSuccessfully })));
+        story.Pass(2000);
+        story.Cluster.End(story.Cluster.Live("migrate").Single(), exitCode);
+    }
 }
