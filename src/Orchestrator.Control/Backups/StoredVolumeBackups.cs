@@ -38,10 +38,10 @@ internal sealed class StoredVolumeBackups(
         var parts = request.Alone || request.To.Length > 0
             ? [await search.FindAloneAsync(schedule, request.Backup, cancellation)]
             : await search.FindTogetherAsync(schedule, request.Backup, cancellation);
+        RefuseShared(schedule, parts.Skip(1));
         // An external volume can connect a service with the volumes of another stack.
         foreach (var other in parts.Skip(1))
             caller.Need(Right.Own, store.State.Volumes.GetValueOrDefault(other.Schedule.Volume)?.Stack ?? "");
-        RefuseSharedPath(schedule, parts.Skip(1));
         // The first file is opened before replicas are stopped, so that a wrong password stops nothing.
         using var first = await parts[0].OpenAsync(cancellation);
         var progress = new TransferProgress(responses);
@@ -85,13 +85,12 @@ internal sealed class StoredVolumeBackups(
     }
 
     // A person who restores the settings of one program rarely means the media disk of all others.
-    private void RefuseSharedPath(VolumeSchedule schedule, IEnumerable<StoredPart> others)
+    private void RefuseShared(VolumeSchedule schedule, IEnumerable<StoredPart> others)
     {
-        if (new SavedData(store.State).FindSharedPath(schedule, others.Select(part => part.Schedule)) is { } shared)
+        if (new SavedData(store.State).FindShared(schedule, others.Select(part => part.Schedule)) is { } shared)
             throw Refusals.Precondition(
-                $"{schedule.Volume} was saved together with {shared.Name}, in which other services write; add --alone "
-                + $"to restore only {schedule.Volume}, or restore all with `orc cluster restore {shared.Volume.Stack} "
-                + "--replace`");
+                $"{schedule.Volume} was saved together with {shared.Volume.Name}, in which other services write; add "
+                + $"--alone to restore only {schedule.Volume}, or run `orc cluster restore STACK --replace` for all");
     }
 
     private RestorePlace PlaceOf(VolumeSchedule schedule, RestoreVolumeBackupRequest request) => request.To.Length > 0

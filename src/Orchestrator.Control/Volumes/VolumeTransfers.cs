@@ -76,8 +76,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
                 return copied;
             });
             await FinishArrivalAsync(streams, to, volume.Name, arrival);
-            await progress.EndAsync(
-                $"is on {to.Hostname}", sum, await RemoveOldAsync(streams, changes, volume.Name, from), stop.Token);
+            var left = await RemoveOldAsync(streams, changes, volume.Name, from);
+            await progress.EndAsync($"is on {to.Hostname}", sum, WithWarnings(left, volume.Name, to), stop.Token);
         }
         finally
         {
@@ -225,4 +225,7 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             return $"node {node.Hostname} does not answer within {limit}";
         }
     }
+
+    private string WithWarnings(string left, string volume, Node target) =>
+        string.Join("; ", MoveWarnings.Of(store.State, volume, target).Append(left).Except([""]));
 }

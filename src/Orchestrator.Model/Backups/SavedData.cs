@@ -55,11 +55,12 @@ public sealed class SavedData
         : CompanionsOf(data).FindAll(other => !HasTimesOf(other, data)
             && other is not ({ Schedule.OfCluster: true } or { Schedule: null, Exemption: not BackupGap.None }));
 
-    /// <summary>Returns a path among the others that has a writer which the schedule's own data lacks, or null.
+    /// <summary>Returns a path or a volume of another stack that has a writer which the schedule's own data lacks.
     /// </summary>
-    public DataCopy? FindSharedPath(VolumeSchedule schedule, IEnumerable<VolumeSchedule> others) =>
+    public DataCopy? FindShared(VolumeSchedule schedule, IEnumerable<VolumeSchedule> others) =>
         Find(schedule) is not { } data ? null : others.Select(Find).OfType<DataCopy>()
-            .FirstOrDefault(other => DataPaths.IsPath(other.Volume.Name) && other.Writers.Except(data.Writers).Any());
+            .Where(other => DataPaths.IsPath(other.Volume.Name) || other.Volume.Stack != data.Volume.Stack)
+            .FirstOrDefault(other => other.Writers.Except(data.Writers).Any());
 
     /// <summary>Returns whether a schedule makes no backups for now. It stays, so that they can be restored.</summary>
     public bool Rests(VolumeSchedule schedule)

@@ -1,3 +1,5 @@
+using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Backups;
@@ -25,6 +27,41 @@ public sealed class SharedDiskTests
         _media.Apply("shop", films, Specs.Service("dav").Bind("/mnt/disk", onlyReads));
         var group = _media.Saved.GroupOf(_media.Data("shop_config").Schedule!);
 
-        Assert.Equal(shared, _media.Saved.FindSharedPath(group[0], group[1..])?.Name);
+        Assert.Equal(shared, _media.Saved.FindShared(group[0], group[1..])?.Name);
+    }
+
+    [Fact]
+    public void A_restore_must_not_take_along_the_volume_of_another_stack()
+    {
+        ShareWithSftp();
+
+        var group = _media.Saved.GroupOf(_media.Data("shop_up").Schedule!);
+
+        Assert.Equal("blog_up", _media.Saved.FindShared(group[0], group[1..])?.Name);
+    }
+
+    [Fact]
+    public void A_move_tells_of_a_service_that_cannot_follow()
+    {
+        ShareWithSftp();
+        _media.Cluster.AddNode("b");
+        var hold = new HoldVolume { Name = "shop_up", NodeId = "a", Reason = "is moved", Stop = true };
+        _media.Cluster.Do(new Operation { HoldVolume = hold });
+        _media.Cluster.Settle();
+
+        var move = new ReleaseVolume { Name = "shop_up", NodeId = "a", MovedTo = "b", Arrival = "x" };
+        _media.Cluster.Do(new Operation { ReleaseVolume = move });
+
+        Assert.Equal(
+            ["a service of another stack stays down until its other volumes are on b, too"],
+            MoveWarnings.Of(_media.State, "shop_up", _media.State.Nodes["b"]));
+    }
+
+    private void ShareWithSftp()
+    {
+        string[] stacks = ["shop", "blog"];
+        Array.ForEach(stacks, stack => _media.Apply(stack, Specs.Service("web").Mount("up")));
+        var mounts = stacks.Select(stack => new MountSpec { Source = $"{stack}_up", External = true });
+        _media.Apply("sftp", BackedUpCluster.Service("sftp", [.. mounts]));
     }
 }
