@@ -63,12 +63,14 @@ internal sealed class StackParts(ReplicatedStore store, Proposals proposals, Sta
         if (!resolved.Fits(state))
             throw Refusals.Precondition($"update out of sequence: stack {spec.Name} has changed meanwhile; try again");
         CheckServices(request, state);
+        if (LabelWarnings.FindSharedMiddleware(state, spec) is { } problem)
+            throw Refusals.Precondition(problem);
         if (request.KeepsVersions)
             StackMerge.KeepVersions(state, spec);
         var whole = StackMerge.Add(state, spec);
         RecordedPlatforms.Link(state, whole);
         resolver.Confine(caller, state).Check(whole);
-        StackResolver.Validate(whole, state);
+        StackResolver.Validate(whole, state, [.. resolved.Part.Contents]);
         var sent = request.DockerSpecs.IntersectBy(spec.Services.Select(service => service.Name), each => each.Key)
             .Where(each => each.Value.Length <= DockerSpecLengthMost && state.FormatLevel >= FormatLevel.Fourth);
         return resolved.Part with

@@ -87,12 +87,12 @@ internal sealed class StackResolver(
 
     public Confinement Confine(Caller caller, ClusterState state) => new(caller, state, images.Nodes());
 
-    public static void Validate(StackSpec spec, ClusterState state)
+    public static void Validate(StackSpec spec, ClusterState state, params Secret[] contents)
     {
-        if (StackValidation.Validate(spec, state) is not { Count: > 0 } errors)
+        if (StackValidation.Validate(spec, state, contents) is not { Count: > 0 } errors)
             return;
         var message = string.Join("\n", errors);
-        throw StackValidation.RefusalOf(spec, state) is { Kind: RefusalKind.Forbidden } quota
+        throw StackValidation.RefusalOf(spec, state, contents) is { Kind: RefusalKind.Forbidden } quota
             && quota.Message == message
             ? Refusals.Denied(message) : Refusals.Invalid(message);
     }

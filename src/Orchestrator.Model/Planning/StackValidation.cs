@@ -13,7 +13,8 @@ namespace Orchestrator.Model.Planning;
 public static class StackValidation
 {
     /// <summary>Returns the errors. If there are none, the spec can be applied to this state.</summary>
-    public static IReadOnlyList<string> Validate(StackSpec spec, ClusterState state)
+    /// <param name="contents">The secrets of the spec that are not in the state yet.</param>
+    public static IReadOnlyList<string> Validate(StackSpec spec, ClusterState state, params Secret[] contents)
     {
         if (SpecRules.Check(spec) is { Count: > 0 } errors)
             return errors;
@@ -27,13 +28,15 @@ public static class StackValidation
             return standbys;
         var ports = ClusterPorts.Of(state.Cluster);
         var impossible = spec.Services.SelectMany(s => ports.Errors(s).Concat(TooBig(s, state))).ToList();
-        return impossible.Count > 0 || RefusalOf(spec, state) is not { } refusal ? impossible : [refusal.Message];
+        return impossible.Count > 0 || RefusalOf(spec, state, contents) is not { } refusal
+            ? impossible : [refusal.Message];
     }
 
     // Applies the spec to a copy of the state, which is then discarded, to see whether it is refused.
-    public static Refusal? RefusalOf(StackSpec spec, ClusterState state)
+    public static Refusal? RefusalOf(StackSpec spec, ClusterState state, params Secret[] contents)
     {
         var change = new Change { Operations = { new Operation { PutStack = new() { Spec = spec, ChecksVolumeNames = true } } } };
+        change.Operations[0].PutStack.Secrets.Add(contents);
         return state.Apply(change, state.Revision + 1, state.Term).Result.Refusal;
     }
 

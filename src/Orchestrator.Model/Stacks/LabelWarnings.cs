@@ -2,10 +2,12 @@ using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Stacks;
 
-/// <summary>Warns of an edit of Traefik's labels that no route follows. An exported file has both the labels and the
+/// <summary>Finds the edits of Traefik's labels that no route follows. An exported file has both the labels and the
 /// routes that were made of them.</summary>
 public static class LabelWarnings
 {
+    private const string Middlewares = "traefik.http.middlewares.";
+
     public static IEnumerable<string> Of(ClusterState state, StackSpec spec) =>
         from service in spec.Services
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec
@@ -13,6 +15,29 @@ public static class LabelWarnings
         where LabelsOf(service) is { Count: > 0 } labels && !labels.SetEquals(LabelsOf(known))
         select $"service {service.Name}: its Traefik labels change, but its routes stay as they are; if the service "
             + "has x-orc-http, change that, or remove it and write `x-orc-traefik: routes` at the top level";
+
+    /// <summary>Returns the problem if a part changes a middleware from which other services have their routes.
+    /// </summary>
+    public static string? FindSharedMiddleware(ClusterState state, StackSpec part) =>
+        (from service in part.Services
+         let known = state.Services.GetValueOrDefault(ServiceIds.Of(part.Name, service.Name))?.Spec
+         where known is not null
+         from label in LabelsOf(service).Except(LabelsOf(known))
+         where label.Key.StartsWith(Middlewares, StringComparison.OrdinalIgnoreCase)
+         let name = label.Key[Middlewares.Length..].Split('.')[0]
+         from other in state.Services.Values
+         where other.Stack == part.Name && other.Name != service.Name && Borrows(other.Spec, name)
+         select $"service {other.Name} also uses the middleware {name}, and would keep its old settings; change it "
+             + "with `orc apply`").FirstOrDefault();
+
+    private static bool Borrows(ServiceSpec service, string middleware) => service.Http.Count > 0
+        && LabelsOf(service).Where(label => label.Key.EndsWith(".middlewares", StringComparison.OrdinalIgnoreCase))
+            .SelectMany(label => label.Value.Split([',', '@'], StringSplitOptions.TrimEntries)).Contains(middleware)
+        && !LabelsOf(service).Any(
+            label => label.Key.StartsWith($"{Middlewares}{middleware}.", StringComparison.OrdinalIgnoreCase));
+
+    internal static bool HaveEqualMiddlewares(ServiceSpec one, ServiceSpec other) => LabelsOf(one)
+        .Except(LabelsOf(other)).All(label => !label.Key.StartsWith(Middlewares, StringComparison.OrdinalIgnoreCase));
 
     private static HashSet<KeyValuePair<string, string>> LabelsOf(ServiceSpec service) =>
     [

@@ -1,3 +1,4 @@
+using System.Text;
 using Grpc.Core;
 using Orchestrator.Tests.Control.Users;
 using Xunit;
@@ -137,6 +138,39 @@ public sealed class StackPartTests
         await cluster.Owner.AskAsync(Apply, Part(Service(cluster, "db")));
 
         Assert.Equal(VersionOfKey(cluster), Assert.Single(cluster.State.Stacks["shop"].Spec.Secrets).Version);
+    }
+
+    [Theory, InlineData("old", false), InlineData("new", true)]
+    public async Task A_route_brings_its_users_and_only_a_new_label_changes_them(string label, bool isChanged)
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        async Task<string> SendAsync(string text, string user)
+        {
+            var users = Encoding.UTF8.GetBytes($"{user}:{{SHA}}W6ph5Mm5Pz8GgiULbPgzG37mj9g=");
+            var keys = $"'labels':{{'traefik.http.middlewares.m.basicauth.users':'{text}'}},'http':[{{'host':'a.test',"
+                + "'path':'/','port':80,'options':{'basicAuth':{'users':{'name':'key'}}}}],";
+            var part = Part($"{Secret(Convert.ToBase64String(users))},{Service(cluster, "web", keys: keys)}");
+            await cluster.Owner.AskAsync(Apply, $"{part},'keepsVersions':true");
+            return cluster.State.Services["shop/web"].Spec.Http[0].Options.BasicAuth.Users.Version;
+        }
+
+        Assert.Equal(isChanged, await SendAsync("old", "ann") != await SendAsync(label, "bob"));
+    }
+
+    [Fact]
+    public async Task A_part_cannot_change_the_middleware_of_another_route()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        string Office(string range) => Part(Service(cluster, "proxy",
+            keys: $"'labels':{{'traefik.http.middlewares.office.ipallowlist.sourcerange':'{range}'}},"));
+        const string keys = "'labels':{'traefik.http.routers.r.middlewares':'office@swarm'},"
+            + "'http':[{'host':'a.test','path':'/','port':80}],";
+        await cluster.Owner.AskAsync(Apply, Office("10.0.0.0/8"));
+        await cluster.Owner.AskAsync(Apply, Part(Service(cluster, "web", keys: keys)));
+
+        var refusal = await cluster.Owner.RefusedAsync(Apply, Office("10.0.0.1"), StatusCode.FailedPrecondition);
+
+        Assert.Contains("service web also uses the middleware office", refusal);
     }
 
     private static async Task RollBackToRemovedSecretAsync(TeamCluster cluster)
