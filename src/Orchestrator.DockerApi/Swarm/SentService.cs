@@ -88,6 +88,8 @@ internal static class SentService
             sent["Labels"]![SwarmNames.ImageLabel] = spec.Container.Image;
         if (spec is { Mode: not ServiceMode.Global, Job: null })
             sent["Mode"] = Json.One("Replicated", Json.One("Replicas", spec.Replicas));
+        if (sent["EndpointSpec"] is JsonObject endpoint)
+            endpoint["Mode"] ??= "vip";
         if (spec.Job is not null)
             sent["Mode"] = ServiceJson.ShowMode(spec);
         return sent;

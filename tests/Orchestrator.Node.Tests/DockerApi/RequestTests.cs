@@ -107,6 +107,7 @@ public sealed class RequestTests
             service, new KnownStacks([stack]), [new Network { Id = "shop_back", Stack = "shop", Name = "back" }]);
 
         Assert.Equal(isShown ? 2 : null, (int?)shown?["Mode"]!["Replicated"]!["Replicas"]);
+        Assert.Equal(isShown ? "vip" : null, (string?)shown?["EndpointSpec"]!["Mode"]);
     }
 
     [Theory]
