@@ -27,6 +27,10 @@ internal sealed record Workload(string Name, IReadOnlyList<DockerContainer> Cont
             _ => false,
         };
 
+    /// <summary>True if tasks run with an earlier spec, because Swarm has not finished an update.</summary>
+    public bool IsHalfUpdated =>
+        IsRunning && Service?["UpdateStatus"]["State"].Text is "updating" or "paused" or "rollback_started";
+
     public bool IsJob => Spec["Mode"]["ReplicatedJob"].Exists || Spec["Mode"]["GlobalJob"].Exists;
 
     /// <summary>The containers that have the present data, in the order of their slots. Swarm keeps the containers of

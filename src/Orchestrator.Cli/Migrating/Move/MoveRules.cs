@@ -68,6 +68,10 @@ internal sealed class MoveRules(
             .. from job in now.Workloads
                where job.IsJob && job.IsRunning
                select $"the job {job.Name} runs in Docker; wait for its end",
+            .. from service in now.Workloads
+               where service.IsHalfUpdated
+               select $"the update of {service.Name} is not complete in Swarm, so its spec may not work; finish it, or "
+                   + "run `docker service rollback`",
             .. CheckHealth(stack, now),
         ];
     }
