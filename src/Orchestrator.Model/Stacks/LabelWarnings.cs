@@ -9,6 +9,16 @@ public static class LabelWarnings
     private const string Middlewares = "traefik.http.middlewares.";
 
     public static IEnumerable<string> Of(ClusterState state, StackSpec spec) =>
+        OfEditedLabels(state, spec).Concat(OfLostRoutes(state, spec));
+
+    private static IEnumerable<string> OfLostRoutes(ClusterState state, StackSpec spec) =>
+        from service in spec.Services.Where(each => each.Http.Count == 0)
+        let known = state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec
+        where known is { Http.Count: > 0 } && LabelsOf(service) is { Count: > 0 } now && now.SetEquals(LabelsOf(known))
+        select $"service {service.Name} loses its routes, although its Traefik labels stay; they make routes only with "
+            + "`x-orc-traefik: routes`, or after `orc cluster set traefik-labels=routes`";
+
+    private static IEnumerable<string> OfEditedLabels(ClusterState state, StackSpec spec) =>
         from service in spec.Services
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name))?.Spec
         where known is { Http.Count: > 0 } && known.Http.Equals(service.Http)
