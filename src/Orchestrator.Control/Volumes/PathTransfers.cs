@@ -21,6 +21,11 @@ internal static class PathTransfers
             throw Refusals.Precondition(LevelErrors.TooEarly("a path as the name of a volume"));
         if (!DataPaths.MayHoldData(path))
             throw Refusals.Precondition($"{path} belongs to the system, so it is neither copied nor replaced");
+        if (state.Volumes.GetValueOrDefault(path)?.Copies
+            .Any(copy => copy.NodeId == from?.Id && copy.Kind == PathKind.PathChangedFile) == true)
+            throw Refusals.Precondition(
+                $"{path} is a single file, and only directories are moved or restored; copy it to {to.Hostname} "
+                + $"yourself, and run `orc volume rm --force {path}`");
         if (from?.Id == to.Id)
             return;
         if (Others(state, path, from).FirstOrDefault(other => DataPaths.IsWithin(path, other)) is { } outer)
