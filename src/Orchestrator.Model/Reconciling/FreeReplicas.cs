@@ -9,8 +9,14 @@ namespace Orchestrator.Model.Reconciling;
 /// another node and lack nothing there.</summary>
 internal static class FreeReplicas
 {
-    public static bool MayMove(ClusterState state, Replica replica) =>
-        replica is { Desired: DesiredState.DesiredRunning, Rebalancing: false } && replica.IsServing()
+    public static bool MayMove(ClusterState state, Replica replica) => replica.IsServing() && IsFree(state, replica);
+
+    /// <summary>Requests wait for the replica of a waking service, so it may move before it has started.</summary>
+    public static bool MayWakeElsewhere(ClusterState state, Replica replica) => replica.IsLive()
+        && state.Services.GetValueOrDefault(replica.ServiceId)?.IsWaking() == true && IsFree(state, replica);
+
+    private static bool IsFree(ClusterState state, Replica replica) =>
+        replica is { Desired: DesiredState.DesiredRunning, Rebalancing: false }
         && state.Services.GetValueOrDefault(replica.ServiceId) is { } service
         && replica.SpecRevision == service.SpecRevision && MayRunTwice(state, service)
         && !new VolumePlaces(state).Concern(service, service.Spec, replica.Slot)

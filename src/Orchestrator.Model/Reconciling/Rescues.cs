@@ -17,13 +17,14 @@ internal static class Rescues
             return;
         var scheduler = new Scheduler(state.At(round.NowMs));
         var stranded = silent.SelectMany(node => state.ReplicasOn(node.Id).All.Values)
-            .Where(replica => FreeReplicas.MayMove(state, replica) && !HasBeenTried(state, replica))
+            .Where(replica => FreeReplicas.MayMove(state, replica) || FreeReplicas.MayWakeElsewhere(state, replica))
+            .Where(replica => !HasBeenTried(state, replica))
             .DistinctBy(replica => replica.ServiceId).Where(replica => !HasOther(state, replica.ServiceId));
         foreach (var replica in stranded.OrderByDescending(replica => replica.Spec.Priority))
         {
             var service = state.Services[replica.ServiceId];
             if (scheduler.Place(service.Id, PlacementRules.For(service, replica), 1).Placed is [var node])
-                round.MoveTo(service, replica, node);
+                Replace(round, service, replica, node);
         }
         foreach (var replica in silent.SelectMany(node => state.ReplicasOn(node.Id).All.Values))
             if (replica is { Rebalancing: true, Desired: DesiredState.DesiredRunning } && replica.IsLive())
@@ -43,6 +44,13 @@ internal static class Rescues
             .SelectMany(slot => state.ReplicasOf(service.Id).Slot(slot).All).Where(replica => replica.IsPlaced());
         return !remaining.Any(replica => replica.IsServing() && Answers(replica))
             && remaining.Any(replica => replica.IsLive()) && !remaining.All(Answers);
+    }
+
+    private static void Replace(Round round, Service service, Replica replica, Node node)
+    {
+        round.MoveTo(service, replica, node);
+        if (!replica.IsHealthy())
+            round.Shut(replica, null);
     }
 
     // The nodes of one site fall silent one after the other, so a successor may have gone to the next of them.

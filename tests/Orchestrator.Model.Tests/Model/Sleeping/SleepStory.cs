@@ -15,13 +15,14 @@ internal sealed class SleepStory
 
     private readonly Dictionary<string, SleepLedger> _ledgers = [];
 
-    public SleepStory()
+    public SleepStory(bool hasShippedTimes = false)
     {
+        Cluster = new FakeCluster { HasShippedTimes = hasShippedTimes };
         AddNode("a");
         AddNode("b");
     }
 
-    public FakeCluster Cluster { get; } = new FakeCluster();
+    public FakeCluster Cluster { get; }
 
     public ClusterState State => Cluster.State;
 

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Model.Sleeping;
 
-public sealed class SleepingDataTests
+public sealed class TroubledWakeTests
 {
     [Fact]
     public void A_service_waits_for_room_beside_its_volume_without_a_name()
@@ -36,6 +36,22 @@ public sealed class SleepingDataTests
         story.Until(() => story.Cluster.Live("web").Exists(replica => replica.IsServing()));
 
         Assert.Equal("first", story.Cluster.Live("web").Single().Spec.Container.Image);
+    }
+
+    [Fact]
+    public void A_wake_goes_on_elsewhere_when_its_node_falls_silent()
+    {
+        var story = new SleepStory(hasShippedTimes: true);
+        story.AddNode("c");
+        story.ApplyAndSleep(SleepStory.Sleeper("web"));
+        story.Request("web");
+        story.Decide();
+        story.Cluster.Reconcile();
+
+        story.Cluster.Cut(story.Cluster.Live("web").Single().NodeId);
+        story.Pass(2000);
+
+        Assert.Contains(story.Cluster.Live("web"), replica => replica.IsServing());
     }
 
     private static void Migrate(SleepStory story, string image, int exitCode)
