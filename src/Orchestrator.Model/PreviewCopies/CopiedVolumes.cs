@@ -20,7 +20,22 @@ internal sealed class CopiedVolumes(ClusterState state, StackSpec parent, StackS
             foreach (var path in UnnamedIn(service.Name))
                 _warnings.Add($"service {service.Name}: {path} begins empty, because only named volumes are copied");
         }
+        _warnings.AddRange(DescribeUnmatched());
         return ([.. _found.DistinctBy(volume => volume.Name)], [.. _warnings.Distinct()]);
+    }
+
+    // A commit may have renamed the volume, or the service or the mount point by which a path is known.
+    private IEnumerable<string> DescribeUnmatched()
+    {
+        var mounts = (from service in preview.Services
+                      from mount in service.Container.Mounts
+                      where mount is { Type: MountType.Volume, Source.Length: > 0 }
+                      select (mount.Source, Original: FindOriginal(service, mount).Mount?.Source)).ToList();
+        var hasOtherData = parent.Services.SelectMany(SoleUse.Mounts)
+            .Any(own => own.Source.Length > 0 && mounts.TrueForAll(mount => mount.Original != own.Source));
+        return from same in mounts.GroupBy(mount => mount.Source)
+               where hasOtherData && same.All(mount => mount.Original is null)
+               select $"volume {same.Key} begins empty, because stack {parent.Name} has no such volume or mount";
     }
 
     private void Add(ServiceSpec service, MountSpec mount)

@@ -115,4 +115,12 @@ public sealed class DataGrantTests
         Assert.Equal(isValid, Permits.FindError(permit) is null);
         Assert.EndsWith("url:HOST, docker:read|root", Permits.FindError(permit, FormatLevel.Third));
     }
+
+    [Fact]
+    public void A_volume_that_the_commit_has_renamed_gets_a_warning()
+    {
+        var file = Specs.Stack(CopyStory.Name, Specs.Service("db").Mount("store")).WithItsVolumes();
+
+        Assert.Contains("volume store begins empty", Assert.Single(new CopyStory().Apply(file).Warnings));
+    }
 }
