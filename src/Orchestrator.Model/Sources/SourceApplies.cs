@@ -39,14 +39,23 @@ internal static class SourceApplies
         _ => null,
     };
 
-    // These changes leave the revision of the stack as it is, but an apply would undo them.
+    // These changes leave the revision of the stack as it is, but an apply would undo them or roll them out.
     private static void OutdatePlans(Draft draft, Operation operation)
     {
         var id = operation.SteerRollout is { Verb: RolloutVerb.RolloutUndo } undo ? undo.ServiceId
             : operation.ScaleService?.ServiceId ?? operation.RemoveService?.ServiceId;
-        if (id is null || draft.Level < FormatLevel.Fifth || draft.Service(id) is not { Run: null } service)
+        if (draft.Level < FormatLevel.Fifth)
             return;
-        bool IsPlan(GitRun run) => run.Stack == service.Stack && run.BaseRevision > 0 && !run.HasEnded();
+        if (id is not null && draft.Service(id) is { Run: null } service)
+            OutdatePlans(draft, service.Stack);
+        if (operation.PutSecret is { Replace: true, Secret: { } secret })
+            foreach (var stack in draft.Stacks.Where(s => s.Spec.Secrets.Any(own => own.ExternalName == secret.Name)))
+                OutdatePlans(draft, stack.Name);
+    }
+
+    private static void OutdatePlans(Draft draft, string stack)
+    {
+        bool IsPlan(GitRun run) => run.Stack == stack && run.BaseRevision > 0 && !run.HasEnded();
         if (draft.Sources.Values.FirstOrDefault(source => source.Runs.Any(IsPlan)) is not { } known)
             return;
         var edit = new SourceEdit(draft, known);

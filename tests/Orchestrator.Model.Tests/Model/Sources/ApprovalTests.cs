@@ -50,6 +50,20 @@ public sealed class ApprovalTests
         Assert.Equal(isRefused, Approve() is not null);
     }
 
+    [Theory, InlineData("smtp", true), InlineData("other", false)]
+    public void A_new_content_of_a_secret_needs_a_new_plan(string name, bool isOutdated)
+    {
+        var smtp = new SecretSpec { Name = "smtp", ExternalName = "smtp" };
+        _git.Apply(null, SourceCluster.Shop("second").With(spec => spec.Secrets.Add(smtp)));
+        _git.Push("shop=fourth");
+        Plan();
+
+        var put = new PutSecret { Secret = new Secret { Name = name, Version = "2" }, Replace = true };
+        Assert.Null(_git.Act(null, new Operation { PutSecret = put }));
+
+        Assert.Equal(isOutdated, Approve() is not null);
+    }
+
     private void Plan()
     {
         _git.Begin();
