@@ -52,6 +52,11 @@ internal sealed class Services(SimulatedCluster cluster) : Invariant(cluster)
             && all.Exists(r => r.IsServing()
                 && r.WhyWaiting() is ReplicaReason.WaitsToMove or ReplicaReason.KeptAvailable))
             return "";
+        // The only attempt of a job must not start again elsewhere, so a drain without a deadline waits for its end.
+        if (Serving(state, service, number) is { OneAttempt: true } attempt && IsReal(attempt)
+            && attempt.SpecRevision == service.SpecRevision
+            && state.Nodes[attempt.NodeId] is { Availability: Availability.Drain, DrainDeadlineMs: 0 })
+            return "";
         if (Serving(state, service, number) is { } one && one.SpecRevision == service.SpecRevision)
             return IsWhereItMayBe(state, service, one) ? IsReal(one) ? null : $"{one.Id} does not really run" : $"{one.Id} is on {one.NodeId}, where it may not be";
         // While an update waits for a dependency, the old replica serves, even if a newer one was stopped meanwhile.
