@@ -87,7 +87,7 @@ public sealed class DeparturesTests
         var successor = new Replica { Id = "b2", ServiceId = "shop/web", Slot = 1, NodeId = "b" };
         successor.SpecRevision = _view.State.Services["shop/web"].SpecRevision;
         See(new Operation { OrphanReplica = new() { ReplicaId = "a1" } }, new Operation { CreateReplica = successor },
-            Observe("b2", new() { State = ReplicaState.Starting }),
+            Observe("b2", new() { State = ReplicaState.Running }),
             new Operation { SetNodeStatus = new() { NodeId = "a", Status = NodeStatus.NodeReady } });
 
         var assignments = new NodeAssignments("a", ["a1"]);
