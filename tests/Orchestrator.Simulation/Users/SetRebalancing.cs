@@ -13,7 +13,13 @@ internal sealed class SetRebalancing(bool on) : UserAction
 
     public override string Subject => "rebalancing";
 
-    public override Operation? ToOperation(ClusterState state) => new() { PutCluster = new() { Id = "sim", Rebalance = on, RebalanceAfterMs = 3000 } };
+    public override Operation? ToOperation(ClusterState state) => new Operation
+    {
+        PutCluster = new Cluster
+        {
+            Id = "sim", Rebalance = on, RebalanceAfterMs = 3000, Silence = state.Cluster?.Silence,
+        },
+    };
 
     public override bool IsDone(ClusterState state) => state.Cluster?.Rebalance == on;
 }
