@@ -24,8 +24,8 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         UpdatePolicyRequest request, Caller caller, CancellationToken cancellation)
     {
         caller.Actor.Call?.Stack = request.Stack;
-        if (request.Allow.Contains(DataPermits.Ports) && store.State.FormatLevel < FormatLevel.Fifth)
-            throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {DataPermits.Ports}"));
+        if (request.Allow.FirstOrDefault(NeedsFifthLevel) is { } newest)
+            proposals.NeedLevel(FormatLevel.Fifth, $"the permit {newest}");
         var early = request.Allow.FirstOrDefault(permit => Permits.PreviewKinds.ContainsKey(permit.Split(':')[0]));
         if (early is not null && store.State.FormatLevel < FormatLevel.Fourth)
             throw Refusals.Precondition(LevelErrors.TooEarly($"the permit {early}"));
@@ -67,6 +67,9 @@ internal sealed class StackPolicies(ReplicatedStore store, Proposals proposals)
         if (StackDemands.NeedsFifthLevel(request))
             proposals.NeedLevel(FormatLevel.Fifth, StackDemands.CommonFeature);
     }
+
+    private static bool NeedsFifthLevel(string permit) =>
+        permit == DataPermits.Ports || permit.Split(':')[0] == Permits.Certificate;
 
     private static Change ChangeOf(UpdatePolicyRequest request) => new Change
     {

@@ -6,6 +6,9 @@ public static class Permits
     public const int Most = 200;
     private const int LengthMost = 500;
 
+    /// <summary>Lets routes use a secret that containers may not read. It needs format level 5.</summary>
+    public const string Certificate = "certificate";
+
     /// <summary>The kinds of permits, with a word for the value of those that have one.</summary>
     public static IReadOnlyDictionary<string, string> Kinds { get; } = new Dictionary<string, string>
     {
@@ -24,7 +27,7 @@ public static class Permits
     /// <summary>The error is part of the state, so at each level it must be that of its servers.</summary>
     public static string? FindError(string permit, int level = FormatLevel.Newest)
     {
-        var kinds = Kinds.Concat(PreviewKindsAt(level)).ToList();
+        var kinds = Kinds.Concat(LaterKindsAt(level)).ToList();
         return permit.Split(':', 2) is [var kind, .. var value] && !permit.Any(char.IsControl)
             && kinds.Exists(known => known.Key == kind && Accepts(kind, known.Value, value)) ? null
                 : $"permit is '{permit}'; expected one of: "
@@ -43,11 +46,11 @@ public static class Permits
             _ => false,
         });
 
-    private static Dictionary<string, string> PreviewKindsAt(int level) => level switch
+    private static Dictionary<string, string> LaterKindsAt(int level) => level switch
     {
         < FormatLevel.Fourth => [],
         FormatLevel.Fourth => new Dictionary<string, string>(PreviewKinds) { ["preview"] = "data|outside" },
-        _ => new Dictionary<string, string>(PreviewKinds),
+        _ => new Dictionary<string, string>(PreviewKinds) { [Certificate] = "NAME" },
     };
 
     private static bool Accepts(string kind, string word, string[] value) => value switch
@@ -59,5 +62,5 @@ public static class Permits
     };
 
     private static bool Includes(string given, string needed) =>
-        given == needed || (given, needed) is ("path", "read-path") or ("build", "image");
+        given == needed || (given, needed) is ("path", "read-path") or ("build", "image") or ("secret", Certificate);
 }

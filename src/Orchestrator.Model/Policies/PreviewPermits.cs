@@ -41,7 +41,7 @@ public static class PreviewPermits
     // The rules for previews limit what these permits cover. For example, only a route can use a secret of the cluster.
     private static string? Inherit(string[] permit, bool isTrusted) => permit switch
     {
-        ["host" or "secret" or "cap", _] => string.Join(':', permit),
+        ["host" or "secret" or Permits.Certificate or "cap", _] => string.Join(':', permit),
         ["path" or "read-path", var path] => $"read-path:{path}",
         ["image" or "build", var name] when isTrusted => $"image:{name}",
         ["config" or "url", _] when isTrusted => string.Join(':', permit),

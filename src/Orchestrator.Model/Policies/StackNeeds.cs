@@ -23,13 +23,15 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
            select Stem(service.Stack, name),
     ];
 
+    private string CertificateKind => state.FormatLevel >= FormatLevel.Fifth ? Permits.Certificate : "secret";
+
     public IEnumerable<Need> Find() =>
     [
         .. spec.Services.SelectMany(service => At($"service {service.Name}", Of(service))),
         .. spec.Networks.SelectMany(network => At($"network {network.Name}", Of(network))),
         .. spec.Volumes.SelectMany(volume => At($"volume {volume.Name}", NodeNeeds.OfDriver(volume.DriverOptions))),
         .. spec.Secrets.Where(secret => secret.ExternalName.Length > 0).Select(secret =>
-            new Need($"{KindOf(secret.Kind)} {secret.Name}: external", KindOf(secret.Kind), secret.ExternalName)),
+            new Need($"{KindOf(secret.Kind)} {secret.Name}: external", PermitFor(secret), secret.ExternalName)),
     ];
 
     /// <summary>Returns the needs of somebody who gets a process in a container of the service. That process has the
@@ -67,7 +69,9 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
     [
         .. NodeNeeds.Of(spec.Name, service), .. OfJoined(service), .. OfVolumes(service),
         .. service.Networks.SelectMany(attachment => Of(service, attachment)),
-        .. SecretUsers.VersionsIn(service).SelectMany(OfVersion),
+        .. SecretUsers.ReadableVersionsIn(service).SelectMany(OfVersion),
+        .. service.Http.SelectMany(route => OfVersion(route.CertificateVersion))
+            .Select(need => need.Kind == "secret" ? need with { Kind = CertificateKind } : need),
         .. service.Http.Where(IsContested).Select(route => new Need("x-orc-http", "host", route.Host)),
         .. service.Http.Select(route => route.Options?.ForwardAuth).OfType<ForwardAuth>().SelectMany(Of),
     ];
@@ -132,6 +136,15 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
     private Need[] OfNetwork(string field, string id) =>
         (state.Networks.TryGetValue(id, out var known) ? known.Stack == spec.Name : HasOwnPrefix(id)) ? []
             : [new(field, "network", id)];
+
+    private string PermitFor(SecretSpec secret)
+    {
+        var routes = spec.Services.SelectMany(service => service.Http).ToList();
+        var isCertificate = spec.Preview?.Tls == secret.Name || routes.Exists(each => each.Certificate == secret.Name);
+        var isRead = routes.SelectMany(RouteFacts.OptionSecrets).Any(used => used.Name == secret.Name)
+            || spec.Services.SelectMany(each => each.Container?.Secrets ?? []).Any(used => used.Source == secret.Name);
+        return secret.Kind == SecretKind.Secret && isCertificate && !isRead ? CertificateKind : KindOf(secret.Kind);
+    }
 
     // The name of another stack's secret must not be shown.
     private Need[] OfVersion(string version) =>

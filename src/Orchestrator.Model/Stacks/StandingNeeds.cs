@@ -25,7 +25,7 @@ public sealed class StandingNeeds(ClusterState state, StackSpec spec, Func<Stack
         var open = lackingIn(spec).ToList();
         if (open.Count == 0 || Accepted.Count == 0)
             return open;
-        open = [.. open.Except(lackingIn(KeptDeclarations()).Where(Accepted.Contains))];
+        open = [.. open.Except(lackingIn(KeptDeclarations()).SelectMany(WithCertificate).Where(Accepted.Contains))];
         foreach (var service in spec.Services.Where(IsUnchanged))
         {
             var own = NeedsOf(service).Where(Accepted.Contains).Intersect(open).ToList();
@@ -47,6 +47,10 @@ public sealed class StandingNeeds(ClusterState state, StackSpec spec, Func<Stack
     /// <summary>Returns the names of the services that keep their needs.</summary>
     public HashSet<string> FindUntouched() =>
         [.. spec.Services.Where(each => IsUnchanged(each) && Reach.Find(each) is null).Select(each => each.Name)];
+
+    // Without its services, a declaration does not show that only routes use it.
+    private static Need[] WithCertificate(Need need) =>
+        need.Kind == "secret" ? [need, need with { Kind = Permits.Certificate }] : [need];
 
     private IEnumerable<Need> NeedsOf(ServiceSpec service) =>
         lackingIn(new StackSpec { Name = spec.Name, Services = { service } });

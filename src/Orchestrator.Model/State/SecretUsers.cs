@@ -24,13 +24,19 @@ public static class SecretUsers
 
     /// <summary>Returns the versions of the secrets and configs that a spec uses, as files in its containers or
     /// for its routes.</summary>
-    internal static IEnumerable<string> VersionsIn(ServiceSpec? spec)
+    internal static IEnumerable<string> VersionsIn(ServiceSpec? spec) => VersionsIn(spec, RouteFacts.SecretVersions);
+
+    /// <summary>Leaves out the certificates of routes, whose keys only the nodes read.</summary>
+    internal static IEnumerable<string> ReadableVersionsIn(ServiceSpec spec) =>
+        VersionsIn(spec, route => route.OptionSecrets().Select(secret => secret.Version));
+
+    private static IEnumerable<string> VersionsIn(ServiceSpec? spec, Func<HttpRoute, IEnumerable<string>> ofRoute)
     {
         var files = spec?.Container is { Secrets.Count: > 0 } container ? container.Secrets.Select(s => s.Version) : [];
         if (spec?.Container is { Mounts.Count: > 0 })
             files = files.Concat(SentMounts.Of(spec).Select(sent => sent.Version));
         if (spec is { Http.Count: > 0 })
-            files = files.Concat(spec.Http.SelectMany(r => r.SecretVersions()));
+            files = files.Concat(spec.Http.SelectMany(ofRoute));
         return files.Where(v => v.Length > 0);
     }
 

@@ -88,7 +88,7 @@ public sealed class SpecFieldTests
         ContainerSpec.hostname host:a.com service 'networks':[{'networkId':'proxy'}],'container':{'hostname':'a.com'}
         HttpRoute.host host:eu.example.com service 'http':[{'host':'eu.example.com','path':'/login'}]
         HttpRoute.host host:*.example.org service 'http':[{'host':'*.example.org'}]
-        HttpRoute.certificate_version secret:v1 service 'http':[{'certificateVersion':'v1'}]
+        HttpRoute.certificate_version certificate:v1 service 'http':[{'certificateVersion':'v1'}]
         RouteSecret.version secret:v1 service 'http':[{'options':{'basicAuth':{'users':{'version':'v1'}}}}]
         ForwardAuth.url url:localhost service 'http':[{'options':{'forwardAuth':{'url':'http://localhost:9'}}}]
         ContainerSpec.privileged privileged container 'privileged':true
