@@ -29,6 +29,7 @@ internal static class ProjectArchive
         foreach (var (file, entry) in all.Where(found => found.Entry.DisplayName != skipped))
         {
             CheckLimits(bytes += entry.Size, ++count);
+            GitLogins.Refuse(file);
             if (entry.Kind == TarEntryKind.SymbolicLink)
                 links.Follow(file.FullName);
             yield return (file, WithoutTime(entry));

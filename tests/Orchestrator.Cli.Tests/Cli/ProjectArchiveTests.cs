@@ -71,9 +71,24 @@ public sealed class ProjectArchiveTests : IDisposable
         var before = Pack("");
 
         Directory.CreateDirectory($"{Project}/{repository}");
-        File.WriteAllText($"{Project}/{repository}/config", "extraheader = AUTHORIZATION");
+        File.WriteAllText($"{Project}/{repository}/config", "url = https://ann@git.test:8443/shop");
 
         Assert.Equal(isSent, !before.SequenceEqual(Pack("")));
+    }
+
+    [Theory]
+    [InlineData(".git", "extraheader = AUTHORIZATION: basic hunter2")]
+    [InlineData(".git/modules/theme", "url = https://ci:hunter2@git.test/theme")]
+    [InlineData(".git", "url = https://hunter2_0123456789012345678901234567@git.test/theme")]
+    public void The_login_of_an_inner_repository_is_not_sent(string repository, string line)
+    {
+        Directory.CreateDirectory($"{Project}/conf/{repository}");
+        File.WriteAllText($"{Project}/conf/{repository}/config", line);
+
+        var refusal = Assert.Throws<IOException>(() => Pack("conf"));
+
+        Assert.Contains("has a login for Git", refusal.Message);
+        Assert.DoesNotContain("hunter2", refusal.Message);
     }
 
     private byte[] Pack(string path) => ProjectArchive.Pack($"{Project}/{path}", Project);
