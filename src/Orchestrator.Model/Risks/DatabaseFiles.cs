@@ -19,12 +19,14 @@ public static class DatabaseFiles
     /// <summary>Returns the problem if the only replica of a database would get a second one, or null.</summary>
     public static string? FindSecondServer(Service service, ServiceSpec next)
     {
-        if (service.Spec.Replicas > 1 || next.MaxReplicasPerNode == 1
-            || next is not { Replicas: > 1, Mode: ServiceMode.Replicated, VolumeOverlap: false })
+        if (MaxReplicas(service.Spec) > 1 || MaxReplicas(next) < 2 || next.MaxReplicasPerNode == 1
+            || next is not { Mode: ServiceMode.Replicated, VolumeOverlap: false })
             return null;
         var shared = MountedData.Of(service.Stack, next, 1).Intersect(MountedData.Of(service.Stack, next, 2))
             .FirstOrDefault(mount => mount.IsWritable && Directories.Any(top => DataPaths.IsWithin(mount.Target, top)));
         return shared is null ? null
             : $"two replicas of service {next.Name} could write to {shared.Describe()}, which destroys a database";
     }
+
+    private static int MaxReplicas(ServiceSpec spec) => Math.Max(spec.Replicas, spec.Autoscale?.Max ?? 0);
 }

@@ -92,4 +92,14 @@ public sealed class WriterRiskTests
 
         Assert.Equal(risks, _shop.Apply(new ServiceSpec(db) { Replicas = 2 }).Count);
     }
+
+    [Fact]
+    public void Autoscaling_of_a_database_is_a_risk()
+    {
+        var db = Db(new MountSpec { Source = "data", Target = "/var/lib/mysql" });
+        db.Reservations = new Resources { NanoCpus = 100_000_000 };
+        _shop.Apply(db);
+
+        Assert.Single(_shop.Apply(new ServiceSpec(db) { Autoscale = new() { Min = 1, Max = 3, CpuPercent = 70 } }));
+    }
 }
