@@ -11,7 +11,7 @@ import { toFlags } from "../ui/words";
 
 type Transfer = `Api/${"RestoreVolumeBackup" | "VerifyVolumeBackup" | "RewindVolume" | "MoveVolume"}`;
 type Report = (progress: string) => void;
-type Target = { to: string; node: string; stop: boolean };
+type Target = { to: string; node: string; stop: boolean; alone?: boolean };
 
 /** Runs a long call to its end. The server gives it up when the connection ends, so the tab must stay open. */
 export async function transfer<M extends Transfer>(
@@ -61,12 +61,19 @@ interface Props {
   /** The time of the files that come back. */
   from: string;
   words: string[];
+  /** True if other volumes may have been saved together with this one. */
+  hasCompanions?: boolean;
   run: (target: Target, report: Report) => Promise<unknown>;
 }
 
 /** Asks before the files of a volume are replaced. The name to type is that of the volume which loses its files. */
-export function Overwrite({ label, title, volume, node, from, words, run }: Props) {
-  const read = (values: Values) => ({ to: values.to?.trim() ?? "", node: values.node ?? node, stop: !!values.stop });
+export function Overwrite({ label, title, volume, node, from, words, hasCompanions, run }: Props) {
+  const read = (values: Values) => ({
+    to: values.to?.trim() ?? "",
+    node: values.node ?? node,
+    stop: !!values.stop,
+    ...(values.alone ? { alone: true } : {}),
+  });
   const nameOf = (values: Values) => read(values).to || volume;
   const ready = listMachines();
   const isOneLost = ready.length < clusterStore.value.nodes.size;
@@ -94,6 +101,7 @@ export function Overwrite({ label, title, volume, node, from, words, run }: Prop
             was written since then.
           </p>
           <CheckField label="Stop the replicas that use the volume meanwhile" name="stop" isSet />
+          {hasCompanions && <CheckField label="Leave out the volumes that were saved with it" name="alone" />}
           {isOneLost && machine}
           <MoreFields>
             <TextField label="Write into another volume" name="to" />
