@@ -81,6 +81,22 @@ public static class VolumeRenames
         var copy = volume.On(rename.CopiedOn)!;
         (copy.Held, copy.CopiedTo) = ("", rename.To);
         draft.Edit(rename.To).Stack = volume.Stack;
+        return DataPaths.IsPath(rename.Name) && DataPaths.IsPath(rename.To) ? NoteInnerCopies(draft, rename) : null;
+    }
+
+    private static Refusal? NoteInnerCopies(Draft draft, RenameVolume rename)
+    {
+        var inner = draft.Volumes.Where(volume => volume.Name != rename.Name
+            && DataPaths.IsWithin(volume.Name, rename.Name)
+            && volume.On(rename.CopiedOn) is { LeftBehind: false, Filled: true, CopiedTo: "" });
+        foreach (var volume in inner.ToList())
+        {
+            var to = rename.To + volume.Name[rename.Name.Length..];
+            if (VolumeChanges.Put(draft, new PutVolume { Name = to, NodeId = rename.CopiedOn }) is { } refusal)
+                return refusal;
+            var (old, next) = (draft.Edit(volume.Name).On(rename.CopiedOn)!, draft.Edit(to));
+            (old.CopiedTo, next.Stack, next.On(rename.CopiedOn)!.Kind) = (to, volume.Stack, old.Kind);
+        }
         return null;
     }
 

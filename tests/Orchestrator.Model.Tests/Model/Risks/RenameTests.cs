@@ -129,6 +129,23 @@ public sealed partial class RenameTests
         Assert.Equal((to, from), (schedule.Node, VolumeSchedules.AsStored(schedule).Node));
     }
 
+    [Fact]
+    public void The_paths_inside_a_copied_directory_follow_it()
+    {
+        _shop.Apply(Db(Path("/srv/db")), Db(Path("/srv/db/log"), "shipper"));
+        _shop.Schedule("/srv/db/log");
+        var node = Live[0].NodeId;
+        _shop.Do(new Operation { HoldVolume = new() { Name = "/srv/db", NodeId = node, Reason = "x", Stop = true } });
+
+        _shop.Do(
+            new Operation { PutVolume = new PutVolume { Name = "/mnt/big", NodeId = node, Arrival = "copy" } },
+            Wrap(new RenameVolume { Name = "/srv/db", To = "/mnt/big", CopiedOn = node }));
+
+        Assert.Empty(_shop.Apply(Db(Path("/mnt/big")), Db(Path("/mnt/big/log"), "shipper")));
+        Assert.Equal([node, node], Live.Select(replica => replica.NodeId));
+        Assert.Equal("/mnt/big/log", _shop.Cluster.State.Cluster!.VolumeSchedules.Single().Volume);
+    }
+
     private static Operation Wrap(RenameVolume rename) => new Operation { RenameVolume = rename };
 
     // Programs such as RabbitMQ also need their host name to find their files.
