@@ -28,14 +28,15 @@ public static class CoveringSchedules
         return [.. all.Select(schedule => new Operation { PutVolumeSchedule = schedule })];
     }
 
-    // The schedule of a removed volume stays for a while, so that its backups can be restored.
+    // The schedule of data that is removed or left out stays for a while, so that its backups can be restored.
     private static bool HasEnded(ClusterState state, SavedData saved, VolumeSchedule schedule, long nowMs)
     {
+        var isOld = nowMs - (schedule.Record.Done?.AtMs ?? 0) > ForgetAfterMs;
         if (saved.Copies.FirstOrDefault(data => (data.Volume.Name, data.Hostname) == (schedule.Volume, schedule.Node))
             is { } data)
-            return data.IsLeftOut || data.Schedule is { OfCluster: false };
+            return (data.IsLeftOut && (isOld || schedule.Record.Done is null)) || data.Schedule is { OfCluster: false };
         return state.Volumes.GetValueOrDefault(schedule.Volume)?.Copies.Any(copy => copy.RemovedNode == schedule.Node)
-            != true && nowMs - (schedule.Record.Done?.AtMs ?? 0) > ForgetAfterMs;
+            != true && isOld;
     }
 
     // If a user has scheduled another volume of the service, that schedule decides, so that both are saved together.

@@ -112,4 +112,17 @@ public sealed class SavedDataTests
 
         Assert.Equal(isDue, BackupTimes.IsCheckDue(record, hours * 3_600_000L));
     }
+
+    [Fact]
+    public void The_backups_of_data_that_is_left_out_can_still_be_restored()
+    {
+        _cluster.Apply("shop", Service("db", RiskyCluster.Path("/srv/db")));
+        var report = new ClusterBackupReport { AtMs = _cluster.Cluster.NowMs, Name = "one", Bytes = 1 };
+        _cluster.Cluster.Do(VolumeSchedules.Report(_cluster.Data("/srv/db").Schedule!, report));
+
+        _cluster.Apply("shop", Service("db", new MountSpec(RiskyCluster.Path("/srv/db")) { NoBackup = true }));
+
+        Assert.Equal(["/srv/db@a"], _cluster.Schedules);
+        Assert.True(_cluster.Saved.Rests(_cluster.Data("/srv/db").Schedule!));
+    }
 }
