@@ -66,6 +66,7 @@ internal sealed class StackResolver(
         stored.KeepFiles(spec, offer);
         warnings.AddRange([.. stored.FindReplaced(spec), .. stored.FindUnstored(spec)]);
         RefuseAny(StoredParts.FindWritableCopies(spec, offer));
+        PrivateFiles.KeepMoved(state, spec);
         if (hints.KeepsStored || offer is { Paths.Count: > 0 })
             PrivateFiles.Move(spec, MayReadOnNodes, confinement.FindUntouched(spec));
         RefuseAny(preview is null ? [] : PreviewRules.Errors(spec));

@@ -1,3 +1,5 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Policies;
 
 /// <summary>Lets deployers mount read-only files of their project without a permit. A node prefers its own path to the
@@ -14,13 +16,27 @@ public static class PrivateFiles
         var moved = stack.Services.ExceptBy(untouched ?? [], service => service.Name);
         foreach (var mount in moved.SelectMany(service => service.Container.Mounts))
             if (IsCopy(mount) && !IsPrivate(stack.Name, mount) && !mayReadOnNodes(mount.Files.Path))
-                mount.Source = mount.Files.Path = $"{Root}/{stack.Name}{mount.Files.Path}";
+                mount.Source = mount.Files.Path = MovedPath(stack.Name, mount);
+    }
+
+    /// <summary>Leaves equal files where a deployer has put them, so an owner's apply restarts nothing.</summary>
+    public static void KeepMoved(ClusterState state, StackSpec stack)
+    {
+        foreach (var spec in stack.Services)
+        {
+            var known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))?.Spec;
+            foreach (var mount in spec.Container.Mounts.Where(IsCopy))
+                if (SentMounts.Of(known).Contains(new SentFiles(mount.Files) { Path = MovedPath(stack.Name, mount) }))
+                    mount.Source = mount.Files.Path = MovedPath(stack.Name, mount);
+        }
     }
 
     internal static bool IsMoved(string path) => path.StartsWith($"{Root}/", StringComparison.Ordinal);
 
     internal static bool IsPrivate(string stack, MountSpec mount) =>
         IsCopy(mount) && mount.Source == mount.Files.Path && Permits.Matches($"{Root}/{stack}/*", mount.Source);
+
+    private static string MovedPath(string stack, MountSpec mount) => $"{Root}/{stack}{mount.Files.Path}";
 
     private static bool IsCopy(MountSpec mount) =>
         mount is { Type: MountType.Bind, ReadOnly: true, Subpath: "", Files: { } files } && IsReadOnly(files.Delivery);

@@ -264,18 +264,36 @@ public sealed class ExportTests : IAsyncLifetime
         await AssertNothingChangesAsync("shop");
     }
 
+    [Fact]
+    public async Task An_owner_restarts_nothing_with_the_files_that_a_deployer_has_sent()
+    {
+        await ApplyWithFilesAsync();
+        var spec = _cluster.State.Stacks["shop"].Spec;
+        await SendFilesAsync(await _cluster.AsAsync("shop=deployer"), spec, "edited");
+        var before = Services;
+
+        await SendFilesAsync(_cluster.Owner, spec, "edited");
+
+        Assert.Equal(before, Services);
+    }
+
     private async Task ApplyWithFilesAsync()
     {
-        var (path, archive) = ("/home/ann/site", ByteString.CopyFromUtf8("files"));
-        await ApplyAsync(_cluster.Shop($"volumes: ['{path}:/site:ro']"));
+        await ApplyAsync(_cluster.Shop("volumes: ['/home/ann/site:/site:ro']"));
+        await SendFilesAsync(_cluster.Owner, _cluster.State.Stacks["shop"].Spec, "files");
+    }
+
+    private static async Task SendFilesAsync(JsonCaller caller, StackSpec spec, string content)
+    {
+        var (path, archive) = ("/home/ann/site", ByteString.CopyFromUtf8(content));
         var offered = new OfferedPath
         {
             Path = path, Sources = { path }, Delivery = Delivery.ReadOnlyDirectory, Archive = archive,
             Digest = ByteString.CopyFrom(SHA256.HashData(archive.Span)),
         };
-        await _cluster.Owner.AskAsync("Api/ApplyStack", new ApplyStackRequest
+        await caller.AskAsync("Api/ApplyStack", new ApplyStackRequest
         {
-            Spec = _cluster.State.Stacks["shop"].Spec, Files = new ProjectOffer { Paths = { offered } },
+            Spec = spec, Files = new ProjectOffer { Paths = { offered } },
         });
     }
 
