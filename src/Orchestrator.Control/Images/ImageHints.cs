@@ -15,6 +15,9 @@ internal sealed record ImageHints(
     /// <summary>The digests that take the place of a registry's answer, by service and image.</summary>
     public IReadOnlyDictionary<string, string> Held { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>True if <see cref="Held"/> also outranks a new build, which may have a newer base image.</summary>
+    public bool IsRepair { get; init; }
+
     /// <summary>True if the file keeps what the cluster has stored (<c>x-orc-keep</c>).</summary>
     public bool KeepsStored { get; init; }
 

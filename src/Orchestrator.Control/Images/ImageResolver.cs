@@ -116,7 +116,7 @@ internal sealed class ImageResolver(RegistryClient registry)
         if (!ImageReference.TryParse(service.Container.Image, out var reference, out var error))
             return new ImageAnswer("", []) { Error = error };
         if (hints.Built.Contains(service.Container.ImageDigest))
-            return nodes.FindBuilt(service, known);
+            return FindRepaired(service, known, nodes, hints) ?? nodes.FindBuilt(service, known);
         var kept = hints.FromRegistry.Contains(service.Name) || hints.Unbuilt.Contains(service.Name)
             ? null : hints.Kept.GetValueOrDefault(service.Name);
         if (kept is not null && AnswerWithKept(service, kept, reference, nodes) is { } stored)
@@ -161,6 +161,15 @@ internal sealed class ImageResolver(RegistryClient registry)
             return known is not null ? KeepKnownDigest(service, known, reason)
                 : nodes.AnswerWith(copy!, service, nodes.ReasonFor(copy!, reason));
         }
+    }
+
+    private static ImageAnswer? FindRepaired(
+        ServiceSpec service, ServiceSpec? known, ImagesOfNodes nodes, ImageHints hints)
+    {
+        if (!hints.IsRepair || !hints.Held.TryGetValue(GitRuns.KeyOf(service), out var digest))
+            return null;
+        var earlier = service.WithDigest(digest, []);
+        return nodes.FindBuilt(earlier, known) is { Error: null } answer ? answer : null;
     }
 
     /// <summary>Returns null if the image must be read again, because a removed mount may have hidden one of its

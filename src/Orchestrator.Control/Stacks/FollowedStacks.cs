@@ -22,7 +22,8 @@ internal sealed class FollowedStacks(Proposals proposals)
         var kept = spec is null || run is not { Pull: null, AskedBy: "" } ? []
             : spec.Services.Where(s => !hints.FromRegistry.Contains(s.Name) && !hints.Unbuilt.Contains(s.Name));
         var running = GitRuns.RunningDigests(state, run.Stack, kept);
-        return hints with { Held = run.Images.UnionBy(running, held => held.Key).ToDictionary() };
+        var held = run.Images.UnionBy(running, digest => digest.Key).ToDictionary();
+        return hints with { Held = held, IsRepair = run.IsRepair };
     }
 
     /// <summary>Returns the changes of a stack. A plan that awaits approval also records its images, and the

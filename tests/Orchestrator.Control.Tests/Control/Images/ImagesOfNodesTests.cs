@@ -2,6 +2,7 @@ using Grpc.Core;
 using Orchestrator.Control.Images;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
+using Orchestrator.Model.Sources;
 using Orchestrator.Oci.Registry;
 using Orchestrator.Tests.Model;
 using Xunit;
@@ -129,6 +130,22 @@ public sealed class ImagesOfNodesTests : IDisposable
         var warnings = await images.ResolveAsync(
             stack, _cluster.State, TestContext.Current.CancellationToken, hints: hints);
         return (stack.Services[0], warnings);
+    }
+
+    [Theory]
+    [InlineData(true, "sha256:1", "sha256:1")]
+    [InlineData(true, "sha256:0", "sha256:2")]
+    [InlineData(false, "sha256:1", "sha256:2")]
+    public async Task A_repair_keeps_its_built_image_while_a_node_has_it(bool isRepair, string good, string expected)
+    {
+        Add("worker-1", "sha256:1", madeMs: 1);
+        Add("worker-2", "sha256:2", madeMs: 2);
+        var key = GitRuns.KeyOf(Specs.Service("web", 1, $"{Registry}/app:1"));
+        var held = new Dictionary<string, string> { [key] = good };
+
+        var (spec, _) = await ResolveAsync(new ImageHints(["sha256:2"], [], []) { Held = held, IsRepair = isRepair });
+
+        Assert.Equal(expected, spec.Container.ImageDigest);
     }
 
     private void AddMember(string node, string platform)
