@@ -34,6 +34,7 @@ internal sealed class RaftNode : IAsyncDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly long _soloTerm;
     private volatile Exception? _failure;
+    private volatile TaskCompletionSource? _resignation;
     private readonly Task _following;
 
     private RaftNode(StoreOptions options, NodeSurroundings around, Parts parts, RaftGroup cluster, long soloTerm)
@@ -53,7 +54,9 @@ internal sealed class RaftNode : IAsyncDisposable
 
     public ulong Term => (ulong)((IPersistentState)_entries).Term;
 
-    public string? LeaderRaftAddress => _cluster.Leader is { EndPoint: { } address } ? RaftAddress.Format(address) : null;
+    public string? LeaderRaftAddress =>
+        _cluster.Leader is { } leader && (leader.IsRemote || _resignation?.Task.IsCompleted != true)
+            ? RaftAddress.Format(leader.EndPoint) : null;
 
     public IReadOnlyList<UnreachableMember> Unreachable => _cluster.Unreachable;
 
@@ -130,7 +133,12 @@ internal sealed class RaftNode : IAsyncDisposable
     /// <inheritdoc cref="RaftGroup.LogRequests"/>
     public long? LogRequests => _cluster.LogRequests;
 
-    public Task StepDownAsync(CancellationToken cancellation) => _cluster.StepDownAsync(cancellation);
+    /// <summary>Ends the leader's work at once, because DotNext first waits for a disk that may hang.</summary>
+    public Task StepDownAsync(CancellationToken cancellation)
+    {
+        _resignation?.TrySetResult();
+        return _cluster.StepDownAsync(cancellation);
+    }
 
     /// <summary>Adds a voter. Returns false if the server did not get all entries in time.</summary>
     public Task<bool> AddMemberAsync(EndPoint member, CancellationToken cancellation) => _cluster.AddMemberAsync(member, cancellation);
@@ -224,8 +232,7 @@ internal sealed class RaftNode : IAsyncDisposable
                 if (lost.IsCancellationRequested)
                     continue;
                 _log.LogInformation("this server is the leader now, in term {Term}", term);
-                _leadership.Gain(new((ulong)term, lost));
-                await WhenLostAsync(lost).ConfigureAwait(false);
+                await LeadAsync(term, lost).ConfigureAwait(false);
                 _log.LogInformation("this server is no longer the leader, after term {Term}", term);
             }
         }
@@ -250,6 +257,18 @@ internal sealed class RaftNode : IAsyncDisposable
     /// leadership. If this server is the only one, it may have no such entry yet, so <c>_soloTerm</c> is used.
     /// </summary>
     private long LeadershipTerm() => Math.Max(_soloTerm, _entries.Log.TermAt(_entries.Log.Committed));
+
+    private async Task LeadAsync(long term, CancellationToken lost)
+    {
+        using var leading = CancellationTokenSource.CreateLinkedTokenSource(lost);
+        var resignation = _resignation = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _leadership.Gain(new Leadership((ulong)term, leading.Token));
+        var ended = WhenLostAsync(lost);
+        await Task.WhenAny(ended, resignation.Task).ConfigureAwait(false);
+        await leading.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.ConfigureAwait(false);
+        _resignation = null;
+    }
 
     private async Task WhenLostAsync(CancellationToken lost)
     {

@@ -56,6 +56,18 @@ internal sealed class Conversation(Socket socket, FrameStream frames) : IDisposa
 
     public async Task<Answer> ReceiveAnswerAsync() => AnswerIn(await ReceiveAsync().ConfigureAwait(false));
 
+    /// <param name="givesUp">Is asked whenever the other side reports that it is still working.</param>
+    public async Task<Answer> ReceiveAnswerAsync(Func<bool> givesUp)
+    {
+        while (true)
+        {
+            if (await frames.ReadAsync(_limit.Token).ConfigureAwait(false) is { Kind: not FrameKind.Working } frame)
+                return AnswerIn(frame);
+            if (givesUp())
+                throw new TimeoutException("the other servers cannot wait any longer for this one");
+        }
+    }
+
     public static Answer AnswerIn(Frame frame) =>
         frame.Kind == FrameKind.Answer ? Answer.Parse(frame.Body)
             : throw new InvalidDataException($"a server sent {frame.Kind} instead of an answer");

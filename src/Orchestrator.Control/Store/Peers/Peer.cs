@@ -44,6 +44,8 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
 
     public bool IsLate => _reachability.IsLate;
 
+    public bool AwaitsHeartbeat => LogRequests is not null && _reachability.IsQuiet;
+
     /// <summary>The number of finished requests with entries or heartbeats, or null if one is under way.</summary>
     public long? LogRequests =>
         Volatile.Read(ref _ended) is var ended && ended == Volatile.Read(ref _begun) ? ended : null;
@@ -77,7 +79,7 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     {
         var chunk = entries.Count == 0 ? EntryChunk.Empty : (EntryChunk)(object)entries;
         var request = new AppendRequest(term, prevLogIndex, prevLogTerm, commitIndex, chunk.Count, chunk.Bytes);
-        var answer = await AskLogAsync(term, c => Ask(c, FrameKind.Append, request), token).ConfigureAwait(false);
+        var answer = await AskLogAsync(term, c => AppendAsync(c, request), token).ConfigureAwait(false);
         return new() { Term = answer.Term, Value = new() { Result = ResultOf(answer, isPart: chunk.IsPartial), LastIndex = answer.Index } };
     }
 
@@ -143,6 +145,12 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
     {
         await conversation.SendAsync(kind, request).ConfigureAwait(false);
         return await conversation.ReceiveAnswerAsync().ConfigureAwait(false);
+    }
+
+    private async Task<Answer> AppendAsync(Conversation conversation, AppendRequest request)
+    {
+        await conversation.SendAsync(FrameKind.Append, request).ConfigureAwait(false);
+        return await conversation.ReceiveAnswerAsync(_group.IsMajorityWaiting).ConfigureAwait(false);
     }
 
     private async Task<Answer> ElectAsync(FrameKind kind, VoteRequest request, byte granted, CancellationToken token)

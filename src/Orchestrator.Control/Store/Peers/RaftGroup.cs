@@ -77,7 +77,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
 
     /// <summary>The sum of <see cref="Peer.LogRequests"/>, or null if this server leads no other one.</summary>
     public long? LogRequests =>
-        Leader is { IsRemote: false } && Members.Where(p => p.IsRemote).ToList() is { Count: > 0 } others
+        !LeadershipToken.IsCancellationRequested && Members.Where(p => p.IsRemote).ToList() is { Count: > 0 } others
             ? others.Aggregate((long?)0, (sum, peer) => sum + peer.LogRequests) : null;
 
     /// <summary>The number of the newest call of <see cref="ReadBarrierAsync"/>.</summary>
@@ -154,6 +154,13 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         do
             await ApplyReadBarrierAsync(ReadBarrierType.Strong, leading.Token).ConfigureAwait(false);
         while (!IsConfirmed(read) && !leadership.Lost.IsCancellationRequested);
+    }
+
+    /// <summary>Returns whether a round is held up by a member without which the group could go on.</summary>
+    public bool IsMajorityWaiting()
+    {
+        var members = Members;
+        return members.Count > 2 && members.Count(p => !p.IsRemote || p.AwaitsHeartbeat) > members.Count / 2;
     }
 
     /// <summary>Sends entries to the followers now, and does not wait for the next heartbeat.</summary>
