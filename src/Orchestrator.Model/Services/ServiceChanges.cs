@@ -32,7 +32,7 @@ internal static class ServiceChanges
             Rollouts.Begin(next, spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
         }
         else
-            next.Spec = spec.Clone();
+            Edit(next, spec, draft.Level);
         next.Removing = false;
         if (starts && next.Stopped)
             EndStop(next, draft.NowMs);
@@ -143,6 +143,13 @@ internal static class ServiceChanges
             service.VirtualIps[network.Id] = address;
         }
         return null;
+    }
+
+    private static void Edit(Service service, ServiceSpec spec, int level)
+    {
+        foreach (var version in level >= FormatLevel.Fifth ? service.History : [])
+            new AccessEdits(service.Spec, spec).ApplyTo(version.Spec);
+        service.Spec = spec.Clone();
     }
 
     // A leader of an earlier release accepts these as unknown fields, whose change replaces replicas.

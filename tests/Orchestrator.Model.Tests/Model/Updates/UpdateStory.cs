@@ -74,6 +74,11 @@ internal sealed class UpdateStory
         Cluster.Settle(2000);
     }
 
+    public Refusal? Undo() => Cluster.Propose(new Operation
+    {
+        SteerRollout = new SteerRollout { ServiceId = Web.Id, Verb = RolloutVerb.RolloutUndo },
+    }).Refusal;
+
     public void Revert(int number)
     {
         var put = Put(EarlierApplies.Restore(Cluster.State, Cluster.State.Histories["shop"].Applies[number - 1]));
