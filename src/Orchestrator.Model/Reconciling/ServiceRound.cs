@@ -319,7 +319,11 @@ internal sealed partial class ServiceRound(
     /// has already failed in this slot, so that users see the problem.</summary>
     private Replica? Restored(SlotView view, Replica? source) =>
         source is not null && !IsCurrent(source) && source.Spec.Mode == service.Spec.Mode
-        && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) && MeetsDemands(source) ? source : null;
+        && _rollout.HoldsBack(view) && !_rollout.IsTroubled(view) && MeetsDemands(source) && !HasFailedVersion(source)
+            ? source : null;
+
+    private bool HasFailedVersion(Replica replica) => service.IsRollback() && !service.IsUnderWay()
+        && service.History.Any(version => version.SpecRevision == replica.SpecRevision && version.Message.Length > 0);
 
     private bool MeetsDemands(Replica replica) =>
         round.State.Accounts.DemandsOn(service.Stack).AreMetBy(ReplicaLimits.SpecFor(round.State, service, replica));

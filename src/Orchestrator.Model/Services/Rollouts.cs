@@ -129,13 +129,16 @@ internal static class Rollouts
 
     public static ServiceVersion? LastGood(Service service) => service.History.LastOrDefault(v => v.Good && !v.Undone);
 
-    /// <summary>Marks the versions that the services of a stack had before it returned to an earlier apply.</summary>
+    /// <summary>Marks the versions that the services of a stack had before it returned to an earlier apply. A version
+    /// that was complete once needs no promotion.</summary>
     public static void NoteUndone(Draft draft, IEnumerable<Service> before)
     {
         foreach (var old in before.Where(_ => draft.Level >= FormatLevel.Fifth))
             if (draft.Service(old.Id)?.Clone() is { History: [.., var left] } next && left.Version == old.Version)
             {
                 left.Undone = true;
+                next.Rollout.Promoted |= next.History.Any(
+                    version => version.Good && !SpecDifference.ReplacesReplicas(version.Spec, next.Spec));
                 draft.Put(next);
             }
     }
@@ -266,11 +269,19 @@ internal static class Rollouts
                 $"service {service.Id}: its earlier versions were undone or have failed; name one{Kept(service)}");
         if (to is null)
             return Refuse.NotFound($"service {service.Id}: {(version == 0 ? "it has no earlier version" : $"version {version} is not kept")}{Kept(service)}");
+        if (version == 0 && draft.Level >= FormatLevel.Fifth && WouldOnlyUndoRestart(service, to))
+            return Refuse.Conflict(
+                $"service {service.Id}: version {service.Version} is a restart of {to.Version}; name an earlier one"
+                + Kept(service));
         if ((MeetDemands(draft, service, to) ?? TryReturn(draft, service, to, "")) is { } refusal)
             return refusal;
         service.History[^1].Undone = draft.Level >= FormatLevel.Fifth;
         return null;
     }
+
+    private static bool WouldOnlyUndoRestart(Service service, ServiceVersion to) =>
+        !service.IsUnderWay() && to.Spec.Equals(service.Spec)
+        && service.History.Any(other => other.Good && SpecDifference.ReplacesReplicas(other.Spec, service.Spec));
 
     // A second undo in a row returns the service to the version that the first undo has left, as in Swarm.
     private static ServiceVersion? FindUsual(Service service)

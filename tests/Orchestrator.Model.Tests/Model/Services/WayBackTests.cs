@@ -1,0 +1,63 @@
+using Orchestrator.Model;
+using Orchestrator.Tests.Model.Updates;
+using Xunit;
+
+namespace Orchestrator.Tests.Model.Services;
+
+/// <summary>A way back from a release must really end that release.</summary>
+public sealed class WayBackTests
+{
+    [Fact]
+    public void The_rollback_of_a_stack_needs_no_promotion()
+    {
+        var story = new UpdateStory(Web("one", new RolloutPolicy { Canary = 1 }));
+        story.Apply(Web("two"));
+
+        story.Revert(1);
+
+        Assert.Equal(["one", "one"], ImagesOf(story));
+    }
+
+    [Fact]
+    public void The_rollback_to_a_canary_does_not_promote_it()
+    {
+        var story = new UpdateStory(Web("one"));
+        story.Apply(Web("two", new RolloutPolicy { Canary = 1 }));
+        story.Apply(Web("three", new RolloutPolicy { Canary = 1 }));
+
+        story.Revert(2);
+
+        Assert.Equal(["one", "two"], ImagesOf(story).Order());
+    }
+
+    [Fact]
+    public void An_undo_after_a_restart_asks_for_the_version()
+    {
+        var story = new UpdateStory(Web("one"));
+        story.Apply(Web("two"));
+        var restart = new SteerRollout { ServiceId = story.Web.Id, Verb = RolloutVerb.RolloutRestart };
+        story.Cluster.Do(new Operation { SteerRollout = restart });
+        story.Cluster.Settle(2000);
+
+        Assert.Contains("version 3 is a restart of 2", story.Undo()?.Message);
+    }
+
+    [Fact]
+    public void A_crash_after_a_rollback_does_not_bring_the_failed_version_back()
+    {
+        var policy = new RolloutPolicy { Order = RolloutOrder.StartFirst, FailureAction = FailureAction.Rollback };
+        var story = new UpdateStory(Web("one", policy));
+        story.Apply(Web("bad", policy));
+
+        story.Cluster.Live("web").ForEach(replica => story.Cluster.End(replica, 1));
+        story.Cluster.Step();
+
+        Assert.Equal(["one", "one"], ImagesOf(story));
+    }
+
+    private static ServiceSpec Web(string image, RolloutPolicy? policy = null) =>
+        Specs.Service("web", 2, image).With(spec => spec.Update = policy);
+
+    private static IEnumerable<string> ImagesOf(UpdateStory story) =>
+        story.Cluster.Live("web").Select(replica => replica.Spec.Container.Image);
+}
