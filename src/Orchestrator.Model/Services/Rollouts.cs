@@ -179,6 +179,7 @@ internal static class Rollouts
             StopFailingSteps(draft, service);
         var (left, wasConfined) = (service.Spec, service.Rollout?.Confined == true);
         Return(service, to, message, draft.NowMs, draft.Level);
+        Runs.StopOutdated(draft, service);
         if (draft.Level >= FormatLevel.Fourth)
             NoteReturn(service, left, wasConfined, hasFailed: message.Length > 0);
         OrderedCertificates.Give(draft, service);

@@ -57,6 +57,17 @@ internal static class Runs
         return null;
     }
 
+    /// <summary>Stops the scheduled runs that still wait with an image which their job has left. They would start
+    /// beside another release, or keep all later runs from starting.</summary>
+    public static void StopOutdated(Draft draft, Service job)
+    {
+        static (string, string) ImageOf(Service each) => (each.Spec.Container.Image, each.Spec.Container.ImageDigest);
+        foreach (var run in draft.Level >= FormatLevel.Fifth ? job.Runs.Select(draft.Service).OfType<Service>() : [])
+            if (run.Run.ScheduledMs != 0 && ImageOf(run) != ImageOf(job)
+                && !draft.ReplicasOf(run.Id).All.Any(replica => replica.IsPlaced()))
+                Stop(draft, run.Id);
+    }
+
     public static Refusal? Finish(Draft draft, FinishRun finish)
     {
         if (draft.Service(finish.RunId) is not { Run: not null } run)

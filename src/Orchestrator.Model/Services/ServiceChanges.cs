@@ -30,6 +30,7 @@ internal static class ServiceChanges
             if (known is not null && IsFirstVersionUp(draft, known))
                 next.Rollout.Good = true;
             Rollouts.Begin(next, spec.Clone(), draft.Revision, draft.NowMs, draft.Level);
+            Runs.StopOutdated(draft, next);
         }
         else
             Edit(next, spec, draft.Level);

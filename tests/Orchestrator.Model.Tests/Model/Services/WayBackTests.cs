@@ -55,6 +55,21 @@ public sealed class WayBackTests
         Assert.Equal(["one", "one"], ImagesOf(story));
     }
 
+    [Fact]
+    public void A_run_that_has_not_begun_ends_with_the_image_of_its_job()
+    {
+        static ServiceSpec Job(string image) => new ServiceSpec(Specs.Service("web", image: image))
+        {
+            Job = new() { Cron = new() { Schedule = "* * * * *" } }, Constraints = { "node.labels.disk==ssd" },
+            Restart = new RestartPolicy { Condition = RestartCondition.None },
+        };
+        var story = new UpdateStory(Job("two"));
+
+        story.Apply(Job("one"));
+
+        Assert.Equal(RunState.RunStopped, story["web@1"].Run.State);
+    }
+
     private static ServiceSpec Web(string image, RolloutPolicy? policy = null) =>
         Specs.Service("web", 2, image).With(spec => spec.Update = policy);
 
