@@ -18,7 +18,7 @@ internal static class StartCondition
     public static Explanation? WaitsFor(ClusterState state, Service service, IReadOnlySet<string> leaving)
     {
         foreach (var dependency in service.Spec.DependsOn)
-            if (!IsMet(state, service.Stack, dependency, leaving) && !IsExcused(state, service, dependency))
+            if (!IsMet(state, service, dependency, leaving) && !IsExcused(state, service, dependency))
                 return Explanation.Dependency(
                     dependency.Service, Name(dependency.Condition) + Obstacle(state, service.Stack, dependency));
         return null;
@@ -26,11 +26,12 @@ internal static class StartCondition
 
     public static bool AwaitsJob(ClusterState state, Service service) => service.Spec.DependsOn.Any(dependency =>
         dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully
-        && !IsMet(state, service.Stack, dependency, ImmutableHashSet<string>.Empty));
+        && !IsMet(state, service, dependency, ImmutableHashSet<string>.Empty));
 
     /// <summary>Returns how a job has failed whose success the service waits for, or null if none has.</summary>
     public static string? FindFailingJob(ClusterState state, Service service) =>
-        FindFailingJob(state, service, service.Spec.DependsOn);
+        FindFailingJob(state, service, service.Spec.DependsOn)
+        ?? service.Spec.DependsOn.Select(job => FindRolledBackJob(state, service, job)).FirstOrDefault(m => m != null);
 
     // A version that has run before must be able to return, even if its migration refuses the newer schema.
     private static bool IsExcused(ClusterState state, Service service, Dependency dependency) =>
@@ -61,12 +62,20 @@ internal static class StartCondition
         newest is not null && newest.State().IsFinal() && newest.SpecRevision == needed.SpecRevision
         && RestartRule.IsFailure(newest, needed.Spec.Restart) && !RestartRule.After(newest, needed.Spec.Restart).Restart;
 
-    private static bool IsMet(ClusterState state, string stack, Dependency dependency, IReadOnlySet<string> leaving)
+    // After the rollback of a migration, its earlier version succeeds. That says nothing about the new release.
+    private static string? FindRolledBackJob(ClusterState state, Service service, Dependency dependency) =>
+        dependency.Condition == DependencyCondition.ServiceCompletedSuccessfully
+        && service.IsUnderWay() && !service.IsRollback()
+        && state.Services.GetValueOrDefault(ServiceIds.Of(service.Stack, dependency.Service))
+            is { History: [.., { Message.Length: > 0 } left] }
+        && left.SpecRevision == service.SpecRevision ? left.Message : null;
+
+    private static bool IsMet(ClusterState state, Service service, Dependency dependency, IReadOnlySet<string> leaving)
     {
-        var id = ServiceIds.Of(stack, dependency.Service);
+        var id = ServiceIds.Of(service.Stack, dependency.Service);
         if (state.Services.GetValueOrDefault(id) is not { Removing: false } needed)
             return !dependency.Required;
-        if (needed.IsAsleep())
+        if (needed.IsAsleep() || FindRolledBackJob(state, service, dependency) is not null)
             return false;
         var (slots, asked) = (state.ReplicasOf(id).Slots, AskedSlots.Of(state, needed));
         return asked.Count == 0 || dependency.Condition switch

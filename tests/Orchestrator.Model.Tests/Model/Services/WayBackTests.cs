@@ -70,6 +70,27 @@ public sealed class WayBackTests
         Assert.Equal(RunState.RunStopped, story["web@1"].Run.State);
     }
 
+    [Fact]
+    public void The_earlier_migration_does_not_let_a_new_release_start()
+    {
+        static ServiceSpec[] Release(string migration, string image) =>
+        [
+            new ServiceSpec(Specs.Service("migrate", image: migration))
+            {
+                Restart = new RestartPolicy { Condition = RestartCondition.None },
+                Update = new RolloutPolicy { FailureAction = FailureAction.Rollback },
+            },
+            Web(image).With(web => web.DependsOn.Add(
+                new Dependency { Service = "migrate", Condition = DependencyCondition.ServiceCompletedSuccessfully })),
+        ];
+        var story = new UpdateStory(Release("once", "one"));
+
+        story.Apply(Release("bad", "two"));
+
+        Assert.True(story["migrate"].IsRollback());
+        Assert.Equal(["one", "one"], ImagesOf(story));
+    }
+
     private static ServiceSpec Web(string image, RolloutPolicy? policy = null) =>
         Specs.Service("web", 2, image).With(spec => spec.Update = policy);
 
