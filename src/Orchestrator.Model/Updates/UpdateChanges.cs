@@ -53,8 +53,22 @@ internal static class UpdateChanges
             RevisionBeforeUpdates = stack.RevisionBeforeUpdates > 0 ? stack.RevisionBeforeUpdates : stack.Revision,
         };
         draft.Put(next);
-        StackHistories.Add(draft, stack, next, new PutStack { AppliedBy = update.AppliedBy });
+        var recorded = draft.Level >= FormatLevel.Fifth ? AsItRuns(draft, next, all) : next;
+        StackHistories.Add(draft, stack, recorded, new PutStack { AppliedBy = update.AppliedBy });
         return null;
+    }
+
+    // The stack's spec still has what was undone or removed, and a rollback to this update must not bring that back.
+    private static Stack AsItRuns(Draft draft, Stack stack, List<Service> before)
+    {
+        if (draft.Histories.GetValueOrDefault(stack.Name)?.Applies is not [.., var last])
+            return stack;
+        var spec = last.Spec.Clone();
+        foreach (var (index, listed) in last.Spec.Services.Index())
+            if (before.Find(each => each.Name == listed.Name) is { } old
+                && draft.Service(old.Id) is { } now && now.SpecRevision != old.SpecRevision)
+                spec.Services[index] = listed.WithDigest(now.Spec.Container.ImageDigest, now.Spec.ImagePlatforms);
+        return new Stack(stack) { Spec = spec };
     }
 
     private static Refusal? UpdateService(Draft draft, StackSpec applied, List<Service> all, UpdateImage update)

@@ -91,6 +91,20 @@ public sealed class WayBackTests
         Assert.Equal(["one", "one"], ImagesOf(story));
     }
 
+    [Fact]
+    public void The_history_of_an_update_lacks_what_was_undone_before_it()
+    {
+        var story = new UpdateStory(Web("one"), UpdateStory.Followed("db"));
+        story.Apply(Web("two"), UpdateStory.Followed("db"));
+        story.Undo();
+        story.Cluster.Settle(2000);
+
+        story.Finish("b", "db");
+
+        var listed = story.Cluster.State.Histories["shop"].Applies[^1].Spec.Services.ToDictionary(spec => spec.Name);
+        Assert.Equal(("one", "b"), (listed["web"].Container.Image, listed["db"].Container.ImageDigest));
+    }
+
     private static ServiceSpec Web(string image, RolloutPolicy? policy = null) =>
         Specs.Service("web", 2, image).With(spec => spec.Update = policy);
 
