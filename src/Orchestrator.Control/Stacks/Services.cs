@@ -7,6 +7,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Changes;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Risks;
+using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Status;
@@ -37,12 +38,8 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
         if (request.Replicas is < 0 or > ReplicasMax)
             throw Refusals.Invalid($"service {request.Service}: {request.Replicas} replicas; expected 0 to {ReplicasMax}");
         var service = Lookup.Service(await store.ReadAsync(caller, cancellation), request.Service);
-        if (service is { Spec.Update.Canary: > 0 and var canaries, Rollout: { Promoted: false, RolledBack: 0 } }
-            && service.IsUnderWay() && service.History.Count > 0 && request.Replicas <= canaries
-            && request.Replicas < service.Spec.Replicas)
-            throw Refusals.Precondition(
-                $"service {service.Id}: only canaries of version {service.Version} would remain; first run "
-                + $"`orc rollout promote {service.Id}` or `orc rollout abort {service.Id}`");
+        if (ScaleObstacles.Find(store.State, service, request.Replicas) is { } obstacle)
+            throw Refusals.Precondition(obstacle);
         if (DatabaseFiles.FindSecondServer(service, new(service.Spec) { Replicas = request.Replicas }) is { } problem)
             throw Refusals.Precondition($"{problem}; {DatabaseFiles.Remedy}");
         if (request.Replicas > service.Spec.Replicas)

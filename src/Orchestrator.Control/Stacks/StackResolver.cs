@@ -16,6 +16,7 @@ using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Risks;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Services;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Stacks;
 using Orchestrator.Model.Standbys;
@@ -72,6 +73,7 @@ internal sealed class StackResolver(
         RefuseAny(preview is null ? [] : PreviewRules.Errors(spec));
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
+        RefuseAny([.. ScaleObstacles.Of(state, spec)]);
         warnings.AddRange([.. ImportWarnings.Of(state, spec), .. LabelWarnings.Of(state, spec)]);
         warnings.AddRange(GlobalWarnings.Of(state, spec));
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)

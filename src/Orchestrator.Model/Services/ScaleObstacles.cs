@@ -1,0 +1,34 @@
+using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
+using Orchestrator.Model.State;
+
+namespace Orchestrator.Model.Services;
+
+/// <summary>A rollout begins with the first slots, and scaling removes the last ones. So fewer replicas can leave only
+/// a version that has not proved itself.</summary>
+public static class ScaleObstacles
+{
+    public static string? Find(ClusterState state, Service service, int replicas)
+    {
+        if (!service.IsUnderWay() || service.IsRollback() || service.History.Count == 0
+            || replicas >= service.Spec.Replicas)
+            return null;
+        if (service is { Spec.Update.Canary: > 0 and var canaries, Rollout.Promoted: false } && replicas <= canaries)
+            return $"service {service.Id}: only canaries of version {service.Version} would remain; first run "
+                + $"`orc rollout promote {service.Id}` or `orc rollout abort {service.Id}`";
+        var earlier = state.ReplicasOf(service.Id).All
+            .Where(replica => replica.IsServing() && replica.SpecRevision != service.SpecRevision).ToList();
+        var removesAll = replicas > 0 && earlier.Count > 0 && earlier.TrueForAll(replica => replica.Slot > replicas);
+        return removesAll && service.Rollout is { State: RolloutState.RolloutPaused, Held: false }
+            ? $"service {service.Id}: only replicas of the failed version {service.Version} would remain; first run "
+                + $"`orc rollout abort {service.Id}`"
+            : null;
+    }
+
+    public static IEnumerable<string> Of(ClusterState state, StackSpec stack) =>
+        (from spec in stack.Services
+         let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
+         where known is { Removing: false } && spec is { Mode: ServiceMode.Replicated, Autoscale: null, Replicas: > 0 }
+         where !SpecDifference.ReplacesReplicas(known.Spec.WithoutDemands(), spec, state.FormatLevel)
+         select Find(state, known, spec.Replicas)).OfType<string>();
+}
