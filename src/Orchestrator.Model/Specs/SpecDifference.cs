@@ -11,11 +11,23 @@ internal static class SpecDifference
         !OfTheReplica(before).Equals(OfTheReplica(after)) || BeginsToKeep(before, after)
         || LeaseOf(before) != LeaseOf(after);
 
-    /// <summary>From format level 5, running replicas also take an edit of their egress list.</summary>
-    public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after, int level) =>
-        level >= FormatLevel.Fifth && before.Egress is not null && after.Egress is not null
-            ? ReplacesReplicas(before, new ServiceSpec(after) { Egress = before.Egress })
-            : ReplacesReplicas(before, after);
+    /// <summary>From format level 5, running replicas also take an edit of their egress list, and a name that pins
+    /// the digest which they run.</summary>
+    public static bool ReplacesReplicas(ServiceSpec before, ServiceSpec after, int level)
+    {
+        if (level < FormatLevel.Fifth)
+            return ReplacesReplicas(before, after);
+        var taken = after.Clone();
+        if (before.Egress is not null && after.Egress is not null)
+            taken.Egress = before.Egress;
+        if (before.Container is { } old && after.Container is { } next && PinnedImage(old) == PinnedImage(next))
+            taken.Container.Image = old.Image;
+        return ReplacesReplicas(before, taken);
+    }
+
+    public static string PinnedImage(ContainerSpec container) =>
+        container.ImageDigest.Length == 0 || container.Image.Split('@')[^1] == container.ImageDigest
+            ? container.Image : $"{container.Image}@{container.ImageDigest}";
 
     private static (long, long) LeaseOf(ServiceSpec spec) =>
         (StableIdentity.FenceAfterMs(spec), StableIdentity.LeaseMs(spec));

@@ -58,7 +58,7 @@ internal static class ServiceFields
 
     private static void AddContainer(Dictionary<string, string> fields, ContainerSpec container)
     {
-        fields["image"] = container.Image + (container.ImageDigest.Length > 0 ? "@" + container.ImageDigest : "");
+        fields["image"] = SpecDifference.PinnedImage(container);
         fields["working_dir"] = container.WorkingDir;
         fields["user"] = container.User;
         fields["hostname"] = container.Hostname;
