@@ -27,7 +27,8 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
 
     public IEnumerable<Risk> Find() => stack.Services.SelectMany(
         service => Partings(service).Concat(Successions(service)).SelectMany(RisksOf).Concat(OfDevices(service)))
-        .Concat(stack.IsReturn ? [] : stack.Services.SelectMany(OfInnerMounts)).Concat(OfBackupCommands());
+        .Concat(stack.IsReturn ? [] : stack.Services.SelectMany(each => OfInnerMounts(each).Concat(OfLayout(each))))
+        .Concat(OfBackupCommands());
 
     private IEnumerable<Parting> Partings(ServiceChange service)
     {
@@ -104,6 +105,20 @@ internal sealed class MountRisks(StackChange stack, ILookup<string, WrittenData>
             $"service {service.After.Name} would no longer see its files in {next.Target}, because {next.Describe()} "
             + $"would hide that part of {data.Mount.Describe()}",
             "to keep the data, undo this change, or copy the files first").Identify(next.Target);
+
+    // A program that keeps its data one directory higher than before finds none there, and begins empty.
+    private IEnumerable<Risk> OfLayout(ServiceChange service) =>
+        from data in service.Before is { } old ? Asked(WrittenData.Of(records[old.Id], old), service.After) : []
+        let known = MountsOf(service.Before!.Spec, data.Slot).Select(mount => mount.Target)
+        from next in MountsOf(service.After, data.Slot).ExceptBy(known, mount => mount.Target)
+        where data.IsMounted && IsStillMounted(data) && DataPaths.IsWithin(data.Mount.Target, next.Target)
+        where next.HasFilesOf(data.Mount) || VolumeNames.IsOfSlot(next.Volume)
+        where !facts.IsEmpty(data.Volume.Name, data.Copy)
+        select stack.Create(
+            RiskKind.OtherData, service.After.Name, data.Volume.Name,
+            $"service {service.After.Name} has written to {data.Mount.Target}, but would keep its data in "
+            + $"{next.Target}, where it may begin empty",
+            "first convert the files as the notes of its image say").Identify(next.Target);
 
     private IEnumerable<Risk> OfBackupCommands() =>
         from old in stack.IsReturn ? [] : stack.Leaving.ExceptBy(stack.Staying.Select(spec => spec.Name), s => s.Name)

@@ -31,6 +31,10 @@ public sealed class MountRiskTests
         ["all renamed and moved"] = () => Db(new() { Source = "files", Target = "/pg" }, "sql", "postgres:18"),
         ["other program"] = () => Db(new() { Source = "files", Target = "/cache" }, "cache", "redis"),
         ["inner volume"] = () => Db(Volume("data")).With(spec => spec.Container.UnnamedVolumes.Add("/data/pg")),
+        ["17"] = () => Db(new() { Source = "data", Target = "/pg/data" }),
+        ["18"] = () => Db(new() { Source = "data", Target = "/pg" }),
+        ["18 with the old mount"] = () =>
+            Db(new() { Source = "data", Target = "/pg/data" }).With(spec => spec.Container.UnnamedVolumes.Add("/pg")),
         ["nothing"] = () => Specs.Service("db"),
     };
 
@@ -45,6 +49,8 @@ public sealed class MountRiskTests
     [InlineData("nfs", "other nfs", "from :/b")]
     [InlineData("volume", "path", "would mount the path /home/ann/shop/data")]
     [InlineData("volume", "nothing", "mount it again")]
+    [InlineData("17", "18", "would keep its data in /pg, where")]
+    [InlineData("17", "18 with the old mount", "would keep its data in /pg, where")]
     [InlineData("volume", "inner volume", "would no longer see its files in /data/pg")]
     [InlineData("volume", "all renamed", "service sql would not get the data of shop/db")]
     [InlineData("volume", "all renamed and moved", "service sql would not get the data of shop/db")]
