@@ -130,7 +130,9 @@ public sealed class RouteTable<T>
 
     private static Destination<T> Lead(ServiceEndpoint endpoint, HttpRoute route, IReadOnlyList<string> networks, Func<IPEndPoint, T> backend)
     {
-        var all = networks.Select(id => endpoint.Networks.FirstOrDefault(n => n.NetworkId == id)).FirstOrDefault(n => n is not null)?.Backends ?? [];
+        // During a rollout, only some replicas may be on a network that the service has just joined.
+        var all = networks.SelectMany(id => endpoint.Networks.Where(network => network.NetworkId == id))
+            .MaxBy(network => network.Backends.Count)?.Backends ?? [];
         T[] Of(IEnumerable<Backend> some) =>
         [
             .. some.Select(b => IPAddress.TryParse(b.Address, out var a) ? a : null).OfType<IPAddress>()

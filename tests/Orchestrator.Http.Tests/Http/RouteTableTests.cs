@@ -60,6 +60,17 @@ public sealed class RouteTableTests
         }
     }
 
+    [Fact]
+    public void A_network_that_no_replica_has_joined_yet_is_skipped()
+    {
+        var web = Service("web", "10.1.16.2", Route("shop.example.com", "/"));
+        web.Networks[1].Backends.Clear();
+
+        var table = new RouteTable<IPEndPoint>([web], ["outer", "inner"], address => address);
+
+        Assert.Equal([IPEndPoint.Parse("10.2.0.1:8080")], table.Find("shop.example.com", "/")!.Backends);
+    }
+
     private static HttpRoute Route(string host, string path, string version = "") =>
         new() { Host = host, Path = path, Port = 8080, Certificate = version.Length > 0 ? "tls" : "", CertificateVersion = version };
 
