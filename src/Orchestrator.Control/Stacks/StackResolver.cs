@@ -75,7 +75,7 @@ internal sealed class StackResolver(
         // A spec equals the stored one only when its mounts have their files.
         RefuseAny([.. ScaleObstacles.Of(state, spec)]);
         warnings.AddRange([.. ImportWarnings.Of(state, spec), .. LabelWarnings.Of(state, spec)]);
-        warnings.AddRange(GlobalWarnings.Of(state, spec));
+        warnings.AddRange(OutageWarnings.Of(state, spec));
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),
