@@ -117,6 +117,7 @@ internal static class VolumeChanges
             volume.Copies.Remove(leftBehind);
         volume.Add(new VolumeCopy { NodeId = release.MovedTo, CreatedMs = copy.CreatedMs, Filled = true, Arrival = release.Arrival, Users = { copy.Users } });
         IdentityChanges.Continue(draft, volume.On(release.MovedTo)!, copy.Identity);
+        EndBackOffs(draft, copy);
         copy.LeaveBehind();
         if (DataPaths.IsPath(release.Name))
             PathChanges.MoveNested(draft, release);
@@ -132,6 +133,7 @@ internal static class VolumeChanges
         var copy = draft.Edit(put.Name).MakeOn(put.NodeId, draft.NowMs);
         IdentityChanges.Continue(draft, copy, copy.LeftBehind ? null : copy.Identity);
         (copy.Filled, copy.Arrival, copy.Held, copy.LeftBehind) = (true, put.Arrival, "", false);
+        EndBackOffs(draft, copy);
         if (draft.Level >= FormatLevel.Fifth)
             (copy.RestoredRevision, copy.CopiedTo) = (draft.Revision, "");
         return null;
@@ -153,6 +155,7 @@ internal static class VolumeChanges
             return Refuse.Conflict($"volume {forget.Name}: {Text(users)} use{(users.Count == 1 ? "s" : "")} it");
         if (!forget.Force && copy.Users.Select(u => draft.Service(u.ServiceId)).FirstOrDefault(s => s is { Removing: false }) is { } service)
             return Refuse.Conflict($"volume {forget.Name}: service {service.Id} comes back to it; remove the service first, or --force lets it begin with an empty volume");
+        EndBackOffs(draft, copy);
         var volume = draft.Edit(forget.Name);
         // The slots of a copy in doubt continue with its rival. They would otherwise begin with an empty volume.
         if (volume.RivalsOf(copy).FirstOrDefault() is { } rival)
@@ -195,6 +198,20 @@ internal static class VolumeChanges
     {
         foreach (var name in draft.Volumes.Where(v => v.On(nodeId) is { RemovedNode.Length: > 0 }).Select(v => v.Name).ToList())
             draft.Edit(name).On(nodeId)!.RemovedNode = "";
+    }
+
+    /// <summary>Other data or another disk may be the cure, so its crashed replicas try again at once.</summary>
+    private static void EndBackOffs(Draft draft, VolumeCopy copy)
+    {
+        var waiting = copy.Users.SelectMany(user => draft.ReplicasOf(user.ServiceId).Slot(user.Slot).All)
+            .Where(replica => replica.IsLive() && replica.FailuresInRow > 1 && replica.NotBeforeMs > draft.NowMs)
+            .Where(replica => replica.Spec.Restart is null or { DelayMs: 0 });
+        foreach (var replica in draft.Level >= FormatLevel.Fifth ? waiting.ToList() : [])
+        {
+            var next = replica.Copy();
+            next.NotBeforeMs = draft.NowMs;
+            draft.Put(next);
+        }
     }
 
     private static IEnumerable<Replica> UsersOn(Draft draft, string name, string nodeId) => VolumeNames.Users(draft.ReplicasOn(nodeId), name);

@@ -146,6 +146,21 @@ public sealed partial class RenameTests
         Assert.Equal("/mnt/big/log", _shop.Cluster.State.Cluster!.VolumeSchedules.Single().Volume);
     }
 
+    [Fact]
+    public void A_move_ends_the_pause_of_a_crashing_service()
+    {
+        _shop.Apply(Db(Volume("data"), image: "bad"));
+        _shop.Cluster.Settle(10_000);
+        var (from, to) = _shop.Cluster.State.Volumes["shop_data"].Copies[0].NodeId == "a" ? ("a", "b") : ("b", "a");
+
+        _shop.Cluster.Do(
+            new Operation { HoldVolume = new() { Name = "shop_data", NodeId = from, Reason = "x", Stop = true } },
+            new Operation { ReleaseVolume = new() { Name = "shop_data", NodeId = from, MovedTo = to, Arrival = "1" } });
+        _shop.Cluster.Reconcile();
+
+        Assert.Equal(to, Live.Single().NodeId);
+    }
+
     private static Operation Wrap(RenameVolume rename) => new Operation { RenameVolume = rename };
 
     // Programs such as RabbitMQ also need their host name to find their files.
