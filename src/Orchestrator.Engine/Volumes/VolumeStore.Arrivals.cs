@@ -145,6 +145,15 @@ public sealed partial class VolumeStore
     private static string AdviseRestore(string name) =>
         $"restore a backup with `orc volume backup restore {name}`, or an archive with `orc volume restore {name}`";
 
+    // New files would stay on the agent's disk, and the next boot would mount the old ones over them.
+    private void RefuseOtherDisk(string name)
+    {
+        if (Find(name) is { Source: null } && !IsPooled(name) && PathArrival.DiskOf(PathOf(name)) != DiskOf(name))
+            throw new ContainerException(
+                $"the files of volume {name} cannot be replaced, because {PathOf(name)} leads to another disk; let "
+                + "the service mount that disk by its path, and restore into this path");
+    }
+
     private void Receive(string name, string arrival)
     {
         if (Find(name) is { } known && (arrival.Length == 0 || known.Arrival == arrival))
@@ -166,6 +175,7 @@ public sealed partial class VolumeStore
         public async Task<T> TakeAsync<T>(string name, string arrival, Func<string, Task<T>> fill)
         {
             CheckName(name);
+            store.RefuseOtherDisk(name);
             var arriving = store.Aside(arrival, Arriving);
             try
             {

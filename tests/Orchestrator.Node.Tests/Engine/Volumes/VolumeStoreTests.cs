@@ -151,6 +151,17 @@ public sealed class VolumeStoreTests : IDisposable
             _store.Mount("full", new VolumeSource("tmpfs", "", ""), Container, null, "/data")).Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task No_files_arrive_for_a_volume_on_which_a_user_has_mounted_a_disk()
+    {
+        using var disk = SmallDisk.Mount(Ensure("data"));
+
+        var refusal = await Assert.ThrowsAsync<ContainerException>(
+            () => _store.TakeAsync("data", "a1", _ => Task.CompletedTask));
+
+        Assert.Contains("leads to another disk", refusal.Message);
+    }
+
     private void Says(string words, VolumeSource source) =>
         Assert.StartsWith(words, Assert.Throws<ContainerException>(() => _store.Mount("bad", source, Container, null, "/data")).Message, StringComparison.Ordinal);
 
