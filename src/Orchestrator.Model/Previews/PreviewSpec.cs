@@ -150,6 +150,7 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
     private static void Simplify(ServiceSpec service)
     {
         service.Replicas = service.Autoscale is { } scale ? Math.Max(1, scale.Min) : service.Replicas;
-        (service.Autoscale, service.AutoUpdate, service.Update, service.Rollback) = (null, null, null, null);
+        (service.Autoscale, service.AutoUpdate, service.Rollback) = (null, null, null);
+        service.Update = service.Update is { MonitorMs: > 0 and var ms } ? new RolloutPolicy { MonitorMs = ms } : null;
     }
 }

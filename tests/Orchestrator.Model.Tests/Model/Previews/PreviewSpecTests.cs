@@ -198,6 +198,14 @@ public sealed class PreviewSpecTests
         Assert.Equal(first.Volumes, second.Volumes);
     }
 
+    [Fact]
+    public void A_preview_is_watched_as_long_as_its_parent()
+    {
+        var parent = Load("services: {web: {image: app, deploy: {update_config: {monitor: 30s, x-orc-canary: 1}}}}");
+
+        Assert.Equal(new RolloutPolicy { MonitorMs = 30_000 }, PreviewSpec.Of(parent.Spec!).Spec.Services[0].Update);
+    }
+
     internal static ComposeResult Load(string text, string? name = "shop.pr-1")
     {
         Stream? Open(string path) => path == "c.yaml" ? new MemoryStream(Encoding.UTF8.GetBytes(text)) : null;
