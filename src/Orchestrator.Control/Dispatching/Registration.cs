@@ -1,6 +1,7 @@
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Isolating;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Dispatching;
@@ -63,7 +64,8 @@ internal static class Registration
     // Otherwise the state would show them as running for ever.
     private static IEnumerable<Operation> Lost(Register register, ClusterState state)
     {
-        var held = register.Replicas.Select(r => r.ReplicaId).ToHashSet(StringComparer.Ordinal);
+        var held = register.Replicas.Where(r => !HasGoneBack(r, state)).Select(r => r.ReplicaId)
+            .ToHashSet(StringComparer.Ordinal);
         // After a restore from a backup, even replicas that had not started yet are reported as lost. Each one was
         // probably replaced by another replica, which runs now.
         var returns = Returns.IsDue(state, register.NodeId);
@@ -80,6 +82,11 @@ internal static class Registration
                 },
             });
     }
+
+    // A disk from before the start would start the replica again, before its files are compared with the standby's.
+    private static bool HasGoneBack(SetObservedReport report, ClusterState state) =>
+        report.Observed?.State == ReplicaState.Assigned
+        && state.Replicas.GetValueOrDefault(report.ReplicaId) is { RunningMs: > 0 } known && known.Spec.HasStandby();
 
     // An agent of an earlier release would run these replicas without their isolation.
     private static IEnumerable<Operation> StopUnprotected(Register register, ClusterState state) =>

@@ -89,15 +89,16 @@ public sealed class NodeOrders(ClusterState state, IReadOnlyList<StandbyGroup> g
         && volume.Copies.Any(copy => !copy.LeftBehind && facts.On(copy.NodeId, volume.Name)?.Arrival == copy.Arrival)
             ? new() { Name = pooled.Name, Arrival = pooled.Arrival, Snapshot = snapshot } : null;
 
-    /// <summary>Returns null if the snapshots are needed. A former standby keeps them until the next has a copy.
-    /// </summary>
+    /// <summary>Returns null if the snapshots are needed. A former standby keeps them until the next has a copy
+    /// that is as new.</summary>
     private long? SpareMs(string nodeId, string name)
     {
         if (state.Volumes.GetValueOrDefault(name) is { } volume && DataRules.IsEndangered(state, volume, null))
             return null;
         if (groups.FirstOrDefault(g => g.Policy is not null && g.Has(name)) is { } group)
             return nodeId != group.OwnerId && nodeId != group.Record.NodeId && group.IsOwnerReady
-                && facts.CopyOn(group.Record.NodeId, group) is not null ? group.Policy!.KeepMs : null;
+                && facts.CopyOn(group.Record.NodeId, group) is { } present
+                && present.FreshMs >= (facts.CopyOn(nodeId, group)?.FreshMs ?? 0) ? group.Policy!.KeepMs : null;
         var owner = CurrentCopy(name);
         return owner is null ? UnknownMs
             : state.Nodes.GetValueOrDefault(owner.NodeId)?.Status == NodeStatus.NodeReady ? StandbySpecs.DayMs : null;

@@ -58,6 +58,9 @@ public sealed record StandbyGroup(
     public DataObstacle? Doubt => Volumes.Select(volume => DataRules.WhyNotStart(State, volume, volume.On(OwnerId)!))
         .FirstOrDefault(obstacle => obstacle is { NeedsDecision: true });
 
+    public bool IsUncompared => Volumes.Any(volume =>
+        DataRules.WhyNotStart(State, volume, volume.On(OwnerId)!) is { Kind: DataObstacleKind.Uncompared });
+
     public bool Has(string volume) => Volumes.Any(own => own.Name == volume);
 
     /// <summary>Returns whether a service mounts the volumes. The runs of a job count for it.</summary>

@@ -97,7 +97,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
 
     private ChangeStandby? Decide(StandbyGroup group) => group.Held switch
     {
-        StandbyGroup.HandingOver or StandbyGroup.Converting when group.HasEpochs => EndHold(group),
+        StandbyGroup.HandingOver or StandbyGroup.Converting when group.HasEpochs =>
+            CompareAgain(group) ?? EndHold(group),
         not ("" or StandbyGroup.HandingOver or StandbyGroup.Converting) => null,
         _ when group.Policy is null => NeedsRecord(group) ? null : new() { Drop = true },
         _ when !group.IsOwnerReady => TurnToCopy(group) ?? TurnToNewerCopy(group) ?? FailOver(group),
@@ -214,14 +215,18 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         Hold = new() { Reason = reason, ClusterMs = facts.ClusterMs, Converts = reason == StandbyGroup.Converting },
     };
 
+    // An owner that has restarted during its handover may have an older disk.
+    private ChangeStandby? CompareAgain(StandbyGroup group) =>
+        group.IsUncompared ? new OwnerComparison(group, facts).Decide() : null;
+
     private ChangeStandby? EndHold(StandbyGroup group)
     {
         if (group.Handover > 0 && facts.CopyOn(group.Record.NodeId, group)?.Handover == group.Handover
-            && CanTakeOver(group))
+            && CanTakeOver(group) && group is { IsUncompared: false, Doubt: null })
             return Promote(group);
         var stoppingMs = group.Specs.Select(spec => spec.DrainMs + StableIdentity.GraceMs(spec)).DefaultIfEmpty().Max();
         var isHandover = group.Held == StandbyGroup.HandingOver && group.MustLeave;
-        var goesOn = group is { IsOwnerReady: true, Policy: not null }
+        var goesOn = group is { IsOwnerReady: true, Policy: not null, Doubt: not { Kind: DataObstacleKind.Behind } }
             && facts.ClusterMs - group.Record.HeldMs < stoppingMs + HandoverMs
             && (isHandover ? CanTakeOver(group) && facts.ProblemOn(group.Record.NodeId, group) is null
                 : group.Held == StandbyGroup.Converting && group.Users.Any());
