@@ -46,6 +46,8 @@ internal static class Adoption
                 EndReturn(draft, operation.EndReturn.NodeId);
                 break;
         }
+        if (draft.Level >= FormatLevel.Fifth)
+            StopOnOldFiles(draft);
         return null;
     }
 
@@ -107,6 +109,17 @@ internal static class Adoption
         var written = MountedData.Of(service.Stack, held.Spec, held.Slot).FindAll(mount => mount.IsWritable);
         if (written.Exists(mount => earlier.Exists(old => old.Target == mount.Target && !old.HasFilesOf(mount))))
             draft.Put(new Service(service) { Rollout = { State = RolloutState.RolloutRunning, Held = true } });
+    }
+
+    // Another node has the newer files, so an unclaimed replica would take writes that nobody reads again.
+    private static void StopOnOldFiles(Draft draft)
+    {
+        var ids = (from node in draft.Nodes
+                   from held in node.Unclaimed
+                   from name in VolumeNames.Pinning(held.Stack, SpecOf(held), held.Slot)
+                   where draft.Volume(name)?.On(node.Id) is { LeftBehind: true }
+                   select held.ReplicaId).ToHashSet();
+        Unclaimed.Remove(draft, held => ids.Contains(held.ReplicaId));
     }
 
     private static void EndReturn(Draft draft, string nodeId)

@@ -14,6 +14,12 @@ internal static class LeaseRecalls
     public static bool MayExtend(StandbyGroup group) =>
         group.Copies.All(copy => copy.Standby?.Extenders.Contains(group.Record.NodeId) == true);
 
+    /// <summary>A replica whose service a restored cluster does not know is no user, but its lease is extended, too.
+    /// </summary>
+    public static bool MayKeepUnclaimed(StandbyGroup group) => group.Owner is { } owner
+        && owner.Unclaimed.Any(held => held.Spec.HasStandby()) && group.Record.Extenders.Count > 0
+        && !LeaseExtensions.IsRecalled(group.Record, owner);
+
     /// <summary>Drops former standbys from the list, once the owner has shown that it knows the present one.</summary>
     public static ChangeStandby? Trim(StandbyGroup group, StandbyFacts facts)
     {

@@ -170,7 +170,7 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     }
 
     private ChangeStandby? FailOver(StandbyGroup group) =>
-        !group.Users.Any() && FailoverObstacle(group, facts) is null
+        !group.Users.Any() && !LeaseRecalls.MayKeepUnclaimed(group) && FailoverObstacle(group, facts) is null
         && facts.SilenceOf(group.OwnerId).Ms >= group.Specs.Max(StableIdentity.GoneAfterMs) ? Promote(group) : null;
 
     private ChangeStandby Promote(StandbyGroup group) => new()
