@@ -12,7 +12,8 @@ public static class RestoreAdvice
         var hostname = state.Nodes.GetValueOrDefault(copy.NodeId)?.Hostname ?? copy.RemovedNode;
         if (state.Cluster?.VolumeSchedules.FirstOrDefault(
             each => each.Volume == volume.Name && (each.Node.Length == 0 || each.Node == hostname)) is not { } schedule)
-            return $"`orc volume restore {volume.Name} FILE --node {target}`";
+            return $"`orc volume restore {volume.Name}{(HasSeveral(volume) ? $"@{hostname}" : "")} FILE "
+                + $"--node {target}`";
         var isGivenUp = copy.RemovedNode.Length > 0 || state.Cluster.WaitingStacks.Contains(volume.Stack);
         var command = isGivenUp && state.Stacks.ContainsKey(volume.Stack) && state.FormatLevel >= FormatLevel.Fifth
             ? $"orc cluster restore {volume.Stack}"
@@ -21,4 +22,7 @@ public static class RestoreAdvice
         return schedule.Record.Done is { } done
             ? $"`{command}` ({place} has {done.Name})" : $"`{command}` (its backups are in {place})";
     }
+
+    /// <summary>Returns whether a command must say which copy it means.</summary>
+    internal static bool HasSeveral(Volume volume) => volume.Copies.Count(copy => !copy.LeftBehind) > 1;
 }

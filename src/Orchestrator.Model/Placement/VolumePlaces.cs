@@ -228,9 +228,19 @@ internal sealed class VolumePlaces(ClusterState state)
             || singles.Find(each => each.Copies[0].NodeId != target.NodeId) is not { } apart)
             return "";
         return IsReady(apart.Copies[0])
-            ? $"; `orc volume move {apart.Volume} {HostnameOf(target)}` brings them together"
+            ? AdviceToMove(apart, target)
             : $"; it waits for {HostnameOf(apart.Copies[0])}, or for "
                 + AdviceToRestore(apart, IsReady(target) ? HostnameOf(target) : "NODE");
+    }
+
+    private string AdviceToMove(Bound apart, VolumeCopy target)
+    {
+        var (volume, to) = (Find(apart.Volume)!, HostnameOf(target));
+        if (volume.On(target.NodeId) is { LeftBehind: false })
+            return $"; {to} has other files of {volume.Name}, which block its move; if no service needs them, run "
+                + $"`orc volume rm --force {volume.Name} --node {to}`";
+        var from = RestoreAdvice.HasSeveral(volume) ? $" --node {HostnameOf(apart.Copies[0])}" : "";
+        return $"; `orc volume move {volume.Name} {to}{from}` brings them together";
     }
 
     // `orc volume move` copies only directories.
@@ -257,6 +267,7 @@ internal sealed class VolumePlaces(ClusterState state)
         refusals.Contains(Filter.NotDrained) ? "; orc volume move takes it elsewhere"
         : !refusals.All(r => r == Filter.Ready) ? ""
         : state.Cluster?.VolumeSchedules.Any(each => each.Volume == bound.Volume) == true
+            || RestoreAdvice.HasSeveral(Find(bound.Volume)!)
             ? $"; it waits for the node, or for {AdviceToRestore(bound)}"
         : "; it waits for the node, or for a backup (orc volume restore --node)";
 

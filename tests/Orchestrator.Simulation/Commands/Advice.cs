@@ -35,13 +35,14 @@ internal static partial class Advice
         if (cluster.Dice.Of(Command().Matches(message), _ => true) is not { } match)
             return;
         var (volume, nodeId) = (match.Groups["volume"].Value, match.Groups["node"].Value);
+        var holderId = match.Groups["holder"].Value;
         IEnumerable<VolumeCommand> commands = match.Groups["verb"].Value switch
         {
             "keep" when HasFiles(cluster, volume, nodeId) => [new KeepCommand(volume, nodeId)],
             "keep" or "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
-            "move" when IsWhereRecorded(cluster, volume) => [new MoveCommand(volume, nodeId)],
-            "move" => [new RestoreCommand(volume, "")],
-            "rm --force" => [new RemoveCommand(volume, "", force: true)],
+            "move" when IsWhereRecorded(cluster, volume) => [new MoveCommand(volume, nodeId, holderId)],
+            "move" => [new RestoreCommand(volume, "", holderId)],
+            "rm --force" => [new RemoveCommand(volume, nodeId, force: true)],
             _ => Restores(cluster, service),
         };
         foreach (var command in commands)
@@ -68,10 +69,23 @@ internal static partial class Advice
         var ready = state.Nodes.Values.Where(node => node.Status == NodeStatus.NodeReady)
             .OrderByDescending(node =>
                 volumes.Any(name => state.Volumes.GetValueOrDefault(name)?.On(node.Id) is { LeftBehind: false }));
-        return ready.Take(1).SelectMany(_ => volumes, (node, name) => new RestoreCommand(name, node.Id));
+        return ready.Any() ? volumes.Select(name => Restore(state, service, name, [.. ready])) : [];
+    }
+
+    // A user restores the copy of the waiting service: in its place, or else on a node without another copy.
+    private static RestoreCommand Restore(ClusterState state, Service service, string name, List<Node> ready)
+    {
+        var copies = state.Volumes.GetValueOrDefault(name)?.Copies.Where(copy => !copy.LeftBehind).ToList() ?? [];
+        var message = MessageOf(state, service);
+        var own = copies.Find(copy => message.Contains($"{name}@{copy.NodeId}", StringComparison.Ordinal))
+            ?? copies.Find(copy => copy.IsOf(service.Id));
+        var target = ready.Find(node => node.Id == own?.NodeId)
+            ?? ready.Find(node => own is not null && !copies.Exists(copy => copy.NodeId == node.Id)) ?? ready[0];
+        return new RestoreCommand(name, target.Id, own?.NodeId ?? "");
     }
 
     [GeneratedRegex(
-        @"orc volume (?<verb>keep|failover|restore|move|rm --force) (?<volume>[\w.-]+)(( --node)? (?<node>n\d))?")]
+        @"orc volume (?<verb>keep|failover|restore|move|rm --force) (?<volume>[\w.-]+)(( --node)? (?<node>n\d))?"
+        + @"( --node (?<holder>n\d))?")]
     private static partial Regex Command();
 }

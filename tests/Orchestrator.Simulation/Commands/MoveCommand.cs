@@ -5,13 +5,13 @@ using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Simulation.Commands;
 
-internal sealed class MoveCommand(string name, string toId) : VolumeCommand
+internal sealed class MoveCommand(string name, string toId, string holderId = "") : VolumeCommand
 {
     public override string Text => $"volume move {name} {toId} --stop";
 
     public override IEnumerable<Func<bool>> Run(CommandCall call)
     {
-        var (volume, copy, from) = VolumeLookup.Copy(call.State, name, "");
+        var (volume, copy, from) = VolumeLookup.Copy(call.State, name, holderId);
         if (volume.On(toId) is { LeftBehind: false } || from.Status != NodeStatus.NodeReady || copy.LeftBehind
             || call.State.Nodes.GetValueOrDefault(toId)
                 is not { Status: NodeStatus.NodeReady, Availability: Availability.Active } to)

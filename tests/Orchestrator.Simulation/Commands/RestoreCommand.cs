@@ -6,13 +6,14 @@ namespace Orchestrator.Simulation.Commands;
 /// <summary>Restores a volume from a backup, which has the older half of its records.</summary>
 /// <param name="name">The volume.</param>
 /// <param name="nodeId">The node that gets the files. Empty: the node that has the volume.</param>
-internal sealed class RestoreCommand(string name, string nodeId) : VolumeCommand
+/// <param name="holderId">The node whose copy is replaced, if the volume has several.</param>
+internal sealed class RestoreCommand(string name, string nodeId, string holderId = "") : VolumeCommand
 {
     public override string Text => $"volume restore {name} FILE --stop --node '{nodeId}'";
 
     public override IEnumerable<Func<bool>> Run(CommandCall call)
     {
-        var (_, node, replaced) = RestorePlace.Of(call.State, new SnapshotVolumeRequest { Name = name, Node = nodeId });
+        var (_, node, replaced) = RestorePlace.Of(call.State, name, holderId, nodeId);
         if (replaced is not null)
             yield return call.Hold(name, replaced.Id);
         var owed = call.Cluster.Records.Owed(name);
