@@ -54,6 +54,11 @@ public static class ReplicaOutcome
         return final;
     }
 
+    /// <summary>A server that has ended with its machine has not failed, so no rollout may blame its version.</summary>
+    public static Observed ExcuseLoss(this Observed final, ContainerExit? exit, ServiceSpec spec) =>
+        final.State == ReplicaState.Failed && exit is { IsLost: true } && !spec.IsJob()
+            ? new Observed(final) { State = ReplicaState.Orphaned } : final;
+
     private static (ReplicaState, string) Judge(ReplicaState state, ReplicaGoal goal, ContainerExit? exit,
         string? unhealthy)
     {

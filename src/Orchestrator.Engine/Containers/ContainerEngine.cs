@@ -370,8 +370,8 @@ public sealed class ContainerEngine : IDisposable
             return;
         }
         container.Signal(Signals.Kill);
-        await EndAsync(container, new ContainerExit(
-            137, Signals.Kill, false, Now, "its keeper is gone" + await FailureToDeleteAsync(container)));
+        var cause = "its machine has restarted, or its keeper is gone" + await FailureToDeleteAsync(container);
+        await EndAsync(container, new ContainerExit(137, Signals.Kill, false, Now, cause) { IsLost = true });
     }
 
     /// <summary>Kills the container's remaining processes, and removes its runtime state and cgroup.</summary>

@@ -23,7 +23,13 @@ public enum ContainerState
 /// <param name="Error">Set if the real exit code is unknown, because the machine restarted or the process that
 /// supervises containers (`orc-runtime keeper`) was gone. The exit code is then -1, or 137 if the container was
 /// killed.</param>
-public sealed record ContainerExit(int ExitCode, int Signal, bool OomKilled, long FinishedAtUnixMs, string? Error = null);
+public sealed record ContainerExit(
+    int ExitCode, int Signal, bool OomKilled, long FinishedAtUnixMs, string? Error = null)
+{
+    /// <summary>True if this engine has found the container without a keeper, as after a loss of power.</summary>
+    [JsonIgnore]
+    public bool IsLost { get; init; }
+}
 
 /// <summary>Identifies a process. The start time, in clock ticks since boot, distinguishes it from a later process with
 /// the same pid.</summary>

@@ -44,4 +44,18 @@ public sealed class ReplicaOutcomeTests
         ReplicaOutcome.Of(s_running, ReplicaGoal.Run, null, null, 100);
         Assert.Equal(ReplicaState.Running, s_running.State);
     }
+
+    [Theory]
+    [InlineData(true, RestartCondition.Any, ReplicaState.Orphaned)]
+    [InlineData(true, RestartCondition.None, ReplicaState.Failed)]
+    [InlineData(false, RestartCondition.Any, ReplicaState.Failed)]
+    public void A_reboot_is_no_failure_of_a_server(bool isLost, RestartCondition condition, ReplicaState expected)
+    {
+        var exit = new ContainerExit(137, 9, false, 1) { IsLost = isLost };
+        var spec = new ServiceSpec { Restart = new RestartPolicy { Condition = condition } };
+
+        var final = ReplicaOutcome.Of(new Observed { State = ReplicaState.Running }, ReplicaGoal.Run, exit, null, 1);
+
+        Assert.Equal(expected, final.ExcuseLoss(exit, spec).State);
+    }
 }
