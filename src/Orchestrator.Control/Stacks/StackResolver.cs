@@ -73,9 +73,9 @@ internal sealed class StackResolver(
         RefuseAny(preview is null ? [] : PreviewRules.Errors(spec));
         confinement.Check(spec);
         // A spec equals the stored one only when its mounts have their files.
-        RefuseAny([.. ScaleObstacles.Of(state, spec)]);
+        RefuseAny([.. ScaleObstacles.Of(state, spec), .. DeviceVolumes.Errors(state, spec)]);
         warnings.AddRange([.. ImportWarnings.Of(state, spec), .. LabelWarnings.Of(state, spec)]);
-        warnings.AddRange(OutageWarnings.Of(state, spec));
+        warnings.AddRange([.. OutageWarnings.Of(state, spec), .. DeviceVolumes.Warnings(spec)]);
         return new(spec, state, [.. contents, .. project.Contents], [.. warnings, .. project.Warnings], project.Answer)
         {
             Preview = preview is null ? null : options, PreviewData = preview?.DataOf(spec),

@@ -1,0 +1,30 @@
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
+
+namespace Orchestrator.Model.Stacks;
+
+/// <summary>The cluster takes a volume with <c>driver_opts</c> for a share of all nodes, and keeps no record of it.
+/// Users of Docker also reach a second local disk that way.</summary>
+public static class DeviceVolumes
+{
+    public static IEnumerable<string> Warnings(StackSpec stack) =>
+        from spec in stack.Services
+        from mount in spec.Container.Mounts
+        where spec.Mode != ServiceMode.Global && mount is { ReadOnly: false, Ephemeral: false }
+        let device = mount.DriverOptions.GetValueOrDefault("device", "")
+        where device is ['/', not '/', ..]
+        select $"service {spec.Name}: volume {mount.Source} has driver_opts, so it gets no backups, and its replicas "
+            + "can start on another node without its data; unless all nodes share it, mount its directory by its path";
+
+    /// <summary>A node refuses such a mount only after the old replica has stopped.</summary>
+    public static IEnumerable<string> Errors(ClusterState state, StackSpec stack) =>
+        from spec in stack.Services
+        from mount in spec.Container.Mounts
+        where mount.DriverOptions.Count > 0
+        let name = VolumeNames.Of(stack.Name, mount) ?? ""
+        where state.Volumes.GetValueOrDefault(name)?.Copies.Any(copy => copy.Filled) == true
+            && SentMounts.Current(state, stack.Name)
+                .Any(old => old.DriverOptions.Count == 0 && VolumeNames.Of(stack.Name, old) == name)
+        select $"service {spec.Name}: volume {mount.Source} cannot get driver_opts, because a node has its files; give "
+            + $"it another name, or copy it to a directory with `orc volume rename {name} PATH --stop`";
+}
