@@ -12,6 +12,9 @@ namespace Orchestrator.Engine.Snapshots;
 /// are frozen for the last one.</summary>
 public sealed class VolumeSnapshot(ContainerEngine engine, string name)
 {
+    internal const string WayWithoutCopy = "; the copy goes to the agent's disk, and a snapshot or a schedule with "
+        + "--stop needs none, because it stops the replicas meanwhile";
+
     /// <summary>The time for which the containers were frozen.</summary>
     public TimeSpan Frozen { get; private set; }
 
@@ -33,9 +36,7 @@ public sealed class VolumeSnapshot(ContainerEngine engine, string name)
         var directory = engine.Volumes.NewTemporary();
         try
         {
-            needed.CheckFits(
-                $"a copy of volume {name}", engine.Volumes.Free,
-                "; --stop needs no copy, and stops what uses the volume meanwhile");
+            needed.CheckFits($"a copy of volume {name}", engine.Volumes.Free, WayWithoutCopy);
             Directory.CreateDirectory(directory);
             using (var source = engine.Volumes.ReadInPasses(name, arrival))
             using (var copy = new TreeCopy(directory))
