@@ -41,6 +41,13 @@ public sealed class SmallDisk : IDisposable
         }
     }
 
+    public void UseUpInodes()
+    {
+        Assert.True(Run("mount", "-o", "remount,nr_inodes=1000", Path));
+        for (var used = _directory.GetFileSystemInfos("*", SearchOption.AllDirectories).Length; used < 980; used++)
+            File.WriteAllText($"{Path}/{used}", "");
+    }
+
     public void Dispose()
     {
         Run("umount", "-l", Path);

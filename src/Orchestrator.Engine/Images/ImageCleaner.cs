@@ -1,3 +1,5 @@
+using Orchestrator.Linux;
+
 namespace Orchestrator.Engine.Images;
 
 /// <summary>Removes unused images before they fill the disk, the least recently used first. It keeps images that a
@@ -48,12 +50,13 @@ public sealed class ImageCleaner(
         }
     }
 
-    /// <summary>Returns the used share of the file system that holds a directory. Space that only root may use counts
-    /// as used.</summary>
+    /// <summary>Returns the used share of the file system that holds a directory, of its bytes or of its inodes.
+    /// Space that only root may use counts as used.</summary>
     public static double FullnessOf(string directory)
     {
-        var drive = new DriveInfo(directory);
-        return drive.TotalSize == 0 ? 0 : 1 - (double)drive.AvailableFreeSpace / drive.TotalSize;
+        static double Used(double free, double total) => total == 0 ? 0 : 1 - free / total;
+        var disk = FileSystem.Space(directory);
+        return Math.Max(Used(disk.AvailableBytes, disk.TotalBytes), Used(disk.FreeFiles, disk.TotalFiles));
     }
 
     private List<StoredImage> Remove(IEnumerable<StoredImage> candidates, Func<bool> isEnough)

@@ -97,7 +97,7 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
         if (candidates.Count == 0 || !CanFit(neededBytes, candidates))
             return;
         foreach (var record in candidates)
-            if (SpareBytes() < neededBytes)
+            if (SpareBytes() < neededBytes || LacksInodes())
                 Delete(record.Id);
     }
 
@@ -200,6 +200,8 @@ public sealed class ReplacedStore(string root, VolumePool pool, Func<long> nowMs
     private bool CanFit(long neededBytes, List<ReplacedRecord> candidates) =>
         neededBytes - DiskRoom.FreeAt(root).Bytes is var missingBytes && (missingBytes <= 0
             || missingBytes <= candidates.Sum(record => FileTree.SizeBytes(DirectoryOf(record.Id))));
+
+    private bool LacksInodes() => FileSystem.Space(root) is var disk && disk.FreeFiles < disk.TotalFiles / 20;
 
     private long SpareBytes()
     {

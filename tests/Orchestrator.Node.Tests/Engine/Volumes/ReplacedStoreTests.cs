@@ -1,4 +1,5 @@
 using Orchestrator.Engine;
+using Orchestrator.Engine.Images;
 using Orchestrator.Engine.Volumes;
 using Orchestrator.Tests.Engine.Volumes.Pool;
 using Xunit;
@@ -217,6 +218,18 @@ public sealed class ReplacedStoreTests : IDisposable
         _volumes.Settle(media.Path, "restore");
 
         Assert.True(File.Exists(Path.Combine(media.Path, ".orc-arrival.restore.old/film")));
+    }
+
+    [Fact]
+    public void A_disk_without_inodes_counts_as_full()
+    {
+        Replaced.Deletable = [SetAside("old")];
+        _disk.UseUpInodes();
+
+        Replaced.Expire();
+
+        Assert.Empty(Ids());
+        Assert.InRange(ImageCleaner.FullnessOf(_disk.Path), ImageCleaner.BeginsAt, 1);
     }
 
     private static IEnumerable<string> Contents(VolumeStore volumes) => volumes.ReplacedFiles.List()
