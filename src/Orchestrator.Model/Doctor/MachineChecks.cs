@@ -34,12 +34,13 @@ public static class MachineChecks
                             + "containers use it");
                 continue;
             }
-            if (disk.FreeBytes < Math.Max(BytesLeast, disk.TotalBytes / 100 * PercentLeast))
+            var wantedBytes = Math.Min(BytesLeast, disk.TotalBytes / 4);
+            if (disk.FreeBytes < Math.Max(wantedBytes, disk.TotalBytes / 100 * PercentLeast))
                 yield return Finding("disk",
                     $"the disk with {disk.Path} is nearly full: {Amount.Bytes(disk.FreeBytes)} of "
                     + $"{Amount.Bytes(disk.TotalBytes)} are free",
-                    "free space with orc image prune, orc container prune and orc volume prune; to find other large "
-                    + "files, run du -xh --max-depth 2");
+                    "find large data with orc volume ls -s and orc volume replaced; on that machine, run orc image "
+                    + "prune -a, and du -xh --max-depth 2 for other files");
             if (disk.TotalFiles > 0 && disk.FreeFiles < disk.TotalFiles / 100 * PercentLeast)
                 yield return Finding("disk",
                     $"the disk with {disk.Path} has room for only {disk.FreeFiles} more files (inodes) of "
