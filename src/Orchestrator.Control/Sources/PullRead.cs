@@ -63,12 +63,23 @@ internal sealed class PullRead(SourceParts parts, GitSource followed, GitPull as
         order.Commit = asked.Base.Length > 0 ? asked.Base : source.Head.Id;
         var (before, trouble) = await parts.Orders.ReadAsync(nodes, order, stop);
         read.Problem = trouble?.Kind is GitProblemKind.NoRef or GitProblemKind.BadCommit ? null : trouble;
+        var known = before.Stacks.Concat(await ReadHeadAsync(source, nodes, order, stop)).ToList();
         foreach (var stack in found.Stacks.Take(SourceLayout.StacksMost).Where(IsPlain))
-            (before.Stacks.Contains(stack) ? read.Unchanged : read.Changed).Add(new ReadStack
+            (known.Contains(stack) ? read.Unchanged : read.Changed).Add(new ReadStack
             {
                 Directory = stack.Directory, Name = SourceLayout.StackOf(source.Settings, stack.Directory),
             });
         return read;
+    }
+
+    // After a rebase, a forge can still name the former base. A stack that equals the branch needs no preview anyway.
+    private async Task<IEnumerable<ReadStack>> ReadHeadAsync(
+        GitSource source, IReadOnlyList<Node> nodes, ReadOrder ofBase, CancellationToken stop)
+    {
+        if (ofBase.Commit == source.Head.Id)
+            return [];
+        var (head, _) = await parts.Orders.ReadAsync(nodes, new ReadOrder(ofBase) { Commit = source.Head.Id }, stop);
+        return head.Stacks;
     }
 
     private static bool IsPlain(ReadStack stack) => stack.Directory == GitRuns.Clean(stack.Directory, NameMost);

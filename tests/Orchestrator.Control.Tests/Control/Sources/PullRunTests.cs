@@ -90,6 +90,16 @@ public sealed class PullRunTests : IAsyncLifetime
         end.SetResult(true);
     }
 
+    [Fact]
+    public async Task A_stack_that_equals_the_branch_gets_no_preview_from_an_outdated_base()
+    {
+        _forge.Open(1, _team.Node.Commit(""), false)["merge_base"] = _team.Node.Commit("command: [older]");
+
+        await PollAsync(() => _team.Source.Pulls.Any(pull => pull.Read == pull.Commit));
+
+        Assert.DoesNotContain(_team.Source.Runs, run => run.Pull is not null);
+    }
+
     private void Open(int number, string keys, bool isFork = false) =>
         _forge.Open(number, _team.Node.Commit(keys), isFork)["merge_base"] = _team.Source.Head.Id;
 
