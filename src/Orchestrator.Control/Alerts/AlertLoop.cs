@@ -40,7 +40,25 @@ internal sealed class AlertLoop(ReplicatedStore store, Proposals proposals, Func
 
     public void NoteResult(AlertChannel channel, Sending result) => _results[channel.Name] = result;
 
-    public async Task RunAsync(LeaderWork work, Func<IEnumerable<Finding>> find, CancellationToken cancellation)
+    public async Task RunAsync(LeaderWork work, Func<IEnumerable<Finding>> find, CancellationToken cancellation) =>
+        await Together.RunAsync(cancellation, stop => WatchFindingsAsync(work, find, stop), WatchRoomAsync);
+
+    private async Task WatchRoomAsync(CancellationToken cancellation)
+    {
+        for (var disk = new FullDiskAlert(); ; await Tick.NextAsync(s_pause, cancellation))
+        {
+            var (state, nowMs) = (store.State, proposals.NowMs);
+            if (disk.Next(store.IsFull, nowMs) is not { } alert || state.Cluster is { IsDrill: true }
+                || AlertRules.IsSilenced(alert, state.Alerts, nowMs))
+                continue;
+            var channels = state.Alerts.Channels.Where(each => each is { Stack: "", Kind: not ChannelKind.Ping });
+            await Task.WhenAll(channels.Select(async channel =>
+                NoteResult(channel, await SendAsync(channel, Word(channel, [alert], state), cancellation))));
+        }
+    }
+
+    private async Task WatchFindingsAsync(
+        LeaderWork work, Func<IEnumerable<Finding>> find, CancellationToken cancellation)
     {
         var (rounds, sending) = (new AlertRounds(), new Dictionary<AlertChannel, Task>());
         for (_tracker = null; ; _tracker = rounds.Tracker)

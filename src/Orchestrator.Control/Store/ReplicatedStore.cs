@@ -50,6 +50,8 @@ public sealed partial class ReplicatedStore : IAsyncDisposable
 
     public bool IsLeader => _leadership.Current is not null;
 
+    public bool IsFull => _room.IsFull;
+
     public ulong Term => _node?.Term ?? 0;
 
     /// <summary>The Raft address of the leader, or null if no leader is known.</summary>

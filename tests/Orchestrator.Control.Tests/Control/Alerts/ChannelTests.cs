@@ -5,6 +5,7 @@ using Orchestrator.Control.Alerts;
 using Orchestrator.Model;
 using Orchestrator.Model.Alerts;
 using Orchestrator.Tests.Control.Users;
+using Orchestrator.Transport;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Alerts;
@@ -66,6 +67,25 @@ public sealed class ChannelTests : IDisposable
         Assert.False(refusal.IsCompleted);
         Assert.Contains("no answer within 20 s", await refusal);
         Assert.Empty(cluster.State.Alerts.Channels);
+    }
+
+    [Fact]
+    public async Task A_leader_that_can_store_nothing_still_tells_of_its_full_disk()
+    {
+        using var disk = SmallDisk.Mount();
+        await using var group = new ServerGroup();
+        await group.AddAsync(group.Options() with { DataDirectory = Path.Combine(disk.Path, "data") });
+        using var server = new ServerChannel([group.Servers[0].ApiAddress], group.Credentials(Role.Admin));
+        var channel = new AlertChannel { Name = "ops", Kind = ChannelKind.Webhook };
+        using var call = new Alerting.AlertingClient(server).SetChannelAsync(
+            new SetChannelRequest { Channel = channel, Secret = Url }, cancellationToken: ServerGroup.Deadline);
+        await Task.WhenAll(call.ResponseAsync, ReceiveAsync());
+
+        disk.Fill("fill");
+        await Wait.UntilAsync(async () => (await ReceiveAsync()).Contains("disk is full, so failed replicas"));
+
+        File.Delete(Path.Combine(disk.Path, "fill"));
+        await Wait.UntilAsync(async () => (await ReceiveAsync()).Contains("the cluster no longer has its disk"));
     }
 
     private async Task<string> ReceiveAsync(int status = 200)
