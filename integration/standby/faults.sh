@@ -155,6 +155,10 @@ await "data without the key" is_text kept
 expect "the gaps between the two volumes" "" "$(db 'cat /a/gaps' | grep -vx '[01]' || true)"
 orc stack rm pair look >/dev/null
 await "removal" eval 'orc volume prune --cluster --force; ! mentions "pair_|look_" orc volume ls'
+# Pruned volumes stay for a day.
+delete_replaced() {
+  for id in $(orc volume replaced -o json | jq -r '.[].id'); do orc volume replaced --rm "$id"; done
+}
 for host in agent{1,2,3}; do
-  await "empty pool on $host" eval "! lab run $host find $(pool $host) -mindepth 2 | grep ."
+  await "empty pool on $host" eval "delete_replaced; ! lab run $host find $(pool $host) -mindepth 2 | grep ."
 done
