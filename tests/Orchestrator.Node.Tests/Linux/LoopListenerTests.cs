@@ -103,7 +103,10 @@ public sealed class LoopListenerTests : IDisposable
         client.WriteByte(1);
         await client.CopyToAsync(received, TestContext.Current.CancellationToken);
 
-        Assert.Equal(!isClosed, await answering);
+        var isSent = await answering;
+        // The answer ends on a thread that waits for sockets. The next test would continue there, and block it.
+        await Task.Yield();
+        Assert.Equal(!isClosed, isSent);
         Assert.True(received.ToArray().AsSpan().SequenceEqual(isClosed ? [] : data));
     }
 
