@@ -5,7 +5,7 @@ namespace Orchestrator.Model.Standbys;
 
 /// <summary>Keeps track of the nodes that may extend an owner's lease, and ends that when the owner is silent.
 /// </summary>
-internal static class LeaseRecalls
+public static class LeaseRecalls
 {
     /// <summary>Returns whether the standby could extend the lease, but the state does not allow it yet.</summary>
     public static bool IsUnlisted(StandbyGroup group) => group.State.FormatLevel >= FormatLevel.Fourth

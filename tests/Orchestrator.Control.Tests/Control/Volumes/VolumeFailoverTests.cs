@@ -1,4 +1,9 @@
+using Grpc.Core;
+using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
+using Orchestrator.Model.Standbys;
+using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 using Xunit;
 using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 
@@ -64,6 +69,24 @@ public sealed class VolumeFailoverTests
 
         await cluster.RunsOnAsync("b");
         Assert.Empty(cluster["a"].Calls);
+    }
+
+    [Fact]
+    public async Task A_failover_waits_for_a_replica_that_restored_servers_do_not_know()
+    {
+        await using var cluster = await StartAsync(losesOwner: true);
+        await cluster.LoseOwnerAsync();
+        var known = cluster.Group;
+        var owner = new Node(known.Owner!) { Unclaimed = { new FoundReplica { Spec = known.Specs.First() } } };
+        var volume = known.Volumes[0].Clone();
+        volume.On("a")!.Standby = new VolumeStandby { Extenders = { "b" } };
+        var state = new ClusterState { Nodes = known.State.Nodes.SetItem("a", owner) };
+        var facts = new StandbyFacts(new Dictionary<string, StandbyReport>(), 0, _ => default);
+
+        var refusal = Assert.Throws<RpcException>(
+            () => VolumeFailover.FindCopy(known with { State = state, Volumes = [volume] }, facts));
+
+        Assert.Contains("may still write to it on a", refusal.Status.Detail);
     }
 
     [Fact]
