@@ -60,6 +60,8 @@ internal sealed class RolloutProgress
     /// that run the new version before all others.</summary>
     public void Begin(SlotView view) => _canariesLeft -= HasBegun(view) ? 0 : 1;
 
+    public bool HasPaused => _service.Rollout is { State: RolloutState.RolloutPaused, RolledBack: 0 };
+
     private bool IsStopped => IsHalted || (IsLate && _policy.FailureAction != FailureAction.Continue) || _service.Rollout?.Held == true;
 
     // These services keep an old replica while the new version is tried, so the old version must be awake first.

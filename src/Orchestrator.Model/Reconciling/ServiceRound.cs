@@ -292,7 +292,7 @@ internal sealed partial class ServiceRound(
         var last = view.Ended.LastOrDefault(e => (leaving is null || e.CreatedRevision > leaving.CreatedRevision)
             && !IsGivenUp(e) && (IsCurrent(e) || !e.LacksImage()));
         var restored = Restored(view, leaving is not null && _moves.MustLeave(leaving) ? leaving : last)
-            ?? (last is null && leaving is null ? BesideCanaries(view) : null);
+            ?? (last is null && leaving is null ? FindProven(view) : null);
         var decision = last is null || (!IsCurrent(last) && restored is null) ? RestartDecision.AtOnce(Unproven(view, leaving))
             : RestartRule.After(last, service.Spec.Restart);
         if (!decision.Restart)
@@ -328,9 +328,9 @@ internal sealed partial class ServiceRound(
     private bool MeetsDemands(Replica replica) =>
         round.State.Accounts.DemandsOn(service.Stack).AreMetBy(ReplicaLimits.SpecFor(round.State, service, replica));
 
-    // A slot that scaling adds must not run a version that nobody has promoted.
-    private Replica? BesideCanaries(SlotView view) =>
-        service.Spec.Mode == ServiceMode.Replicated && _rollout.IsCanary
+    // A slot that scaling adds must not run a version that has failed, or that nobody has promoted.
+    private Replica? FindProven(SlotView view) =>
+        service.Spec.Mode == ServiceMode.Replicated && (_rollout.IsCanary || _rollout.HasPaused)
             ? Restored(view, replicas.All.Where(r => r.IsServing() && !IsCurrent(r)).MaxBy(r => r.SpecRevision)) : null;
 
     // A replica may have to move before it has run long enough to count as stable. Then its successor keeps the slot's

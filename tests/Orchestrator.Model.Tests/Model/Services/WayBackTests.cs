@@ -92,6 +92,18 @@ public sealed class WayBackTests
     }
 
     [Fact]
+    public void Replicas_that_are_added_after_a_failed_update_get_the_good_version()
+    {
+        var story = new UpdateStory(Web("one"));
+        story.Apply(Web("bad"));
+
+        story.Cluster.Do(new Operation { ScaleService = new ScaleService { ServiceId = story.Web.Id, Replicas = 4 } });
+        story.Cluster.Step();
+
+        Assert.Equal(3, ImagesOf(story).Count(image => image == "one"));
+    }
+
+    [Fact]
     public void The_history_of_an_update_lacks_what_was_undone_before_it()
     {
         var story = new UpdateStory(Web("one"), UpdateStory.Followed("db"));
