@@ -47,26 +47,20 @@ internal sealed class Conversation(Socket socket, FrameStream frames) : IDisposa
     /// <summary>
     /// Receives the next frame. Frames that only report that the other side is still working are skipped.
     /// </summary>
-    public async Task<Frame> ReceiveAsync()
-    {
-        while (true)
-            if (await frames.ReadAsync(_limit.Token).ConfigureAwait(false) is { Kind: not FrameKind.Working } frame)
-                return frame;
-    }
-
-    public async Task<Answer> ReceiveAnswerAsync() => AnswerIn(await ReceiveAsync().ConfigureAwait(false));
-
     /// <param name="givesUp">Is asked whenever the other side reports that it is still working.</param>
-    public async Task<Answer> ReceiveAnswerAsync(Func<bool> givesUp)
+    public async Task<Frame> ReceiveAsync(Func<bool>? givesUp = null)
     {
         while (true)
         {
             if (await frames.ReadAsync(_limit.Token).ConfigureAwait(false) is { Kind: not FrameKind.Working } frame)
-                return AnswerIn(frame);
-            if (givesUp())
+                return frame;
+            if (givesUp?.Invoke() == true)
                 throw new TimeoutException("the other servers cannot wait any longer for this one");
         }
     }
+
+    public async Task<Answer> ReceiveAnswerAsync(Func<bool>? givesUp = null) =>
+        AnswerIn(await ReceiveAsync(givesUp).ConfigureAwait(false));
 
     public static Answer AnswerIn(Frame frame) =>
         frame.Kind == FrameKind.Answer ? Answer.Parse(frame.Body)
