@@ -33,6 +33,10 @@ internal static class ChosenAddress
             .Where(a => subnet.Contains(a) && !subnet.IsInVirtualRange(a)).ToHashSet(StringComparer.Ordinal);
     }
 
+    /// <summary>Returns the addresses that a stack asks for, also for services that are not stored yet.</summary>
+    public static IEnumerable<string> Reserved(Draft draft, string stack, Network network) =>
+        draft.Level < FormatLevel.Fifth ? [] : AskedFor(draft, stack, network).Select(asked => asked.Address);
+
     public static Refusal Refused(string serviceId, Network network, string address, string reason) =>
         Refuse.Conflict($"service {serviceId}: address {address} in network {network.Id} {reason}; choose another one");
 

@@ -8,7 +8,7 @@ internal static class VirtualIps
     /// that the service already has, or else a free one. If none is possible, the result has the reason.</summary>
     public static (string Address, Refusal? Refusal) Choose(
         Service service, NetworkAttachment attachment, Network network, string? kept, IEnumerable<Service> services,
-        int level = FormatLevel.Newest)
+        int level = FormatLevel.Newest, IEnumerable<string>? reserved = null)
     {
         var subnet = Subnet.Of(network);
         if (attachment.Address.Length > 0)
@@ -17,6 +17,7 @@ internal static class VirtualIps
         if (kept is not null)
             return (kept, null);
         var taken = services.Select(s => s.VirtualIps.GetValueOrDefault(network.Id)).OfType<string>().ToHashSet(StringComparer.Ordinal);
+        taken.UnionWith(reserved ?? []);
         return subnet.VirtualIps().FirstOrDefault(ip => !taken.Contains(ip)) is { } free ? (free, null)
             : ("", Refuse.Exhausted($"service {service.Id}: network {network.Id} has no virtual IP left: {subnet} has {subnet.VirtualIpCount} "
                 + "and each service takes one; use another network, or a larger subnet"));

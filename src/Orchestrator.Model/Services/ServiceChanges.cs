@@ -138,7 +138,8 @@ internal static class ServiceChanges
             if (draft.Network(NetworkNames.IdOf(service.Stack, attachment)) is not { } network)
                 continue;
             var (address, refusal) = VirtualIps.Choose(
-                service, attachment, network, kept.GetValueOrDefault(network.Id), draft.Services, draft.Level);
+                service, attachment, network, kept.GetValueOrDefault(network.Id), draft.Services, draft.Level,
+                ChosenAddress.Reserved(draft, service.Stack, network));
             if (refusal is not null)
                 return refusal;
             service.VirtualIps[network.Id] = address;

@@ -47,6 +47,18 @@ public sealed class ChosenAddressTests
     }
 
     [Fact]
+    public void No_service_takes_the_address_that_a_later_one_has_chosen()
+    {
+        var stack = On("shop", "172.28.0.0/24", "172.28.0.2");
+        stack.Services.Insert(0, Web("", "").With(spec => spec.Name = "api"));
+
+        _cluster.Do(Specs.Put(stack));
+
+        var addresses = _cluster.State.Services.Values.Select(service => service.VirtualIps["shop_lan"]);
+        Assert.Equal(["172.28.0.3", "172.28.0.2"], addresses);
+    }
+
+    [Fact]
     public void In_a_large_network_each_node_keeps_two_addresses()
     {
         Assert.Equal(
