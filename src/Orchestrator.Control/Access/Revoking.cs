@@ -5,6 +5,7 @@ using Orchestrator.Control.Trust;
 using Orchestrator.Model;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
+using Orchestrator.Model.Users;
 
 namespace Orchestrator.Control.Access;
 
@@ -90,10 +91,9 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
     {
         if (kind == CredentialKind.CredentialAdmin)
         {
-            yield return $"administrator {name} could read the join tokens; `orc cluster token rotate` replaces them";
-            if (state.Access.Tokens.Values.Any(t => t.ExpiresMs == 0 || t.ExpiresMs > nowMs))
-                yield return $"administrator {name} may have made some of the other join tokens, which still work; "
-                    + "`orc cluster token ls` lists them, and `orc cluster token rm` removes them";
+            var left = new RemainingAccess(state, $"context:{name}", Rights.All, nowMs);
+            foreach (var warning in left.OfJoinTokens($"administrator {name}").Concat(left.Warnings()))
+                yield return warning;
             foreach (var made in state.Access.Administrators.Values.Where(
                 a => a.CreatedBy == name && a.Name != name && !IsRevoked(state, a)))
                 yield return $"administrator {name} made the context of administrator {made.Name}, which still works";

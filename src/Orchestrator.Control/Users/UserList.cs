@@ -5,6 +5,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Users;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Users;
@@ -43,12 +44,13 @@ internal sealed class UserList(ReplicatedStore store, Proposals proposals, Func<
 
     public async Task<RemoveUserResponse> RemoveAsync(UserName user, Caller caller, CancellationToken cancellation)
     {
+        await store.ReadBarrierAsync(cancellation);
+        var rights = new Rights(store.State.Accounts.Users.GetValueOrDefault(user.Name)?.Grants ?? []);
         await ChangeAsync(new() { RemoveUser = user.Name }, caller, cancellation);
-        var tokens = store.State.Accounts.Logins.Values.Where(token => token.CreatedBy == user.Name)
-            .Select(token => $"the token {token.Name}, which still works; run `orc token rotate {token.Id}`");
-        var contexts = store.State.Access.Administrators.Values.Where(made => made.CreatedBy == user.Name)
-            .Select(made => $"a context for {made.Name}; `orc cluster revoke admin {made.Name}` ends it");
-        return new() { Warnings = { tokens.Concat(contexts).Select(text => $"{user.Name} has made {text}") } };
+        var left = new RemainingAccess(store.State, user.Name, rights, proposals.NowMs);
+        var contexts = store.State.Access.Administrators.Values.Where(made => made.CreatedBy == user.Name).Select(
+            made => $"{user.Name} has made a context for {made.Name}; `orc cluster revoke admin {made.Name}` ends it");
+        return new() { Warnings = { left.Warnings(), contexts, left.WasOwner ? left.OfJoinTokens(user.Name) : [] } };
     }
 
     private User Create(InviteUserRequest request, AccessToken invitation) => new()

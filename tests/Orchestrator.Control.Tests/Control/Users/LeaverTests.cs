@@ -1,0 +1,31 @@
+using Grpc.Core;
+using Orchestrator.Model;
+using Xunit;
+
+namespace Orchestrator.Tests.Control.Users;
+
+public sealed class LeaverTests
+{
+    private const string Owner = "'grants':[{'role':4}]";
+
+    [Theory]
+    [InlineData("Accounts/RemoveUser", "'name':'mark'")]
+    [InlineData("ClusterAccess/Revoke", "'kind':'CREDENTIAL_ADMIN','name':'admin','force':true")]
+    public async Task The_end_of_an_owner_names_each_way_in_that_stays(string method, string request)
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Accounts/InviteUser", $"'name':'mark',{Owner}");
+        await cluster.Owner.AskAsync("Accounts/InviteUser", $"'name':'successor',{Owner}");
+        var job = await cluster.AsAsync("owner");
+        await job.AskAsync("Accounts/CreateToken", $"'name':'child',{Owner}");
+        var shop = cluster.Shop("x-orc-http: {host: shop.test, port: 80}");
+        await job.AskAsync("Api/ApplyCompose", shop);
+        await job.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Stack = "shop.try" });
+
+        var warnings = $"{(await job.AskAsync(method, request))["warnings"]}";
+
+        Assert.All(
+            ["token child", "orc user reset successor", "join tokens", "orc preview rm shop.try"],
+            way => Assert.Contains(way, warnings));
+    }
+}
