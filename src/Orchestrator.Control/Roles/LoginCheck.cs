@@ -61,10 +61,8 @@ internal sealed class LoginCheck(
     private Rights? FindRights(Login login) =>
         !IsRevoked(login, store.State) && login.ExpiresMs > NowMs ? store.State.Accounts.RightsOf(login) : null;
 
-    private static bool IsRevoked(Login login, ClusterState state) => !state.Accounts.Logins.ContainsKey(login.Id)
-        || (login.Kind == LoginKind.Context
-            ? state.Access.Find(CredentialKind.CredentialAdmin, login.Name, login.Origin) is not null
-            : login.Origin.Length > 0 && !state.Accounts.Logins.ContainsKey(login.Origin));
+    private static bool IsRevoked(Login login, ClusterState state) =>
+        !state.Accounts.Logins.ContainsKey(login.Id) || state.Accounts.HasLostOrigin(login, state.Access);
 
     private Caller Identify(Caller caller, HttpRequest request)
     {

@@ -17,6 +17,8 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         Login session, Caller caller, CancellationToken cancellation, params ChangeAccounts[] before)
     {
         caller.Actor.Call?.User = AccountRecords.NameOf(session);
+        if (HasEnded(session))
+            throw Refusals.Unauthenticated("the login that has made this link has ended");
         var leftMs = session.ExpiresMs > 0 ? session.ExpiresMs - time.GetUtcNow().ToUnixTimeMilliseconds()
             : long.MaxValue;
         return IssueAsync(session, Math.Min(AccountRules.SessionMs, leftMs), caller, before, cancellation);
@@ -43,19 +45,21 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
 
     public Task<Nothing> RevokeAsync(LoginName request, Caller caller, CancellationToken cancellation)
     {
-        var login = Find(request.Name, caller);
-        Describe(caller, $"revoke login {login.Id} of {AccountRecords.NameOf(login)}", login);
-        return RemoveAsync(login, caller, cancellation);
+        var all = FindSessions(request.Name, caller) is [_, ..] sessions ? sessions : [Find(request.Name, caller)];
+        var ids = string.Join(", ", all.Select(login => login.Id));
+        Describe(caller, $"revoke login {ids} of {AccountRecords.NameOf(all[0])}", all[0]);
+        return RemoveAsync(all, caller, cancellation);
     }
 
     public Task<Nothing> LogOutAsync(Nothing _, Caller caller, CancellationToken cancellation) => RemoveAsync(
-        caller.Login ?? throw Refusals.Precondition("a context file is no login; `orc cluster revoke admin` ends it"),
+        [caller.Login ?? throw Refusals.Precondition("a context file is no login; `orc cluster revoke admin` ends it")],
         caller, cancellation);
 
     public async Task<ListLoginsResponse> ListAsync(Nothing _, Caller caller, CancellationToken cancellation)
     {
         await store.ReadBarrierAsync(cancellation);
-        return new() { Logins = { ManagedBy(caller).OrderBy(login => login.CreatedMs).Select(Show) } };
+        var shown = ManagedBy(caller).Where(login => !HasEnded(login)).OrderBy(login => login.CreatedMs).Select(Show);
+        return new() { Logins = { shown } };
     }
 
     public Task<Login> DescribeCallerAsync(Nothing _, Caller caller, CancellationToken __)
@@ -101,15 +105,24 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         };
     }
 
-    private async Task<Nothing> RemoveAsync(Login login, Caller caller, CancellationToken cancellation)
+    private async Task<Nothing> RemoveAsync(List<Login> logins, Caller caller, CancellationToken cancellation)
     {
-        await proposals.CommitAsync(caller, cancellation, new ChangeAccounts { RemoveLogin = login.Id });
+        await proposals.CommitAsync(
+            caller, cancellation, [.. logins.Select(login => new ChangeAccounts { RemoveLogin = login.Id })]);
         return new();
     }
 
+    private static bool IsToken(Login login, string name) =>
+        login.Kind == LoginKind.Token && (login.Name == name || AccountRecords.NameOf(login) == name);
+
+    // A token comes first if it has the name of a person, because scripts revoke tokens by their names.
+    private List<Login> FindSessions(string name, Caller caller) =>
+        ManagedBy(caller).Any(login => login.Id == name || IsToken(login, name)) ? []
+            : [.. ManagedBy(caller).Where(login => AccountRecords.NameOf(login) == name)];
+
     // The name is not repeated, because people may give the token itself.
     private Login Find(string name, Caller caller) => ManagedBy(caller).FirstOrDefault(login => login.Id == name)
-        ?? ManagedBy(caller).Where(login => login.Kind == LoginKind.Token && login.Name == name).ToList() switch
+        ?? ManagedBy(caller).Where(login => IsToken(login, name)).ToList() switch
         {
             [var only] => only,
             [] => throw Refusals.NotFound("no token or session has this id or name; `orc token ls` lists them"),
@@ -121,6 +134,8 @@ internal sealed class Logins(ReplicatedStore store, Proposals proposals, TimePro
         caller.Rights.OwnsCluster || login.Id == caller.Login?.Id
         || (login.Kind == LoginKind.Password && AccountRecords.NameOf(login) == caller.Name)
         || (login.Kind == LoginKind.Token && login.Grants.All(grant => caller.Rights.Has(Right.Own, grant.Stack))));
+
+    private bool HasEnded(Login login) => store.State.Accounts.HasLostOrigin(login, store.State.Access);
 
     private Login Show(Login login) => new(login)
     {

@@ -28,4 +28,17 @@ public sealed class LeaverTests
             ["token child", "orc user reset successor", "join tokens", "orc preview rm shop.try"],
             way => Assert.Contains(way, warnings));
     }
+
+    [Theory, InlineData("Accounts/RemoveUser"), InlineData("Accounts/RevokeLogin")]
+    public async Task A_link_ends_with_the_sessions_of_its_maker(string method)
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var alice = cluster.With((await LoginTests.EnrolAsync(cluster)).Token);
+        var link = $"'code':'{(await alice.AskAsync("Auth/CreateLink"))["code"]}'";
+
+        await cluster.Owner.AskAsync(method, "'name':'alice'");
+
+        await cluster.Stranger.RefusedAsync("Auth/RedeemLink", link, StatusCode.Unauthenticated);
+        Assert.Empty(cluster.State.Accounts.Logins);
+    }
 }
