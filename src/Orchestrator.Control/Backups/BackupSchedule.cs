@@ -41,12 +41,28 @@ internal sealed class BackupSchedule(
         Operation[] schedule =
             [.. secrets.Operations(key()), new Operation { SetBackupPlan = new() { Plan = request.Plan } }];
         var state = request.Plan.Everything ? StateAfter(schedule, secrets) : store.State;
+        await CheckRepositoriesAsync(state.Cluster!, cancellation);
         var reports = await new ScheduledBackup(new NodeBlobs(new NodeRelay(store, leader)), time).MakeAsync(
             state, new() { Plan = request.Plan }, key(), () => secrets, cancellation);
         if (reports[0].Error.Length > 0)
             throw Refusals.Precondition(
                 $"the backups were not scheduled, because the first one failed: {reports[0].Error}");
         return [.. schedule, .. reports.Select(report => new Operation { ReportBackup = new() { Backup = report } })];
+    }
+
+    // The cluster may be the only one that still knows the present password of a repository.
+    private async Task CheckRepositoriesAsync(Cluster planned, CancellationToken cancellation)
+    {
+        foreach (var next in planned.VolumeSchedules.Where(each => each is { OfCluster: true, Incremental: true }))
+        {
+            if (VolumeSchedules.Find(store.State.Cluster!, next.Volume, next.Node) is not { Record.Done: { } done } old
+                || old.Secrets.Version == next.Secrets.Version)
+                continue;
+            using var files = new ScheduleFiles(planned, next, key());
+            await PlaceCalls.RunAsync(
+                $"the backups were not scheduled: volume {next.Volume}",
+                stop => files.Incremental(done.Name).CheckPasswordAsync(stop), cancellation);
+        }
     }
 
     // A restore finds the volumes by their schedules, so even the first backup must have them.

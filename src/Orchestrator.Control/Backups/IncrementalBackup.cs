@@ -42,6 +42,15 @@ internal sealed class IncrementalBackup(IBackupPlace place, BackupPlan plan, Bac
         : $"a backup in {_settings.Repository} could not be read, and others may share its data; "
             + "`orc volume backup now` checks all of it";
 
+    /// <summary>Fails if the password does not open the repository. Returns false if there is none.</summary>
+    public async Task<bool> CheckPasswordAsync(CancellationToken cancellation)
+    {
+        if (await MissingAsync(cancellation) is not null)
+            return false;
+        await RunAsync(["cat", "config", "--no-lock"], cancellation);
+        return true;
+    }
+
     /// <summary>Creates the repository, or checks that it can take a backup.</summary>
     /// <param name="stored">The names of the backups in the place.</param>
     /// <param name="cancellation">Ends the work.</param>

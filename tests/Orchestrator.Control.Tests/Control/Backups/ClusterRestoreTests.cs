@@ -62,6 +62,23 @@ public sealed class ClusterRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_password_that_does_not_open_the_repositories_changes_nothing()
+    {
+        Assert.SkipUnless(ResticSettings.IsInstalled, "needs restic");
+        await using var cluster = await StartShopAsync();
+        var plan = new BackupPlan { Place = Place.Path, Schedule = "@daily", Keep = 2, Everything = true };
+        plan.Incremental = true;
+        async Task ScheduleAsync(string password) =>
+            await cluster.Api.ScheduleBackupsAsync(new() { Plan = plan, Password = password }, cancellationToken: Stop);
+        await ScheduleAsync(Password);
+        var secrets = cluster.State.Secrets.Keys.ToList();
+
+        Assert.Contains("another password", await RefusalAsync(() => ScheduleAsync("a better horse")));
+
+        Assert.Equal(secrets, cluster.State.Secrets.Keys);
+    }
+
+    [Fact]
     public async Task The_loop_saves_a_later_stack_and_reports_a_node_that_fails()
     {
         await using var cluster = await StartShopAsync();
