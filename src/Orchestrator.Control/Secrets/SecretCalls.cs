@@ -17,8 +17,11 @@ internal sealed class SecretCalls(
     {
         var listed = state.Stacks.Values.SelectMany(s => s.Spec.Secrets).Select(s => s.Version).ToHashSet(StringComparer.Ordinal);
         var isNamed = request.Name.Length > 0;
-        var found = state.Secrets.Values
-            .Where(s => s.Kind == request.Kind && (isNamed ? NameOf(s) == request.Name && (s.Newest || (s.Stack.Length > 0 && listed.Contains(s.Version))) : s.Newest || listed.Contains(s.Version)))
+        bool IsMeant(Secret secret) => isNamed
+            ? NameOf(secret) == request.Name
+                && (secret.Newest || (secret.Stack.Length > 0 && listed.Contains(secret.Version)))
+            : secret.Newest || listed.Contains(secret.Version) || SecretUsers.OfVersion(state, secret).Any();
+        var found = state.Secrets.Values.Where(secret => secret.Kind == request.Kind && IsMeant(secret))
             .OrderBy(s => s.Stack, StringComparer.Ordinal).ThenBy(s => s.Name, StringComparer.Ordinal).ToList();
         return isNamed && found.Count == 0
             ? throw Refusals.NotFound(

@@ -41,4 +41,18 @@ public sealed class LeaverTests
         await cluster.Stranger.RefusedAsync("Auth/RedeemLink", link, StatusCode.Unauthenticated);
         Assert.Empty(cluster.State.Accounts.Logins);
     }
+
+    [Fact]
+    public async Task A_replaced_secret_is_listed_while_a_replica_has_it()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var agent = await cluster.AddNodeAsync();
+        var shop = cluster.Shop("secrets: [key]", "secrets: {key: {file: key}}");
+        await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Files = { ["key"] = "old" } });
+        await agent.UntilAsync(_ => agent.Assigned.Count == 1);
+
+        await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Files = { ["key"] = "new" } });
+
+        Assert.Equal(2, (await cluster.Owner.AskAsync("Api/ListSecrets"))["secrets"]!.AsArray().Count);
+    }
 }
