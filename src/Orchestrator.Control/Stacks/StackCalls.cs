@@ -112,7 +112,8 @@ internal sealed class StackCalls(
         var spec = EarlierApplies.Restore(state, apply);
         resolver.Confine(caller, state).Check(spec);
         StackResolver.Validate(spec, state);
-        var stack = new ResolvedStack(spec, state, [], [.. EarlierApplies.FindRolledBack(state, apply)], new())
+        var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec));
+        var stack = new ResolvedStack(spec, state, [], [.. warnings], new())
         {
             Reverts = true, EarlierOrigin = apply.Origin, Consent = consent, TextVersion = apply.TextVersion,
         };

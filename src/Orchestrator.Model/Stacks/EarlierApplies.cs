@@ -40,6 +40,7 @@ public static class EarlierApplies
         foreach (var (index, service) in spec.Services.Index().ToList())
             if (state.Services.GetValueOrDefault(ServiceIds.Of(spec.Name, service.Name)) is { } current)
                 spec.Services[index] = HttpRoutes.KeepCertificates(current.Spec, KeepScale(state, current, service));
+        KeepRouteSecrets(state, spec);
         KeptVolumes.Resolve(state, spec);
         return spec;
     }
@@ -54,6 +55,25 @@ public static class EarlierApplies
         where version is not null && service.History.SkipWhile(old => old.Version != version.Version)
             .Select(later => later.Version).Append(service.Version).ElementAt(1) < version.Version
         select $"service {spec.Name} returns to version {version.Version}, which was rolled back after this apply";
+
+    /// <summary>Warns of each secret whose earlier content the routes do not get back.</summary>
+    public static IEnumerable<string> FindKeptSecrets(StackApply apply, StackSpec restored) =>
+        RouteSecretsOf(restored).Except(RouteSecretsOf(apply.Spec)).Select(secret =>
+            $"the routes keep the present content of secret {secret.Name}; only an apply changes their users");
+
+    private static IEnumerable<RouteSecret> RouteSecretsOf(StackSpec spec) =>
+        spec.Services.SelectMany(service => service.Http).SelectMany(route => route.OptionSecrets());
+
+    // The plan would otherwise announce a content that nobody gets.
+    private static void KeepRouteSecrets(ClusterState state, StackSpec spec)
+    {
+        var used = spec.Services.SelectMany(SecretUsers.VersionsIn).ToHashSet();
+        var present = state.Stacks.GetValueOrDefault(spec.Name)?.Spec.Secrets ?? [];
+        foreach (var (index, old) in spec.Secrets.Index().Where(each => !used.Contains(each.Item.Version)).ToList())
+            if (present.FirstOrDefault(now => (now.Kind, now.Name) == (old.Kind, old.Name)) is { } kept
+                && used.Contains(kept.Version))
+                spec.Secrets[index] = kept.Clone();
+    }
 
     // A number that no apply has set comes from scaling, which the rollback must not undo.
     private static ServiceSpec KeepScale(ClusterState state, Service current, ServiceSpec earlier) =>

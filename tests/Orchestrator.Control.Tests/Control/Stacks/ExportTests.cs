@@ -265,6 +265,20 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_rollback_tells_that_a_route_keeps_its_users()
+    {
+        var shop = _cluster.Shop(
+            "x-orc-http: {host: a.test, port: 80, basic_auth: {users: staff}}", "secrets: {staff: {file: staff}}");
+        await ApplyAsync(new ComposeProject(shop) { Files = { ["staff"] = Users } });
+        await ApplyAsync(new ComposeProject(shop) { Files = { ["staff"] = $"dev{Users}" } });
+
+        var answer = await AskAsync<ApplyStackResponse>("Api/RevertStack", new RevertStackRequest { Stack = "shop" });
+
+        Assert.Empty(answer.Changed());
+        Assert.Contains("keep the present content of secret staff", Assert.Single(answer.Warnings));
+    }
+
+    [Fact]
     public async Task An_owner_restarts_nothing_with_the_files_that_a_deployer_has_sent()
     {
         await ApplyWithFilesAsync();
