@@ -6,6 +6,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.Isolating;
 using Orchestrator.Model.Planning;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
@@ -109,8 +110,11 @@ internal sealed class StackCalls(
                 $"apply {apply.Number} has failed, and stack {request.Stack} was rolled back already; choose an apply "
                 + $"from `orc stack history {request.Stack}`, and name it with --to");
         caller.Actor.Call?.Action += $" to apply {apply.Number}";
-        var spec = EarlierApplies.Restore(state, apply);
-        resolver.Confine(caller, state).Check(spec);
+        var (spec, confinement) = (EarlierApplies.Restore(state, apply), resolver.Confine(caller, state));
+        var shared = confinement.FindSharedPaths(spec);
+        PrivateFiles.Move(
+            spec, path => confinement.MayReadOnNodes(path) || shared.Contains(path), confinement.FindUntouched(spec));
+        confinement.Check(spec);
         StackResolver.Validate(spec, state);
         var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec));
         var stack = new ResolvedStack(spec, state, [], [.. warnings], new())

@@ -279,6 +279,19 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_deployer_returns_to_the_project_files_of_the_owner_without_a_permit()
+    {
+        await ApplyWithFilesAsync();
+        var (deployer, version) = (await _cluster.AsAsync("shop=deployer"), Web.Mounts[0].Files.Version);
+        await SendFilesAsync(deployer, _cluster.State.Stacks["shop"].Spec, "other files");
+
+        await deployer.AskAsync("Api/RevertStack", "'stack':'shop'");
+
+        var mount = Assert.Single(Web.Mounts);
+        Assert.Equal(("/orc-sent-files/shop/home/ann/site", version), (mount.Source, mount.Files.Version));
+    }
+
+    [Fact]
     public async Task An_owner_restarts_nothing_with_the_files_that_a_deployer_has_sent()
     {
         await ApplyWithFilesAsync();
