@@ -7,8 +7,9 @@ namespace Orchestrator.Model.Sources;
 public sealed class SourceAccess(GitSource source, SourceOwner owner, Rights rights, Login? login)
 {
     /// <summary>Settings and keys decide what the source's credentials read, so no role on a stack may change them.
-    /// </summary>
-    public bool Manages => rights.OwnsCluster || (owner.Is(login) && Owned.All(s => rights.Has(Right.Deploy, s)));
+    /// A source keeps the groups of its first day, and must not lend them to a person who has left them.</summary>
+    public bool Manages => rights.OwnsCluster
+        || (owner.Is(login) && rights.Includes(owner.Rights) && Owned.All(s => rights.Has(Right.Deploy, s)));
 
     public bool Sees => SeesAll || Owned.Any(stack => rights.Has(Right.View, stack));
 

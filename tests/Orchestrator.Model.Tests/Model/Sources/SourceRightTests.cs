@@ -164,6 +164,19 @@ public sealed class SourceRightTests
         Assert.Equal(isShown, shown.Source.Head.Subject == source.Head.Subject);
     }
 
+    [Theory, InlineData("leads", false), InlineData("support", true)]
+    public void A_person_manages_no_source_with_the_rights_of_a_former_group(string former, bool manages)
+    {
+        var support = new Grantee { Grants = { new Grant { Stack = "wiki", Role = UserRole.Deployer } } };
+        var leads = new Grantee { Grants = { new Grant { Role = UserRole.Owner } } };
+        var groups = AccountRecords.None.Groups.Add("support", support).Add("leads", leads);
+        var accounts = new AccountRecords { Oidc = new OidcProvider(), Groups = groups };
+        var kim = new Login { Kind = LoginKind.Oidc, Name = "kim", Groups = { former } };
+        var owner = new SourceOwner(kim, accounts, ClusterState.Empty.Access, 0);
+
+        Assert.Equal(manages, new SourceAccess(new GitSource(), owner, new Rights(support.Grants), kim).Manages);
+    }
+
     [Fact]
     public void A_renamed_stack_of_the_source_needs_no_adoption()
     {
