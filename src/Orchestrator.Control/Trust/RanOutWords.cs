@@ -1,3 +1,4 @@
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Trust;
@@ -10,7 +11,9 @@ internal static class RanOutWords
 
     public static string Of(CertificateSubject holder, DateTime end, DateTime now)
     {
-        var (name, remedy) = holder.Role == Role.Admin ? ("this context", FreshContext) : (holder.ToString(), "");
+        var fresh = holder.Id == AccessRules.ServersAdministrator ? FreshContext
+            : $"; an owner of the cluster can make a new one with `orc cluster context create {holder.Id}`";
+        var (name, remedy) = holder.Role == Role.Admin ? ("this context", fresh) : (holder.ToString(), "");
         return $"the certificate of {name} expired on {end:u} (this server's clock says {now:u}){remedy}";
     }
 }
