@@ -35,7 +35,8 @@ internal sealed class BuildersEndpoint(NodeRelay relay, Leader leader)
         var answer = new ChooseBuilderResponse
         {
             Builders = { BuildPlatforms.ChooseBuilders(state, reports, images, level) },
-            Demanded = demands.Isolation, Egress = demands.Egress,
+            Demanded = demands.Isolation,
+            Egress = demands.Egress ?? BuildDemands.FindDefaultEgress(state, request.Stack, Caller.Of(context).Login),
             Targets = { request.Wishes.Select(wish => BuildPlatforms.TargetsOf(state, wish, demands.Isolation)) },
         };
         if (request.HasAgent)

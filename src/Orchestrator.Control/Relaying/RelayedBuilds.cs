@@ -42,6 +42,7 @@ internal sealed class RelayedBuilds(NodeRelay relay)
         // Before the first apply, only the client knows the stack of an image, and it has asked for that stack's list.
         var knowsBetter = caller is { Rights.OwnsCluster: true, Stack: Rights.Cluster } && options.Egress is not null;
         options.Egress = knowsBetter ? options.Egress : demands.Egress;
+        options.Egress ??= BuildDemands.FindDefaultEgress(state, caller.Stack, caller.Login);
         if (options is { Isolation: not Isolation.None, Network: "host" })
             throw Refusals.Invalid($"the network host cannot be used with the isolation {options.Isolation.Word()}");
         if (BuildNodes.FindObstacle(node, options.Isolation) is { } obstacle)

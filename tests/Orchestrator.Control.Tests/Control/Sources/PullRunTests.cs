@@ -90,6 +90,24 @@ public sealed class PullRunTests : IAsyncLifetime
         end.SetResult(true);
     }
 
+    [Theory, InlineData(true, "*"), InlineData(false, null)]
+    public async Task The_build_of_a_fork_reaches_no_private_network(bool isFork, string? allowed)
+    {
+        string? chosen = null;
+        _team.Node.Deploy = async (order, apply) =>
+        {
+            var client = _team.Cluster.With(order.Token);
+            chosen = $"{await client.AskAsync("Builders/Choose", "'stack':'shop.pr-1','hasAgent':true")}";
+            await apply();
+            return 0;
+        };
+        Open(1, "command: [other]", isFork);
+
+        await PollAsync(() => chosen is not null);
+
+        Assert.Equal(allowed, ChooseBuilderResponse.Parser.ParseJson(chosen).Egress?.Allowed.Single());
+    }
+
     [Fact]
     public async Task A_stack_that_equals_the_branch_gets_no_preview_from_an_outdated_base()
     {
