@@ -40,6 +40,9 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         if (sent.Services.Count > SpecRules.ServicesMax || sent.Services.Any(service => service.Container is null))
             throw Refusals.Invalid($"preview {stack}: expected up to {SpecRules.ServicesMax} services with images");
         var parent = state.Stacks.GetValueOrDefault(PreviewNames.RootOf(stack))?.Spec;
+        if (caller.Login?.Run?.Pull?.IsFork == true)
+            sent = ForkSettings.FindError(sent, parent) is { } foreign ? throw Refusals.Invalid(foreign)
+                : ForkSettings.Replace(sent, parent);
         var preview = PreviewSpec.Of(sent, state.Stacks.GetValueOrDefault(stack)?.Spec, parent, offer);
         _rewrites = preview.Rewrites;
         foreach (var service in preview.Spec.Services)

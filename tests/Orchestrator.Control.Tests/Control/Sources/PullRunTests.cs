@@ -109,6 +109,27 @@ public sealed class PullRunTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_fork_chooses_neither_its_domain_nor_its_life()
+    {
+        const string Settings = "x-orc-preview: {domain: stranger.test, lives: 30d}";
+        var withHost = StatusCode.Unknown;
+        _team.Node.Deploy = async (order, _) =>
+        {
+            async Task<StatusCode> ApplyAsync(string keys) => (await _team.Cluster.With(order.Token).TryAsync(
+                "Api/ApplyCompose",
+                new ComposeProject(_team.Cluster.Shop(keys, Settings)) { Stack = "shop.pr-1" })).Status;
+            withHost = await ApplyAsync("x-orc-http: {host: stranger.test, port: 80}");
+            return (int)await ApplyAsync("");
+        };
+        Open(1, "command: [fork]", isFork: true);
+
+        await PollAsync(() => _team.Cluster.State.Stacks.ContainsKey("shop.pr-1"));
+
+        Assert.Equal(new PreviewSettings(), _team.Cluster.State.Stacks["shop.pr-1"].Spec.Preview);
+        Assert.Equal(StatusCode.InvalidArgument, withHost);
+    }
+
+    [Fact]
     public async Task A_stack_that_equals_the_branch_gets_no_preview_from_an_outdated_base()
     {
         _forge.Open(1, _team.Node.Commit(""), false)["merge_base"] = _team.Node.Commit("command: [older]");
