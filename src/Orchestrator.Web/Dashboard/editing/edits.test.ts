@@ -40,3 +40,9 @@ test("the variables of a program join .env only if no service gets that file", (
     startOf(partOf<Message<"ComposeProject">>({ compose, files: {}, environment: { TAG: "1" } })).files;
   assert.deepEqual([filesFor("env_file: web.env"), filesFor("env_file: ./.env")], [{ ".env": "TAG=1\n" }, {}]);
 });
+
+test("my variable stays if the colleague has added it further down", () => {
+  const draft = { ...mine, values: { ".env": "C=$A\nA=1\nB=1\n" } };
+  const merged = mergeDraft(draft, original("2", { ".env": "A=1\nB=1\nC=3\n" }).project);
+  assert.deepEqual([merged?.texts.values[".env"], merged?.clashes], ["C=$A\nA=1\nB=1\nC=$A\n", ["C in .env"]]);
+});

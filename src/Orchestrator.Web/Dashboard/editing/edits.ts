@@ -1,6 +1,6 @@
 import type { Message } from "../api/types";
 import type { Draft } from "./drafts";
-import { readVariables } from "./envFile";
+import { copyVariable, readVariables } from "./envFile";
 import { mergeTexts } from "./merge";
 import { mergeFiles } from "./mergeFiles";
 import { describeOrigin } from "./origins";
@@ -50,6 +50,7 @@ export function mergeDraft(
   for (const name of listChanged(draft.baseFiles ?? {}, theirs.files).filter((changed) => changed in values)) {
     const [old = "", own, other] = [draft.baseFiles?.[name], values[name], theirs.files[name]];
     const lines = typeof own === "string" && other !== undefined ? mergeTexts(old, own, other) : undefined;
+    if (lines && name.endsWith(".env")) lines.text = keepMine(old, own ?? "", lines.text);
     const lost = lines && name.endsWith(".env") ? findLost(old, other ?? "", lines.text) : [];
     if (lines) values[name] = lines.text;
     if (lines?.clashes !== 0 || lost.length > 0) clashes.push(lost.length ? `${lost.join(", ")} in ${name}` : name);
@@ -57,8 +58,12 @@ export function mergeDraft(
   return { texts: { compose: merged.text, values }, clashes };
 }
 
+function keepMine(old: string, mine: string, merged: string): string {
+  return findLost(old, mine, merged).reduce((text, name) => copyVariable(text, name, mine), merged);
+}
+
 // Two added lines merge without a clash, also if they set the same variable.
-function findLost(...texts: [old: string, theirs: string, merged: string]): string[] {
-  const [old = {}, theirs = {}, merged = {}] = texts.map((text) => Object.fromEntries(readVariables(text)));
-  return listChanged(old, theirs).filter((name) => merged[name] !== theirs[name]);
+function findLost(...texts: [old: string, edited: string, merged: string]): string[] {
+  const [old = {}, edited = {}, merged = {}] = texts.map((text) => Object.fromEntries(readVariables(text)));
+  return listChanged(old, edited).filter((name) => merged[name] !== edited[name]);
 }

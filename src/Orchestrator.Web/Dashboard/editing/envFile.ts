@@ -9,9 +9,19 @@ export function readVariables(text: string): Map<string, string> {
 
 /** Changes the assignment that counts, which is the last one, or adds a line. */
 export function putVariable(text: string, name: string, value: string): string {
-  const found = [...text.matchAll(assignment)].findLast((match) => match[2] === name);
+  const found = findAssignment(text, name);
   if (!found) return `${text}${/[^\n]$/.test(text) ? "\n" : ""}${name}=${quote(value)}\n`;
   return text.slice(0, found.index) + found[1] + quote(value) + text.slice(found.index + found[0].length);
+}
+
+/** Replaces the assignment that counts by that of another text, as it is written there. */
+export function copyVariable(text: string, name: string, source: string): string {
+  const [found, wanted] = [findAssignment(text, name), findAssignment(source, name)];
+  return found && wanted ? text.slice(0, found.index) + wanted[0] + text.slice(found.index + found[0].length) : text;
+}
+
+function findAssignment(text: string, name: string): RegExpExecArray | undefined {
+  return [...text.matchAll(assignment)].findLast((match) => match[2] === name);
 }
 
 function unquote(written: string): string {

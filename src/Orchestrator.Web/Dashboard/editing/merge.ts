@@ -11,10 +11,17 @@ interface Edit {
 const patience = { maxEditLength: 2000 };
 
 /** Joins two edits of one text. Where both have changed the same lines differently, mine stay and count as a clash. */
-export function mergeTexts(base: string, mine: string, theirs: string): { text: string; clashes: number } {
+export function mergeTexts(
+  base: string,
+  mine: string,
+  theirs: string,
+  isWanted = (_old: string[], _next: string[]) => true,
+): { text: string; clashes: number } {
   const lines = base.split("\n");
   const own = editsOf(lines, mine.split("\n"));
-  const others = editsOf(lines, theirs.split("\n")).filter((other) => !own.some((edit) => isSame(edit, other)));
+  const others = editsOf(lines, theirs.split("\n"))
+    .filter((other) => isWanted(lines.slice(other.start, other.end), other.lines))
+    .filter((other) => !own.some((edit) => isSame(edit, other)));
   const taken = others.filter((other) => !own.some((edit) => other.start < edit.end && edit.start < other.end));
   let [merged, next]: [string[], number] = [[], 0];
   for (const edit of [...taken, ...own].sort((a, b) => a.start - b.start || a.end - b.end)) {

@@ -37,3 +37,9 @@ test("a draft that is no valid YAML is not merged", () => {
   for (const mine of [`${base}  b: [`, `${base}  c: *none\n`, `${base}  c: &c {d: *c}\n`, ""])
     assert.equal(mergeFiles(base, mine, scaled), undefined);
 });
+
+test("a merge by keys keeps their comments and my lists", () => {
+  const mine = `${base}    deploy:\n      labels: [a, b]\n`;
+  const merged = mergeFiles(base, mine, scaled.replace("  a:", "  # do not scale\n  a:"));
+  assert.match(merged?.text ?? "", /# do not scale.*\[a, b\].*replicas: 0/s);
+});

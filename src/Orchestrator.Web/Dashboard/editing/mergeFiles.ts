@@ -22,11 +22,20 @@ export function mergeFiles(
   if (!isMapping(own) || !isMapping(other)) return undefined;
   const outcome: Outcome = { taken: [], clashes: [] };
   const meant = mergeValues([], old, own, other, outcome);
+  const commented = mergeTexts(base, mine, theirs, (old, next) => withoutComments(old) === withoutComments(next)).text;
+  const byKeys = [commented, mine].map((start) => copyKeys(start, theirs, outcome.taken));
   // The merge of lines keeps my layout, so it comes first.
-  const text = [mergeTexts(base, mine, theirs).text, copyKeys(mine, theirs, outcome.taken)].find((candidate) =>
+  const text = [mergeTexts(base, mine, theirs).text, ...byKeys].find((candidate) =>
     isSame(readValue(candidate), meant),
   );
   return text === undefined ? undefined : { text, clashes: outcome.clashes.map((path) => path.join(".")) };
+}
+
+function withoutComments(lines: string[]): string {
+  return lines
+    .map((line) => line.replace(/(^|\s)#.*/, "").trimEnd())
+    .filter(Boolean)
+    .join("\n");
 }
 
 function mergeValues(path: Path, old: unknown, own: unknown, other: unknown, outcome: Outcome): unknown {
@@ -53,7 +62,7 @@ function copyKeys(mine: string, theirs: string, paths: Path[]): string {
     for (const path of paths)
       if (source.hasIn(path)) target.setIn(path, source.getIn(path, true));
       else target.deleteIn(path);
-    return target.toString({ lineWidth: 0 });
+    return target.toString({ lineWidth: 0, flowCollectionPadding: /: [[{] /.test(mine) });
   } catch {
     // The path leads through an alias, or to its anchor.
     return "";
