@@ -64,6 +64,15 @@ function accepted(name = ""): Outcome {
   return new Outcome(`${name} has accepted a test message`, <p>Check that the message has arrived.</p>);
 }
 
+async function addChannel(values: Values, seen: string[]): Promise<Outcome> {
+  const name = values.name?.trim() ?? "";
+  const { channels } = await callApi("Alerting/ListAlerts", {});
+  if (!seen.includes(name) && channels.some((channel) => channel.name === name))
+    throw new Error(`somebody has just added the channel ${name}; choose another name`);
+  await callApi("Alerting/SetChannel", readChannel(values));
+  return accepted(name);
+}
+
 function AddChannel({ taken }: { taken: string[] }) {
   return (
     <Action
@@ -72,7 +81,7 @@ function AddChannel({ taken }: { taken: string[] }) {
       title="Add a channel for alerts"
       confirmName={({ name }) => taken.find((known) => known === name?.trim())}
       command={toChannelCommand}
-      run={(values) => callApi("Alerting/SetChannel", readChannel(values)).then(() => accepted(values.name))}
+      run={(values) => addChannel(values, taken)}
     >
       {(values) => (
         <>

@@ -10,11 +10,14 @@ import { linkTo } from "../ui/route";
 
 export function StackActions({ stack: name }: { stack: string }) {
   clusterStore.use();
-  const services = listServices().filter((service) => service.stack === name && !service.removing);
+  const listOwn = () => listServices().filter((service) => service.stack === name && !service.removing);
+  const services = listOwn();
   if (!may("operate", name)) return null;
   const isStopped = services.some((service) => service.stopped);
   const names = services.map((service) => service.name).join(", ");
   const remove = async () => {
+    const added = listOwn().find((service) => !service.run && !services.some(({ id }) => id === service.id));
+    if (added) throw new Error(`somebody has just added the service ${added.name}; close this dialog, and look again`);
     await callApi("Api/RemoveStack", { name });
     location.hash = linkTo("");
   };

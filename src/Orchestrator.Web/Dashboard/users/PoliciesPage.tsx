@@ -109,8 +109,8 @@ function Demand({ stack, demands }: Pick<Row, "stack" | "demands">) {
     <Action
       label="Demand"
       title={`Demand isolation of ${isOne ? stack : "all stacks"}`}
-      command={(values) => ["stack", "demand", isOne ? stack : "--all-stacks", ...readDemands(values).flags]}
-      run={(values) => callApi("Api/UpdatePolicy", { stack, demands: readDemands(values).change })}
+      command={(values) => ["stack", "demand", isOne ? stack : "--all-stacks", ...readDemands(values, shown).flags]}
+      run={(values) => callApi("Api/UpdatePolicy", { stack, demands: readDemands(values, shown).change })}
     >
       <ChoiceField label="Services and builds" name="isolation" options={levels} value={shown.isolation} />
       <ChoiceField label="Previews" name="previews" options={levels} value={shown.previews} />

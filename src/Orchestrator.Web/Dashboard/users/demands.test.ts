@@ -16,3 +16,7 @@ test("an empty field removes the list, and a missing one leaves it", () => {
   assert.equal(JSON.stringify(readDemands({ previews: "user" }).change), '{"previews":"ISOLATION_USER"}');
   assert.deepEqual(readDemands({ egress: "" }).flags, ["--egress", "any"]);
 });
+
+test("a field that the user has left alone is not sent", () => {
+  assert.deepEqual(readDemands({ ...showDemands(), previews: "user" }, showDemands()).flags, ["--previews", "user"]);
+});

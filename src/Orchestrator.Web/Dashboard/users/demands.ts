@@ -19,8 +19,11 @@ export function describeDemands(demands?: Demands): string[] {
     .concat(demands?.exempt ? ["exempt"] : []);
 }
 
-/** Returns the request and the flags for those fields that the form has. */
-export function readDemands({ isolation, previews, egress }: Values) {
+/** Returns the request and the flags for the fields that the user has edited. A colleague may change the others. */
+export function readDemands(values: Values, shown: Values = {}) {
+  const { isolation, previews, egress } = Object.fromEntries(
+    Object.entries(values).filter(([name, value]) => value !== shown[name]),
+  );
   const levelOf = (word?: string) => (word ? (`ISOLATION_${word.toUpperCase()}` as Level) : undefined);
   const list = egress === undefined ? undefined : (egress.match(/[^\s,]+/g) ?? ["any"]).join(",");
   const allowed = list === "none" ? [] : list?.split(",");
