@@ -6,7 +6,6 @@ using Orchestrator.DockerApi.Swarm;
 using Orchestrator.DockerApi.Wire;
 using Orchestrator.Engine.Building;
 using Orchestrator.Execution;
-using Orchestrator.Linux;
 using Orchestrator.Local.UseCases;
 using Orchestrator.Model;
 
@@ -17,7 +16,7 @@ internal sealed class DockerFront(
     AgentOptions options, NodeMembership membership, Dispatcher.DispatcherClient servers, ILogger logger)
     : IAsyncDisposable
 {
-    private const uint OwnerOnly = 0x180, OwnerAndGroup = 0x1b0;
+    private const uint OwnerOnly = 0x180;
     private const int ClientsMost = 2048;
     private readonly SocketListeners _listeners = new();
     private readonly SocketToken _token = new(TokenFileOf(options), membership);
@@ -27,7 +26,10 @@ internal sealed class DockerFront(
     private ClusterWatch? _watch;
 
     public ServiceSockets Sockets =>
-        field ??= new(options.RunDirectory, _listeners, replica => new(replica, servers, options.Time));
+        field ??= new(options.RunDirectory, _listeners, replica => new(replica, servers, options.Time))
+        {
+            Group = options.Docker.Group,
+        };
 
     public async Task StartAsync(MachineUseCases machine, ImageBuilder builder)
     {
@@ -41,11 +43,7 @@ internal sealed class DockerFront(
         Sockets.RecoverLocal();
         var path = Path.Combine(options.RunDirectory, ServiceSockets.RootFileName);
         _root = _listeners.Listen(path, OwnerOnly, ClientsMost, () => Task.FromResult(SocketRights.Root));
-        if (options.Docker.Group is { } group)
-        {
-            FileSystem.ChangeOwner(path, 0, group);
-            FileSystem.ChangeMode(path, OwnerAndGroup);
-        }
+        Sockets.OpenToGroup(path);
         if (options.Docker.Socket is { Length: > 0 } link && link != path && new FileInfo(link).LinkTarget != path)
             Link(link, path);
     }

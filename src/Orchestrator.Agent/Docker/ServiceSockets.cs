@@ -17,10 +17,22 @@ internal sealed class ServiceSockets(
 {
     public const string RootFileName = "docker.sock";
     private const string First = "0", Local = "local containers";
-    private const uint EveryUser = 0x1B6, OwnerOnly = 0x180;
+    private const uint EveryUser = 0x1B6, OwnerOnly = 0x180, OwnerAndGroup = 0x1b0;
     private const int ClientsMost = 256;
     private readonly ConcurrentDictionary<string, IDisposable> _open = [];
     private readonly Lock _local = new Lock();
+
+    /// <summary>The group that may use the sockets with root's rights.</summary>
+    public uint? Group { private get; init; }
+
+    public string OpenToGroup(string socket)
+    {
+        if (Group is not { } group)
+            return socket;
+        FileSystem.ChangeOwner(socket, 0, group);
+        FileSystem.ChangeMode(socket, OwnerAndGroup);
+        return socket;
+    }
 
     /// <summary>Returns the options with the replica's own socket in the place of Docker's.</summary>
     public ContainerOptions Provide(Assignment replica, ContainerOptions options)
@@ -91,7 +103,7 @@ internal sealed class ServiceSockets(
     {
         lock (_local)
             return _open.ContainsKey(Local) ? Path.Combine(DirectoryOf(Local), First)
-                : Listen(Local, OwnerOnly, () => Task.FromResult(SocketRights.Root));
+                : OpenToGroup(Listen(Local, OwnerOnly, () => Task.FromResult(SocketRights.Root)));
     }
 
     private string Listen(Assignment replica) => Listen(replica.ReplicaId, EveryUser, rightsOf(replica).FindAsync);

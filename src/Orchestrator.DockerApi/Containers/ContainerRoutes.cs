@@ -130,9 +130,7 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
 
     private Task TopAsync(DockerCall call)
     {
-        if (call.Query["ps_args"] is not ("" or "-ef" or "aux" or "-aux"))
-            throw DockerException.Failed("ps: error: options are not supported; the columns are always the same");
-        var top = machine.Processes.Get(machine.FindRunning(call).Id);
+        var top = TopColumns.Choose(machine.Processes.Get(machine.FindRunning(call).Id), call.Query["ps_args"]);
         return call.AnswerAsync(new JsonObject
         {
             ["Titles"] = Json.List(top.Titles),

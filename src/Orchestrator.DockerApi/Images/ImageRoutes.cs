@@ -89,7 +89,10 @@ internal sealed class ImageRoutes(MachineUseCases machine)
 
     private async Task CommitAsync(DockerCall call)
     {
-        (await call.ReadAsync()).RefuseUnread();
+        var body = await call.ReadAsync();
+        // Some clients repeat the query in the body, where Docker does not read it.
+        body.Ignore("container", "repo", "tag", "comment", "author", "pause", "changes");
+        body.RefuseUnread();
         var request = new CommitRequest
         {
             Container = machine.FindLocal(call.Query["container"]).Id, Reference = NewImage.NameOf(call),

@@ -29,6 +29,19 @@ internal sealed class ClusterCalls(Api.ApiClient api, CancellationToken left)
 
     public async Task<KnownStacks> ListStacksAsync() => new((await api.ListStacksAsync(new(), Options)).Stacks);
 
+    // Ansible takes a node for no manager if this call fails, so a deployer gets the answer without the tokens.
+    public async Task<GetClusterInfoResponse> ReadInfoWithTokensAsync()
+    {
+        try
+        {
+            return await api.GetClusterInfoAsync(new() { Tokens = true }, Options);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            return await api.GetClusterInfoAsync(new(), Options);
+        }
+    }
+
     // A deployer has no right to secrets, but must be able to deploy those of a compose file.
     public async Task<IReadOnlyList<SecretStatus>> TryListSecretsAsync(SecretKind kind, string name)
     {

@@ -54,11 +54,11 @@ internal sealed class NodeRoutes(SwarmAccess swarm)
 
     private static JsonObject Show(GetClusterInfoResponse info) =>
         SwarmObjects.Head(SwarmNames.IdOf("cluster", info.Id), info.Revision, 0)
-            .With(Json.One("Spec", Json.One("Name", "default")));
+            .With(Json.One("Spec", Json.One("Name", "default").With(Json.Set(["Labels", "TaskDefaults"]))));
 
     private static async Task InspectSwarmAsync(DockerCall call, ClusterCalls cluster)
     {
-        var info = await cluster.Api.GetClusterInfoAsync(new() { Tokens = true }, cluster.Options);
+        var info = await cluster.ReadInfoWithTokensAsync();
         static string Rename(string token) => token.Replace("ORC-", "SWMTKN-", StringComparison.Ordinal);
         var tokens = new JsonObject { ["Worker"] = Rename(info.AgentToken), ["Manager"] = Rename(info.ServerToken) };
         await call.AnswerAsync(Show(info).With(Json.One("JoinTokens", tokens)));

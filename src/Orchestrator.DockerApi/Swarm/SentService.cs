@@ -86,12 +86,9 @@ internal static class SentService
             container["Image"] = spec.Container.Image;
         if (sent["Labels"]![SwarmNames.ImageLabel] is not null)
             sent["Labels"]![SwarmNames.ImageLabel] = spec.Container.Image;
-        if (spec is { Mode: not ServiceMode.Global, Job: null })
-            sent["Mode"] = Json.One("Replicated", Json.One("Replicas", spec.Replicas));
+        sent["Mode"] = ServiceJson.ShowMode(spec);
         if (sent["EndpointSpec"] is JsonObject endpoint)
             endpoint["Mode"] ??= "vip";
-        if (spec.Job is not null)
-            sent["Mode"] = ServiceJson.ShowMode(spec);
         return sent;
     }
 

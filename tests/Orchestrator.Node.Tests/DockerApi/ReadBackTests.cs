@@ -84,6 +84,18 @@ public sealed class ReadBackTests
         await lab.DoAsync("DELETE /containers/again?force=1");
     }
 
+    [Theory]
+    [InlineData("GET /containers/job/top?ps_args=-eo+pid,comm", null, "\",\"sleep\"]]")]
+    [InlineData("POST /commit?container=job&repo=kept", """{"container":"job","repo":"kept"}""", "sha256:")]
+    public async Task The_calls_of_jenkins_and_testcontainers_work(string call, string? body, string expected)
+    {
+        await using var lab = await DockerLab.OpenAsync();
+        await lab.DoAsync("POST /containers/create?name=job", """{"Image":"busybox:1","Cmd":["sleep","999"]}""");
+        await lab.DoAsync("POST /containers/job/start");
+
+        await Wait.UntilAsync(call, async () => (await lab.DoAsync(call, body)).ToJsonString().Contains(expected));
+    }
+
     [Fact]
     public void All_input_before_the_detach_keys_arrives_however_it_is_split() =>
         Gen.Select(Gen.Char["ab\u0010"].Array[0, 12], Gen.Int[1, 5]).Seeded().Sample((typed, size) =>

@@ -207,6 +207,16 @@ public sealed class RequestTests
     }
 
     [Fact]
+    public void The_mode_of_a_service_is_shown_in_the_spelling_of_docker()
+    {
+        const string sent = """{"Name":"all","Mode":{"global":{}},"TaskTemplate":{"ContainerSpec":{"Image":"a:1"}}}""";
+        var stack = new Stack { Name = "all", Spec = ReadService(Parse(sent)), DockerSpecs = { ["all"] = sent } };
+        var service = new Model.Service { Stack = "all", Name = "all", Spec = stack.Spec.Services[0] };
+
+        Assert.NotNull(SentService.Find(service, new KnownStacks([stack]), [])!["Mode"]!["Global"]);
+    }
+
+    [Fact]
     public void A_worker_lacks_the_field_of_managers() =>
         Assert.False(NodeJson.Show(new Model.Node(), new GetClusterInfoResponse()).ContainsKey("ManagerStatus"));
 
