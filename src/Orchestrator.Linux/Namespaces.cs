@@ -107,6 +107,14 @@ public static unsafe class Namespaces
         File.Delete(path);
     }
 
+    /// <summary>Runs work whose mounts nobody else sees. They end with the work, also after a crash.</summary>
+    public static T WithOwnMounts<T>(Func<T> work) => OnOwnThread(() =>
+    {
+        Unshare(NamespaceKinds.Mount);
+        Mounts.Mount("none", "/", null, MountFlags.Private | MountFlags.Recursive);
+        return work();
+    });
+
     private static T OnOwnThread<T>(Func<T> work)
     {
         T result = default!;

@@ -14,20 +14,21 @@ namespace Orchestrator.Engine.Files;
 public sealed class ContainerFiles : IDisposable
 {
     private readonly SafeFileHandle _root;
-    private readonly IReadOnlyList<(string Target, string Source, string Subpath)> _mounts;
+    private readonly Dictionary<string, string> _missing;
 
-    private ContainerFiles(SafeFileHandle root, IReadOnlyList<(string Target, string Source, string Subpath)> mounts) => (_root, _mounts) = (root, mounts);
+    private ContainerFiles(SafeFileHandle root, Dictionary<string, string> missing) =>
+        (_root, _missing) = (root, missing);
 
     private IdRange Ids { get; init; }
 
     /// <summary>Opens the files of a container. The container's volumes and bind mounts (<paramref name="mounts"/>) are
     /// needed only if it does not run, because they are not mounted then.</summary>
     /// <exception cref="ContainerException">The container's files cannot be opened.</exception>
-    public static ContainerFiles Open(Container container, StoredImage image, IEnumerable<(string Target, string Source, string Subpath)> mounts)
+    public static ContainerFiles Open(
+        Container container, StoredImage image, IEnumerable<StoppedMount> mounts, string workingDirectory = "")
     {
-        var runs = container.State == ContainerState.Running && !container.Ended.IsCompleted;
-        var root = ContainerRoot.Open(container, image, out var ids);
-        return new ContainerFiles(root, runs ? [] : [.. mounts.OrderByDescending(m => m.Target.Length)]) { Ids = ids };
+        var tree = new StoppedTree(mounts, workingDirectory);
+        return new ContainerFiles(ContainerRoot.Open(container, image, out var ids, tree), tree.Missing) { Ids = ids };
     }
 
     /// <exception cref="ContainerException">The container has ended.</exception>
@@ -69,8 +70,7 @@ public sealed class ContainerFiles : IDisposable
 
     public PathStatus? FindStatus(string path)
     {
-        var (located, rest) = Locate(path);
-        using var directory = located;
+        var (directory, rest) = (_root, Locate(path));
         using var itself = TryOpenDirectory(directory, rest);
         if (rest.Length == 0)
             return new(FileSystem.Status(directory), "", itself is not null);
@@ -90,9 +90,7 @@ public sealed class ContainerFiles : IDisposable
     {
         try
         {
-            var (directory, rest) = Locate(path);
-            using (directory)
-                copy(directory, rest);
+            copy(_root, Locate(path));
             return true;
         }
         catch (InvalidDataException e)
@@ -120,28 +118,13 @@ public sealed class ContainerFiles : IDisposable
             throw new LinuxException(Errno.ENOENT, $"open {Last(path)}");
     }
 
-    /// <summary>Returns the directory on this machine that contains the path, and the rest of the path. The volumes of
-    /// a container that does not run are not mounted in it. So a path in a volume is found in the volume's own
-    /// directory.</summary>
-    private (SafeFileHandle Directory, string Path) Locate(string path)
+    private string Locate(string path)
     {
         var clean = Clean(path);
-        foreach (var (target, source, subpath) in _mounts)
-        {
-            var at = Clean(target);
-            if (clean == at || clean.StartsWith(at + "/", StringComparison.Ordinal))
-                return (OpenSource(source, subpath), clean[at.Length..].TrimStart('/'));
-        }
-        return (FileSystem.OpenInRoot(_root, ".", OpenFlags.Path | OpenFlags.Directory), clean);
-    }
-
-    private static SafeFileHandle OpenSource(string source, string subpath)
-    {
-        var opened = FileSystem.Open(source, OpenFlags.Path);
-        if (subpath.Length == 0)
-            return opened;
-        using (opened)
-            return FileSystem.OpenInRoot(opened, subpath, OpenFlags.Path);
+        foreach (var (target, reason) in _missing)
+            if ($"{clean}/".StartsWith($"{Clean(target)}/", StringComparison.Ordinal))
+                throw new ContainerException($"{path}: {reason}");
+        return clean;
     }
 
     private static SafeFileHandle OpenDirectory(SafeFileHandle root, string path) =>

@@ -13,7 +13,8 @@ internal static class ContainerRoot
     /// <param name="image">The image, or null if the container must run.</param>
     /// <param name="ids">The ids that the files have. Those of a container that does not run are plain.</param>
     /// <exception cref="ContainerException">The directory cannot be opened.</exception>
-    public static SafeFileHandle Open(Container container, StoredImage? image, out IdRange ids)
+    public static SafeFileHandle Open(
+        Container container, StoredImage? image, out IdRange ids, StoppedTree? tree = null)
     {
         try
         {
@@ -22,7 +23,7 @@ internal static class ContainerRoot
                 return OpenRootOf(container, process);
             ids = default;
             return image is null ? throw new ContainerException($"container {container.Id} has just ended")
-                : OpenOverlay(Path.GetDirectoryName(container.LogPath)!, image);
+                : Namespaces.WithOwnMounts(() => OpenOverlay(Path.GetDirectoryName(container.LogPath)!, image, tree));
         }
         catch (LinuxException e)
         {
@@ -44,13 +45,13 @@ internal static class ContainerRoot
 
     // Mounts the container's files, opens them, and unmounts them at once. They can still be used by the open
     // descriptor.
-    private static SafeFileHandle OpenOverlay(string bundle, StoredImage image)
+    private static SafeFileHandle OpenOverlay(string bundle, StoredImage image, StoppedTree? tree)
     {
         var target = Path.Combine(bundle, Bundle.RootDirectory);
         MountOverlay(target, bundle, image.LayerDirectories);
         try
         {
-            return FileSystem.Open(target, OpenFlags.Path | OpenFlags.Directory);
+            return tree?.Open(target) ?? FileSystem.Open(target, OpenFlags.Path | OpenFlags.Directory);
         }
         finally
         {

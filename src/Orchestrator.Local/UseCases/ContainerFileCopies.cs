@@ -76,8 +76,9 @@ internal sealed class ContainerFileCopies(LocalTable table, ContainerNames names
         var image = ImageOf(runner);
         var container = ContainerOf(runner);
         var mounts = LocalView.Of(runner, table.Around).Mounts.Zip(runner.Record.Spec.Container.Mounts)
-            .Select(m => (m.First.Target, m.First.Source, m.Second.Subpath));
-        return ContainerFiles.Open(container, image, mounts.Where(m => m.Source.Length > 0));
+            .Select(m => new StoppedMount(m.First.Target, m.First.Source, m.Second.Subpath, m.First.ReadOnly));
+        return ContainerFiles.Open(
+            container, image, mounts.Where(m => m.Source.Length > 0), runner.Record.Spec.Container.WorkingDir);
     }
 
     private static Container ContainerOf(LocalRunner runner) => runner.Container
