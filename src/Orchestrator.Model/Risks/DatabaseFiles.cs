@@ -23,10 +23,31 @@ public static class DatabaseFiles
             || next is not { Mode: ServiceMode.Replicated, VolumeOverlap: false })
             return null;
         var shared = MountedData.Of(service.Stack, next, 1).Intersect(MountedData.Of(service.Stack, next, 2))
-            .FirstOrDefault(mount => mount.IsWritable && Directories.Any(top => DataPaths.IsWithin(mount.Target, top)));
+            .FirstOrDefault(IsDatabase);
         return shared is null ? null
             : $"two replicas of service {next.Name} could write to {shared.Describe()}, which destroys a database";
     }
+
+    /// <summary>Returns the data on which two services of a stack would run the same server, or null. A tool for
+    /// backups may have the server's image, but it starts another program.</summary>
+    internal static MountedData? FindShared(string stack, ServiceSpec one, ServiceSpec other) =>
+        one.Name != other.Name && MayBeServer(one) && MayBeServer(other) && ServiceChange.HaveOneProgram(one, other)
+        && ProgramOf(one) == ProgramOf(other)
+            ? MountedData.Of(stack, one, 1).Where(IsDatabase).Intersect(MountedData.Of(stack, other, 1))
+                .FirstOrDefault()
+            : null;
+
+    internal static bool MayBeServer(ServiceSpec spec) => spec is { VolumeOverlap: false, Job: null }
+        && (spec.Mode == ServiceMode.Global || MaxReplicas(spec) > 0)
+        && spec.Container.Mounts.Any(mount => IsUsual(DataPaths.Normalize(mount.Target)));
+
+    private static string? ProgramOf(ServiceSpec spec) =>
+        spec.Container.Entrypoint.Concat(spec.Container.Command).FirstOrDefault() is [not '-', ..] word
+        && word is not ("postgres" or "mysqld" or "mariadbd" or "mongod") ? word : null;
+
+    private static bool IsDatabase(MountedData mount) => mount.IsWritable && IsUsual(mount.Target);
+
+    private static bool IsUsual(string target) => Directories.Any(top => DataPaths.IsWithin(target, top));
 
     private static int MaxReplicas(ServiceSpec spec) => Math.Max(spec.Replicas, spec.Autoscale?.Max ?? 0);
 }

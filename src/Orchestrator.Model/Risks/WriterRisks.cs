@@ -27,11 +27,26 @@ internal sealed class WriterRisks(
 
     public IEnumerable<Risk> Find() =>
         stack.Services.SelectMany(service => OfNewMounts(service.After).Concat(OfSandbox(service)))
-            .Concat(stack.Services.SelectMany(OfMoreReplicas));
+            .Concat(stack.Services.SelectMany(service => OfMoreReplicas(service).Concat(OfSibling(service))));
 
     private IEnumerable<Risk> OfMoreReplicas(ServiceChange service) =>
         service.Before is { } before && DatabaseFiles.FindSecondServer(before, service.After) is { } problem
             ? [stack.Create(RiskKind.SecondWriter, before.Name, "", problem, DatabaseFiles.Remedy).Identify("")] : [];
+
+    private IEnumerable<Risk> OfSibling(ServiceChange service) =>
+        from other in DatabaseFiles.MayBeServer(service.After) ? StackChange.ServicesOf(after, stack.Name) : []
+        let shared = DatabaseFiles.FindShared(stack.Name, service.After, other.Spec)
+        where shared is not null && !HaveShared(service.Before, stack.State.Services.GetValueOrDefault(other.Id))
+        where after.Nodes.Values.Any(node =>
+            NodeRules.Asks(service.After, node, after.Cluster) && NodeRules.Asks(other.Spec, node, after.Cluster))
+        let names = new[] { service.After.Name, other.Name }.Order(StringComparer.Ordinal).ToList()
+        select stack.Create(
+            RiskKind.SecondWriter, names[0], shared.Volume,
+            $"services {names[0]} and {names[1]} would both write to {shared.Describe()}, which destroys a database",
+            "remove one of them, or add x-orc-volume-overlap if they can share their files").Identify(names[1]);
+
+    private bool HaveShared(Service? one, Service? other) => one is { Removing: false } && other is { Removing: false }
+        && DatabaseFiles.FindShared(stack.Name, one.Spec, other.Spec) is not null;
 
     private IEnumerable<Risk> OfNewMounts(ServiceSpec spec) =>
         from data in spec.VolumeOverlap ? [] : WrittenBy(stack.Name, spec).Except(ExternalOf(spec))

@@ -93,6 +93,16 @@ public sealed class WriterRiskTests
         Assert.Equal(risks, _shop.Apply(new ServiceSpec(db) { Replicas = 2 }).Count);
     }
 
+    [Theory, InlineData("postgres", 1), InlineData("--max_connections=9", 1), InlineData("pg_basebackup", 0)]
+    public void A_second_service_with_the_same_database_server_is_a_risk(string command, int risks)
+    {
+        var db = Db(new MountSpec { Source = "data", Target = "/var/lib/postgresql/data" });
+        var renamed = new ServiceSpec(db) { Name = "postgres" }.With(spec => spec.Container.Command.Add(command));
+        _shop.Apply(db);
+
+        Assert.Equal(risks, _shop.Apply(db, renamed).Count);
+    }
+
     [Fact]
     public void Autoscaling_of_a_database_is_a_risk()
     {
