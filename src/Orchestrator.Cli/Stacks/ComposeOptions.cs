@@ -102,6 +102,8 @@ internal sealed class ComposeOptions
         // --file, begin at the current directory.
         var directory = ComposeRequest.DirectoryOf(files, Directory.GetCurrentDirectory());
         var variables = PreviewFlags.VariablesOf(preview).UnionBy(ProcessEnvironment(), pair => pair.Key);
+        if (preview is { Untrusted: true })
+            session.Warn([PreviewFlags.UntrustedWarning]);
         return ComposeLoader.Load(new ComposeRequest(directory, path => Open(session, path), variables.ToDictionary())
         {
             Files = files,

@@ -14,6 +14,9 @@ namespace Orchestrator.Cli.Stacks;
 /// <summary>The options by which `orc apply` and `orc plan` work on a preview.</summary>
 internal sealed class PreviewFlags
 {
+    public const string UntrustedWarning = "--untrusted: the file can still read the variables and files of this "
+        + "machine, with its credentials; let a Git source with --preview-forks deploy the files of strangers";
+
     private readonly Option<string?> _name = Flag.Text(
         "--preview", "NAME", "deploy a temporary copy beside the stack; the name can be that of a branch");
 

@@ -48,11 +48,12 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         foreach (var service in preview.Spec.Services)
             LimitDigest(service, built);
         CheckHosts(preview.Spec);
+        CheckConfigs(preview.Spec);
         var grant = DataGrant.Decide(state, preview.Spec, options?.NoData == true, !IsTrusted);
         _data = grant.Error is { } error ? throw Refusals.Precondition(error) : grant.Shape(preview.Spec);
         if (state.FormatLevel >= FormatLevel.Fifth)
         {
-            _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data);
+            _data.PortsClosed = DataPorts.AreClosed(state.Accounts, stack, _data, IsTrusted);
             foreach (var (written, own) in preview.Hosts)
                 _data.ParentHosts[own] = written;
         }
@@ -83,6 +84,14 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         Stack = stack, Parent = PreviewNames.RootOf(stack), HasData = _data.Volumes.Count > 0,
         Addresses = { PreviewAddresses.Of(spec, _data) }, Rewrites = { _rewrites },
     };
+
+    // The permits do not know yet that a new preview is untrusted, and the cluster's owner needs none.
+    private void CheckConfigs(StackSpec spec)
+    {
+        if (!IsTrusted && spec.Secrets.FirstOrDefault(each => each is { Kind: SecretKind.Config, ExternalName: not "" })
+            is { } config)
+            throw Refusals.Denied($"config {config.Name}: an untrusted preview gets no external config");
+    }
 
     // A route of production would get the preview's requests before its routes open, and after its end.
     private void CheckHosts(StackSpec spec)

@@ -80,8 +80,11 @@ internal static class PreviewDataChanges
                 next.ParentHosts[host] = written;
     }
 
-    private static PreviewData WithPorts(Draft draft, string preview, PreviewData data) =>
-        new PreviewData(data) { PortsClosed = DataPorts.AreClosed(draft.Accounts, preview, data) };
+    private static PreviewData WithPorts(Draft draft, string preview, PreviewData data)
+    {
+        var isTrusted = draft.Stack(preview)?.Preview?.Untrusted != true;
+        return new PreviewData(data) { PortsClosed = DataPorts.AreClosed(draft.Accounts, preview, data, isTrusted) };
+    }
 
     private static void Save(Draft draft, Stack stack, PreviewData next, PreviewData before)
     {

@@ -147,6 +147,23 @@ public sealed class PreviewApplyTests
     }
 
     [Fact]
+    public async Task An_untrusted_preview_gets_no_external_config_and_opens_no_port()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        await cluster.Owner.AskAsync("Api/CreateSecret", "'kind':'CONFIG','name':'mail','content':'YQ=='");
+        await cluster.Owner.AskAsync("Api/ApplyCompose", cluster.Shop("ports: ['8000:80']"));
+        var spec = new StackSpec(cluster.State.Stacks["shop"].Spec) { Name = Name };
+        var request = new ApplyStackRequest { Spec = spec, Preview = new PreviewOptions { Untrusted = true } };
+        var withConfig = request.Clone();
+        withConfig.Spec.Secrets.Add(new SecretSpec { Kind = SecretKind.Config, Name = "mail", ExternalName = "mail" });
+
+        await cluster.Owner.RefusedAsync("Api/ApplyStack", withConfig);
+        await cluster.Owner.AskAsync("Api/ApplyStack", request);
+
+        Assert.True(cluster.State.Stacks[Name].PreviewData.PortsClosed);
+    }
+
+    [Fact]
     public async Task The_leader_stops_a_preview_whose_node_reports_a_low_disk()
     {
         await using var cluster = await TeamCluster.StartAsync();
