@@ -7,6 +7,7 @@ using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Images;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Trust;
 using Orchestrator.Model.Validation;
 using Orchestrator.Transport;
 
@@ -43,6 +44,10 @@ internal sealed class ClusterInfo(ReplicatedStore store, Proposals proposals, Se
         // The answer may contain join tokens. The caller's certificate may have been revoked while this server waited
         // for the leader's newest changes.
         RevocationCheck.CheckAgain(caller, store.State.Access);
+        // A server without a leader may have missed a revocation. Root on a server still needs its tokens for repairs.
+        var isCutOff = info.LeaderId.Length == 0 || info.Unreachable.Any(server => server.ServerId == info.LeaderId);
+        if (request.Tokens && isCutOff && caller.Id != AccessRules.ServersAdministrator)
+            throw Refusals.Unavailable("this server reaches no leader, so only its admin.json gets the join tokens");
         return info;
     }
 

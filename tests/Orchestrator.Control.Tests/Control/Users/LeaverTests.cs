@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Transport;
 using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
@@ -54,5 +55,18 @@ public sealed class LeaverTests
         await cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(shop) { Files = { ["key"] = "new" } });
 
         Assert.Equal(2, (await cluster.Owner.AskAsync("Api/ListSecrets"))["secrets"]!.AsArray().Count);
+    }
+
+    [Fact]
+    public async Task A_server_that_may_have_missed_a_revocation_keeps_the_join_tokens()
+    {
+        await using var group = await ServerGroup.StartAsync(2);
+        var (leader, uli) = (await group.LeaderAsync(), group.Credentials(Role.Admin, "uli"));
+        var follower = group.Servers.Single(server => server != leader);
+        using var channel = new ServerChannel([follower.ApiAddress], uli) { Patience = TimeSpan.Zero };
+        await group.StopAsync(leader);
+
+        await new JsonCaller(channel).AskAsync("Api/GetClusterInfo");
+        await new JsonCaller(channel).RefusedAsync("Api/GetClusterInfo", "'tokens':true", StatusCode.Unavailable);
     }
 }
