@@ -15,6 +15,10 @@ internal static class AuthorityCommands
         "make a new backup of the cluster now, unless it makes them itself; workers refuse a cluster that is restored "
         + "from an earlier one";
 
+    private const string Logins =
+        "tokens and logins keep their rights, but after `finish`, orc needs the new CA for them; then rotate or remove "
+        + "each token of `orc token ls`, and give people the new fingerprint for `orc auth login --fingerprint`";
+
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30), s_pause = TimeSpan.FromMilliseconds(200);
 
     public static Command Create(Shell shell) => new("ca", "Replace the certificate authority (CA) of the cluster")
@@ -37,7 +41,7 @@ internal static class AuthorityCommands
         session.Error.WriteLine(
             "The cluster trusts both CAs now. Run `orc cluster context refresh` with each other context file. Give "
             + "the output of `orc registry ca` to clients of the registry. Then run `orc cluster ca finish`.");
-        session.Warn([NewBackup]);
+        session.Warn([NewBackup, Logins]);
         return Show(session, status);
     });
 
@@ -61,7 +65,7 @@ internal static class AuthorityCommands
             session.Error.WriteLine(
                 "The old CA is refused now. `orc cluster info --tokens` shows the new join tokens. Run `orc cluster "
                 + "context refresh` with each other context file again, so that it no longer trusts the old CA.");
-            session.Warn([NewBackup]);
+            session.Warn([NewBackup, Logins]);
             return Show(session, await StatusAsync(session, cancellation));
         });
     }
