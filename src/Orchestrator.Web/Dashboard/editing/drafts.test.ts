@@ -63,3 +63,8 @@ test("a full storage keeps the draft in memory, and tells of that", () => {
   saveDraft(page, { ...draft, compose: "newer" });
   assert.deepEqual([readDraft(page)?.compose, survivesReload(page)], ["newer", false]);
 });
+
+test("the files of a tab stay when another tab applies the draft", () => {
+  localStorage.removeItem(localStorage.key(0) ?? "");
+  assert.deepEqual(readDraft(page)?.values, draft.values);
+});

@@ -35,8 +35,10 @@ addEventListener("storage", announce);
 
 export function readDraft(page: string): Draft | undefined {
   const key = keyOf(page);
-  const stored = unstored.get(key) ?? readStored(key);
-  return stored && { values: {}, ...parse<Pick<Draft, "baseFiles">>(sessionStorage.getItem(key)), ...stored };
+  const [stored, own] = [unstored.get(key) ?? readStored(key), parse<Draft>(sessionStorage.getItem(key))];
+  if (stored) return { values: {}, ...own, ...stored };
+  // Another tab has applied or discarded the draft, but it has not seen the files of this one.
+  return own?.compose && Object.keys(own.values).length > 0 ? own : undefined;
 }
 
 export function saveDraft(page: string, { values, baseFiles, stack, compose, base, revision, isOwn }: Draft): void {
@@ -47,7 +49,7 @@ export function saveDraft(page: string, { values, baseFiles, stack, compose, bas
   ];
   try {
     localStorage.setItem(key, JSON.stringify(stored));
-    sessionStorage.setItem(key, JSON.stringify({ values, baseFiles }));
+    sessionStorage.setItem(key, JSON.stringify({ ...stored, values, baseFiles }));
     unstored.delete(key);
   } catch {
     unstored.set(key, { ...stored, values, baseFiles });
