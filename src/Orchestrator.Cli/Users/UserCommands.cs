@@ -54,10 +54,7 @@ internal static class UserCommands
         return shell.On(new("set", "Replace the roles of a user") { name, roles }, async (session, parse, stop) =>
         {
             var user = new Grantee { Name = parse.GetRequiredValue(name), Grants = { roles.Read(parse) } };
-            // The list comes first, because callers can take away their own right to it.
-            var logins = (await session.Accounts.ListLoginsAsync(new(), cancellationToken: stop)).Logins;
-            await session.Accounts.SetUserRolesAsync(user, cancellationToken: stop);
-            session.Warn(OutgrownTokens.Warnings(user, logins));
+            session.Warn((await session.Accounts.SetUserRolesAsync(user, cancellationToken: stop)).Warnings);
             return session.Say(user, $"user {user.Name} has the roles {GrantText.Format(user.Grants)}");
         });
     }
@@ -100,6 +97,7 @@ internal static class UserCommands
         session.Error.WriteLine(
             $"{user.Name} can use this invitation until {Times.Of(answer.ExpiresMs)}: "
             + $"orc auth accept --servers {string.Join(',', answer.Servers)}");
+        session.Warn(answer.Warnings);
         return session.Say(answer, answer.Invitation);
     }
 

@@ -3,6 +3,7 @@ using Orchestrator.Control.Membership;
 using Orchestrator.Control.Store;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Trust;
 using Orchestrator.Model.Users;
@@ -84,20 +85,12 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
         await servers.RemoveAsync(id, caller, cancellation, revoke: true);
     }
 
-    private static bool IsRevoked(ClusterState state, Administrator administrator) =>
-        state.Access.IsRevokedSince(CredentialKind.CredentialAdmin, administrator.Name, administrator.CreatedMs);
-
     private static IEnumerable<string> Warnings(ClusterState state, CredentialKind kind, string name, long nowMs)
     {
         if (kind == CredentialKind.CredentialAdmin)
-        {
-            var left = new RemainingAccess(state, $"context:{name}", Rights.All, nowMs);
-            foreach (var warning in left.OfJoinTokens($"administrator {name}").Concat(left.Warnings()))
+            foreach (var warning in new RemainingAccess(state, $"context:{name}", Rights.All, nowMs).Warnings()
+                .Concat(SourceOwner.FindResting(state, $"context:{name}", nowMs)))
                 yield return warning;
-            foreach (var made in state.Access.Administrators.Values.Where(
-                a => a.CreatedBy == name && a.Name != name && !IsRevoked(state, a)))
-                yield return $"administrator {name} made the context of administrator {made.Name}, which still works";
-        }
         if (kind == CredentialKind.CredentialAgent)
             yield return "if somebody else controls this machine, also run `orc cluster token rotate agent` and change "
                 + "the passwords that its services use";

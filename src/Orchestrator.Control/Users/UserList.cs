@@ -4,6 +4,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Orchestrator.Transport;
@@ -28,30 +29,42 @@ internal sealed class UserList(ReplicatedStore store, Proposals proposals, Func<
         var cluster = store.State.Cluster!;
         var invitation = AccessToken.Create(AccessToken.Invitation, cluster.CaCertificatePem);
         var user = Create(request, invitation);
+        var before = request.Reset ? await ReadRightsAsync(user.Name, cancellation) : null;
         await ChangeAsync(request.Reset ? new() { ResetUser = user } : new() { AddUser = user }, caller, cancellation);
         return new()
         {
             Invitation = invitation.Text, ExpiresMs = user.InvitedUntilMs,
             Servers = { cluster.Servers.Select(server => server.ApiAddress) },
+            Warnings = { before is null ? [] : FindRemaining(user.Name, before, Rights.None) },
         };
     }
 
-    public Task<Nothing> SetRolesAsync(Grantee user, Caller caller, CancellationToken cancellation) =>
-        ChangeAsync(new() { SetUserRoles = user }, caller, cancellation);
+    public async Task<SetUserRolesResponse> SetRolesAsync(Grantee user, Caller caller, CancellationToken cancellation)
+    {
+        var before = await ReadRightsAsync(user.Name, cancellation);
+        await ChangeAsync(new() { SetUserRoles = user }, caller, cancellation);
+        return new() { Warnings = { FindRemaining(user.Name, before, new Rights(user.Grants)) } };
+    }
 
     public Task<Nothing> SetGroupAsync(Grantee group, Caller caller, CancellationToken cancellation) =>
         ChangeAsync(new() { SetGroupRoles = group }, caller, cancellation);
 
     public async Task<RemoveUserResponse> RemoveAsync(UserName user, Caller caller, CancellationToken cancellation)
     {
-        await store.ReadBarrierAsync(cancellation);
-        var rights = new Rights(store.State.Accounts.Users.GetValueOrDefault(user.Name)?.Grants ?? []);
+        var before = await ReadRightsAsync(user.Name, cancellation);
         await ChangeAsync(new() { RemoveUser = user.Name }, caller, cancellation);
-        var left = new RemainingAccess(store.State, user.Name, rights, proposals.NowMs);
-        var contexts = store.State.Access.Administrators.Values.Where(made => made.CreatedBy == user.Name).Select(
-            made => $"{user.Name} has made a context for {made.Name}; `orc cluster revoke admin {made.Name}` ends it");
-        return new() { Warnings = { left.Warnings(), contexts, left.WasOwner ? left.OfJoinTokens(user.Name) : [] } };
+        return new() { Warnings = { FindRemaining(user.Name, before, Rights.None) } };
     }
+
+    private async Task<Rights> ReadRightsAsync(string user, CancellationToken cancellation)
+    {
+        await store.ReadBarrierAsync(cancellation);
+        return new Rights(store.State.Accounts.Users.GetValueOrDefault(user)?.Grants ?? []);
+    }
+
+    private IEnumerable<string> FindRemaining(string user, Rights before, Rights kept) =>
+        new RemainingAccess(store.State, user, before, proposals.NowMs) { Kept = kept }.Warnings()
+            .Concat(SourceOwner.FindResting(store.State, user, proposals.NowMs));
 
     private User Create(InviteUserRequest request, AccessToken invitation) => new()
     {

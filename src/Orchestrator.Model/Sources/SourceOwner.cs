@@ -15,6 +15,14 @@ public sealed class SourceOwner(Login login, AccountRecords accounts, AccessReco
     public static SourceOwner Of(ClusterState state, GitSource source, long nowMs) =>
         new SourceOwner(source.Owner, state.Accounts, state.Access, nowMs);
 
+    /// <summary>Warns of each source of a person that lacks the rights to go on.</summary>
+    public static IEnumerable<string> FindResting(ClusterState state, string person, long nowMs) =>
+        from source in state.Sources.Values
+        let owner = Of(state, source, nowMs)
+        where owner.Name == person && owner.FindObstacle(source.Settings) is not null
+        select $"{person} has added the source {source.Name}, which now rests; "
+            + $"run `orc git set {source.Name} --take-over`";
+
     /// <summary>Returns the reason why this user may not have such a source, or null.</summary>
     public string? FindObstacle(GitSettings settings)
     {

@@ -87,7 +87,7 @@ function UserState({ invitedUntilMs }: { invitedUntilMs: number }) {
 }
 
 async function invite(request: RequestOf<"Accounts/InviteUser">): Promise<Outcome> {
-  const { invitation, expiresMs, servers } = await callApi("Accounts/InviteUser", request);
+  const { invitation, expiresMs, servers, warnings } = await callApi("Accounts/InviteUser", request);
   return new Outcome(
     `Send this link to ${request.name}`,
     <>
@@ -96,6 +96,7 @@ async function invite(request: RequestOf<"Accounts/InviteUser">): Promise<Outcom
       <small>
         <Prose text={`In a terminal, \`orc auth accept --servers ${servers.join(",")}\` takes the text after "=".`} />
       </small>
+      <Warnings texts={warnings} />
     </>,
   );
 }
@@ -107,7 +108,9 @@ async function setRoles(kind: "users" | "groups", name: string, seen: Grantee["g
   if (present !== formatGrants(seen))
     throw new Error(`${name} has other roles than this dialog began with; close it, and press "Set roles"`);
   const request = { name, grants: readGrants(values) };
-  return kind === "users" ? callApi("Accounts/SetUserRoles", request) : callApi("Accounts/SetGroupRoles", request);
+  if (kind === "groups") return callApi("Accounts/SetGroupRoles", request);
+  const { warnings } = await callApi("Accounts/SetUserRoles", request);
+  return warnings.length > 0 && new Outcome(`${name} has the new roles`, <Warnings texts={warnings} />);
 }
 
 function UserActions({ user: { name, grants } }: { user: Grantee }) {

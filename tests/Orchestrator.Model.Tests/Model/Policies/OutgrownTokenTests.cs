@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Xunit;
 
@@ -11,8 +12,12 @@ public sealed class OutgrownTokenTests
     {
         var ann = new Grantee { Name = "ann", Grants = { new Grant { Stack = "blog", Role = UserRole.Owner } } };
         var grant = new Grant { Stack = stack, Role = UserRole.Deployer };
-        var token = new Login { Kind = LoginKind.Token, CreatedBy = maker, Grants = { grant } };
+        var token = new Login { Kind = LoginKind.Token, CreatedBy = maker, Grants = { grant }, ExpiresMs = 1 };
+        var accounts = new AccountRecords { Logins = AccountRecords.None.Logins.Add("ci", token) };
+        var state = new ClusterState { Accounts = accounts };
 
-        Assert.Equal(warnings, OutgrownTokens.Warnings(ann, [token]).Count());
+        var left = new RemainingAccess(state, ann.Name, Rights.None, 0) { Kept = new Rights(ann.Grants) };
+
+        Assert.Equal(warnings, left.Warnings().Count());
     }
 }
