@@ -8,6 +8,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Roles;
 using Orchestrator.Control.Trust;
 using Orchestrator.Model;
+using Orchestrator.Model.Trust;
 using Orchestrator.Transport;
 
 namespace Orchestrator.Control.Hosting;
@@ -69,10 +70,14 @@ internal sealed class Authorization(
 
     private static MethodRow RowOf(HttpContext context) => MethodTable.Find(context.Request.Path.Value ?? "");
 
+    // Machines renew their certificates while their streams go on, but the time of a person's context is meant to end.
+    private TimeSpan? LifeOf(Caller caller) =>
+        caller is { Role: Role.Admin, Id: not AccessRules.ServersAdministrator } ? calls.TimeUntil(caller.Until) : null;
+
     // Only admitted calls are added to the open calls, because an abort would hide the reason of a refusal.
     private async Task AnswerAsync(HttpContext context, Caller caller, RequestDelegate next)
     {
-        using var call = calls.Add(context, () => IsRevoked(context, caller));
+        using var call = calls.Add(context, () => IsRevoked(context, caller), LifeOf(caller));
         // A certificate that was revoked since the first check would otherwise keep its stream open.
         if (IsRevoked(context, caller))
             context.Abort();

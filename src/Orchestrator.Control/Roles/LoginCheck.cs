@@ -50,7 +50,7 @@ internal sealed class LoginCheck(
     /// <summary>Ends the call when its login expires, is revoked or loses a right.</summary>
     public IDisposable? Watch(HttpContext context, Caller caller) => caller.Login is not { } login ? null : calls.Add(
         context, () => FindRights(login)?.Includes(caller.Rights) != true,
-        TimeSpan.FromMilliseconds(Math.Clamp(login.ExpiresMs - NowMs, 0, int.MaxValue)));
+        calls.TimeUntil(DateTimeOffset.FromUnixTimeMilliseconds(login.ExpiresMs)));
 
     private static async Task RunWithLoginAsync(HttpContext context, RequestDelegate next)
     {

@@ -28,6 +28,10 @@ internal sealed class OpenCalls(TimeProvider time)
         return call;
     }
 
+    /// <summary>Returns the time until a moment, or the longest one that a timer takes.</summary>
+    public TimeSpan TimeUntil(DateTimeOffset end) =>
+        TimeSpan.FromMilliseconds(Math.Clamp((end - time.GetUtcNow()).TotalMilliseconds, 0, int.MaxValue));
+
     public async Task EndRevokedAsync(CancellationToken cancellation)
     {
         var revoked = _calls.Keys.Where(call => call.IsRevoked()).ToList();

@@ -71,4 +71,17 @@ public sealed class LeaverTests
         await new JsonCaller(channel).AskAsync("Api/GetClusterInfo");
         await new JsonCaller(channel).RefusedAsync("Api/GetClusterInfo", "'tokens':true", StatusCode.Unavailable);
     }
+
+    [Fact]
+    public async Task An_open_stream_ends_when_its_context_expires()
+    {
+        await using var group = await ServerGroup.StartAsync(1);
+        var guest = group.Authority.Issue(Role.Admin, "bob", TimeProvider.System.GetUtcNow(), TimeSpan.FromSeconds(4));
+        using var watch = await new JsonCaller(group.Channel(guest)).OpenAsync("Api/WatchCluster");
+
+        var reading = watch.ResponseStream.ReadAllAsync(ServerGroup.Deadline).CountAsync(ServerGroup.Deadline).AsTask();
+
+        var end = await Assert.ThrowsAsync<RpcException>(() => reading.WaitAsync(Wait.Limit, ServerGroup.Deadline));
+        Assert.NotEqual(StatusCode.Cancelled, end.StatusCode);
+    }
 }
