@@ -59,11 +59,14 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         var silence = new AlertSilence { Stack = asked.Stack, Service = asked.Service, Machine = asked.Machine };
         if (request.LastsMs is < 0 or > SilenceMostMs)
             throw Refusals.Invalid($"the silence would last {Amount.Time(request.LastsMs)}; at most 30 days fit");
-        if (request.LastsMs > 0 ? !Exists(silence, store.State)
-            : store.State.Alerts.Silences.All(known => AlertRules.Describe(known) != AlertRules.Describe(silence)))
+        var known = store.State.Alerts.Silences
+            .FirstOrDefault(each => AlertRules.Describe(each) == AlertRules.Describe(silence));
+        if (request.LastsMs > 0 ? !Exists(silence, store.State) : known is null)
             throw Refusals.NotFound(
                 $"there is no {(request.LastsMs > 0 ? "" : "silence of ")}{AlertRules.Describe(silence)}");
         (silence.User, silence.UntilMs) = (caller.Name, request.LastsMs > 0 ? proposals.NowMs + request.LastsMs : 0);
+        if (request.LastsMs > 0 && known?.UntilMs > silence.UntilMs && known.User != silence.User)
+            return known;
         await CommitAsync(new() { PutSilence = silence }, [], caller, cancellation);
         return silence;
     }

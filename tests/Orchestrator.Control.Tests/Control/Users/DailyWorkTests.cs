@@ -42,6 +42,17 @@ public sealed class DailyWorkTests
     }
 
     [Fact]
+    public async Task A_short_silence_does_not_cut_the_longer_one_of_a_colleague()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        var longer = await cluster.Owner.AskAsync("Alerting/SetSilence", "'lastsMs':8000000");
+
+        var answer = await (await cluster.AsAsync("operator")).AskAsync("Alerting/SetSilence", "'lastsMs':1000000");
+
+        Assert.Equal($"{longer}", $"{answer}");
+    }
+
+    [Fact]
     public async Task The_trail_is_cut_at_a_time_before_the_newest_records_are_taken()
     {
         await using var cluster = await TeamCluster.StartAsync();
