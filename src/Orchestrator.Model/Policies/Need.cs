@@ -15,8 +15,12 @@ public sealed record Need(string Field, string Kind, string Value = "")
 
     public string Explain(string stack) => PreviewNames.IsPreview(stack) && !PreviewPermits.CanInherit(Kind)
         ? $"{Field} is not possible in a preview; leave it out"
-        : $"{Field} needs a permit, which the cluster's owner can give: orc stack allow {PreviewNames.RootOf(stack)} "
-            + Quote(Permit);
+        : $"{Field}{NoteOnForks(stack)} needs a permit, which the cluster's owner can give: "
+            + $"orc stack allow {PreviewNames.RootOf(stack)} {Quote(Permit)}";
+
+    private string NoteOnForks(string stack) =>
+        PreviewNames.IsPreview(stack) && Kind is "image" or "config"
+            ? " is not possible for forks, and otherwise" : "";
 
     // The owner will copy this command, and the value comes from somebody with fewer rights.
     internal static string Quote(string word) => word.All(c => char.IsAsciiLetterOrDigit(c) || "/:._-".Contains(c))
