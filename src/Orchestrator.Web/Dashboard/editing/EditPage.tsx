@@ -14,7 +14,7 @@ import { nameIn } from "./names";
 import { describeOrigin, hasOwnFile } from "./origins";
 import { projectOf } from "./project";
 import { QuickChange } from "./QuickChange";
-import { StoredConfigs } from "./StoredConfigs";
+import { StoredConfigs, useOpenedConfigs } from "./StoredConfigs";
 import type { Texts } from "./settings";
 import { usePlan } from "./usePlan";
 import { Workbench } from "./Workbench";
@@ -89,14 +89,16 @@ function DraftEditor({
       compose: texts.compose,
       values: texts.env === env ? draft.values : { ...draft.values, ".env": texts.env },
     });
+  const configs = useOpenedConfigs(draft, original);
+  const files = { ...configs, ...project.files };
   const resolve = (texts: Partial<Draft>) => {
     planning.dropPlan();
-    change({ ...texts, base: project.compose, baseFiles: project.files, revision });
+    change({ ...texts, base: project.compose, baseFiles: files, revision });
   };
   return (
     <>
-      {Number(revision) > Number(draft.revision) && (
-        <Conflict draft={draft} theirs={project} lastEdit={lastEdit} resolve={resolve} />
+      {configs && Number(revision) > Number(draft.revision) && (
+        <Conflict draft={draft} theirs={{ ...project, files }} lastEdit={lastEdit} resolve={resolve} />
       )}
       <QuickChange
         key={routeStore.value.query.service}
