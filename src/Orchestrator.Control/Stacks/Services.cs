@@ -5,6 +5,7 @@ using Orchestrator.Control.Routes;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Policies;
 using Orchestrator.Model.Restoring;
 using Orchestrator.Model.Risks;
 using Orchestrator.Model.Services;
@@ -111,8 +112,10 @@ internal sealed class Services(ReplicatedStore store, Proposals proposals, Leade
     private static void CheckUndo(Operation undo, ClusterState state, Caller caller)
     {
         var after = state.Apply(new() { Operations = { undo } }, state.Revision + 1, state.Term).State;
-        if (after.Services.GetValueOrDefault(undo.SteerRollout.ServiceId) is { } service)
-            new Confinement(caller, state, null).CheckService(service.Spec, state.Services[service.Id].Spec);
+        if (after.Services.GetValueOrDefault(undo.SteerRollout.ServiceId) is not { } service)
+            return;
+        var present = state.Services[service.Id];
+        new Confinement(caller, state, null).CheckService(PrivateFiles.ForReturn(present, service.Spec), present.Spec);
     }
 
     private void AddLoad(ClusterState state, ServiceStatus status)

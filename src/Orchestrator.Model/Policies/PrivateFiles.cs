@@ -31,6 +31,19 @@ public static class PrivateFiles
         }
     }
 
+    /// <summary>Returns the spec by which the permits of a return are judged. The files of the version that a
+    /// deployer's unfinished update replaces need none, because that version would otherwise still run.</summary>
+    public static ServiceSpec ForReturn(Service service, ServiceSpec earlier)
+    {
+        var ran = service.History.LastOrDefault(version => version.Good);
+        if (service.Rollout is not { Confined: true, RolledBack: 0, State: not RolloutState.RolloutComplete }
+            || ran?.Spec.Container.Equals(earlier.Container) != true)
+            return earlier;
+        var stack = new StackSpec { Name = service.Stack, Services = { earlier.Clone() } };
+        Move(stack, _ => false);
+        return stack.Services[0];
+    }
+
     internal static bool IsMoved(string path) => path.StartsWith($"{Root}/", StringComparison.Ordinal);
 
     internal static bool IsPrivate(string stack, MountSpec mount) =>

@@ -54,7 +54,7 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
     internal static Need? FindUnpermitted(ClusterState state, Service service, ServiceSpec earlier)
     {
         var needs = new StackNeeds(state, state.Stacks.GetValueOrDefault(service.Stack)?.Spec ?? new StackSpec());
-        return needs.Of(earlier).Except(needs.Of(service.Spec))
+        return needs.Of(PrivateFiles.ForReturn(service, earlier)).Except(needs.Of(service.Spec))
             .FirstOrDefault(need => !Permits.Allow(PreviewPermits.Of(state, service.Stack), need));
     }
 

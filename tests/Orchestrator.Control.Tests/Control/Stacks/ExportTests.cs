@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Orchestrator.Model;
+using Orchestrator.Model.Policies;
 using Orchestrator.Tests.Compose;
 using Orchestrator.Tests.Control.Users;
 using Orchestrator.Transport;
@@ -289,6 +290,17 @@ public sealed class ExportTests : IAsyncLifetime
 
         var mount = Assert.Single(Web.Mounts);
         Assert.Equal(("/orc-sent-files/shop/home/ann/site", version), (mount.Source, mount.Files.Version));
+    }
+
+    [Theory, InlineData(RolloutState.RolloutPaused, false), InlineData(RolloutState.RolloutComplete, true)]
+    public async Task Only_an_unfinished_update_returns_to_the_path_of_the_owner(RolloutState state, bool needsPermit)
+    {
+        await ApplyWithFilesAsync();
+        await SendFilesAsync(await _cluster.AsAsync("shop=deployer"), _cluster.State.Stacks["shop"].Spec, "others");
+        var web = _cluster.State.Services["shop/web"].Clone();
+        (web.History[^1].Good, web.Rollout.State) = (true, state);
+
+        Assert.Equal(needsPermit, StackNeeds.FindUnpermitted(_cluster.State, web, web.History[^1].Spec) is not null);
     }
 
     [Fact]
