@@ -483,6 +483,7 @@ internal sealed class LocalRunner : IDisposable
         try
         {
             await Task.Delay(wait, interrupted);
+            await _table.AwaitOwnersAsync(this, interrupted);
             using var turn = await TakeTurnAsync(interruptsRestart: false);
             interrupted.ThrowIfCancellationRequested();
             Note(r => r.Restarts++);

@@ -13,6 +13,8 @@ namespace Orchestrator.Local;
 /// <summary>Holds all containers of this machine that are not replicas, by name and id.</summary>
 internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
 {
+    private const string Joined = "container:";
+
     private readonly Dictionary<string, LocalRunner> _runners = new(StringComparer.Ordinal);
     private readonly HashSet<string> _reserved = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _ports = new(1, 1);
@@ -46,7 +48,8 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
     /// <summary>Continues to manage the containers after the agent has restarted.</summary>
     public async Task RecoverAsync()
     {
-        foreach (var runner in All)
+        // The owners of namespaces come first, so that the others can wait for their restarts.
+        foreach (var runner in All.OrderBy(JoinsOthers).ThenBy(each => each.Record.CreatedMs))
         {
             try
             {
@@ -156,12 +159,25 @@ internal sealed partial class LocalTable(LocalSurroundings around) : IDisposable
     public bool OthersUseVolumesOf(LocalRunner runner) => All.Any(r => r != runner && r.Record.Spec.Container.Mounts.Any(
         m => m.Type == MountType.Volume && runner.Record.AnonymousVolumes.Contains(m.Source)));
 
+    /// <summary>Waits for the restarts of the containers whose namespaces this one joins.</summary>
+    public async Task AwaitOwnersAsync(LocalRunner runner, CancellationToken cancellation)
+    {
+        foreach (var owner in OwnersOf(runner.Record).Select(Find).Where(each => each != runner))
+            await owner.UntilAsync(each => each.IsRunning || !each.WaitsToRestart, cancellation);
+    }
+
+    private static bool JoinsOthers(LocalRunner runner) => OwnersOf(runner.Record).Any();
+
+    private static IEnumerable<string> OwnersOf(LocalRecord record) =>
+        from mode in new[] { record.Spec.Network, record.Spec.Container.PidMode }
+        where mode.StartsWith(Joined, StringComparison.Ordinal)
+        select mode[Joined.Length..];
+
     private (LocalRecord Record, int Pid)? FindJoined(string mode, string what)
     {
-        const string prefix = "container:";
-        if (!mode.StartsWith(prefix, StringComparison.Ordinal))
+        if (!mode.StartsWith(Joined, StringComparison.Ordinal))
             return null;
-        var other = Find(mode[prefix.Length..]);
+        var other = Find(mode[Joined.Length..]);
         return other.IsRunning && other.Container?.Record.Process is { } process ? (other.Record, process.Pid)
             : throw LocalRefusal.Conflict(
                 $"container {other.Name} does not run, so its {what} cannot be joined; start it first")
