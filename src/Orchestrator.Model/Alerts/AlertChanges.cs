@@ -15,14 +15,16 @@ internal static class AlertChanges
             return Refuse.NotFound($"there is no channel '{change.RemoveChannel}'; `orc alert channel ls` lists them");
         var channels = Put(old.Channels, change.PutChannel, c => c.Name).Where(c => c.Name != change.RemoveChannel);
         var silences = Put(old.Silences, change.PutSilence, AlertRules.Describe).Where(s => s.UntilMs > draft.NowMs);
-        draft.Alerts =
-            new() { Alerts = { Update(old.Alerts, change) }, Channels = { channels }, Silences = { silences } };
+        // A replaced channel may have another receiver, which knows none of the open alerts.
+        var replaced = draft.Level >= FormatLevel.Fifth ? change.PutChannel?.Name ?? "" : "";
+        var alerts = Update(old.Alerts, change, replaced);
+        draft.Alerts = new() { Alerts = { alerts }, Channels = { channels }, Silences = { silences } };
         return channels.Count() > ChannelsMost ? Refuse.Exhausted($"the cluster may have {ChannelsMost} channels")
             : silences.Count(silence => silence.Stack == change.PutSilence?.Stack) > SilencesOfStack
                 ? Refuse.Exhausted($"at most {SilencesOfStack} silences fit; end some") : null;
     }
 
-    private static IEnumerable<Alert> Update(IReadOnlyList<Alert> known, ChangeAlerts change)
+    private static IEnumerable<Alert> Update(IReadOnlyList<Alert> known, ChangeAlerts change, string replaced)
     {
         var (old, delivery) = (known.ToDictionary(alert => alert.Id), change.Delivery ?? new AlertDelivery());
         foreach (var alert in change.Put.Concat(known).ExceptBy(change.Remove, a => a.Id).OrderBy(a => a.SinceMs))
@@ -30,7 +32,7 @@ internal static class AlertChanges
             var (next, before) = (alert.Clone(), old.GetValueOrDefault(alert.Id) ?? new Alert());
             next.Told.Clear();
             next.Told.Add(before.Told.Concat(delivery.Started.Contains(alert.Id) ? [delivery.Channel] : [])
-                .Except([change.RemoveChannel, delivery.Ended.Contains(alert.Id) ? delivery.Channel : ""]));
+                .Except([change.RemoveChannel, replaced, delivery.Ended.Contains(alert.Id) ? delivery.Channel : ""]));
             next.ToldOutage.Clear();
             next.ToldOutage.Add(before.ToldOutage.Concat(delivery.Outages.Contains(alert.Id) ? [delivery.Channel] : [])
                 .Intersect(alert.Finding?.Outage == true ? next.Told : []));
