@@ -40,7 +40,15 @@ internal static class DrainCommand
                         ? $"; those still there after {Amount.Seconds((long)limit.TotalMilliseconds)} will be stopped"
                         : ""));
             }
+            await WarnOfLastAsync(session, cancellation);
             return parse.GetValue(wait) ? await new DrainWait(session, nodes).RunAsync(cancellation) : ExitCode.Done;
         });
+    }
+
+    private static async Task WarnOfLastAsync(Session session, CancellationToken cancellation)
+    {
+        var all = (await session.Api.ListNodesAsync(new(), cancellationToken: cancellation)).Nodes;
+        if (all.Count > 0 && !all.Any(node => node.Answers() && node.Availability == Availability.Active))
+            session.Warn(["no worker takes replicas now, so the services stop; `orc node activate` ends a drain"]);
     }
 }

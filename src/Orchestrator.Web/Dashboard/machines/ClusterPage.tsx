@@ -9,7 +9,7 @@ import { Card, Page } from "../ui/layout";
 import { RareWork } from "../ui/RareWork";
 import { NewestBackups } from "../volumes/NewestBackups";
 import { BackupFacts, PlanFields } from "../volumes/PlanFields";
-import { deletesBackups, readClusterPlan, showPlan, toPlanWords } from "../volumes/plans";
+import { deletesBackups, readClusterPlan, refuseChanged, showPlan, toPlanWords } from "../volumes/plans";
 import { RegistryLogins } from "./RegistryLogins";
 
 const schedule = ["cluster", "backup", "schedule"];
@@ -66,7 +66,10 @@ function BackupActions({ plan }: { plan?: Message<"BackupPlan"> }) {
         confirmName={(values) => (deletesBackups(values, plan) ? "cluster" : undefined)}
         title="Back up the cluster regularly"
         command={(values) => [...schedule, ...toPlanWords(values)]}
-        run={async (values) => callApi("Api/ScheduleBackups", readClusterPlan(values))}
+        run={async (values) => {
+          refuseChanged(plan, (await callApi("Api/ScheduleBackups", {})).plan);
+          await callApi("Api/ScheduleBackups", readClusterPlan(values));
+        }}
       >
         {(values) => (
           <>

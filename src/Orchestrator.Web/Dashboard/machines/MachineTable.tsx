@@ -6,6 +6,7 @@ import type { Metric, UsageOf } from "../api/usage";
 import { hasEnded, StateBadge, stateOfNode } from "../services/states";
 import { Action } from "../ui/Action";
 import { formatBytes, formatNumber, formatPercent } from "../ui/format";
+import { Notice } from "../ui/Loaded";
 import { Meter, Prose } from "../ui/marks";
 import { linkTo } from "../ui/route";
 import { actionColumn, type Column, numberColumn, Table, textColumn } from "../ui/Table";
@@ -70,13 +71,24 @@ export function DrainAction({ node }: { node: Machine }) {
   if (!may("operate")) return null;
   const isDrained = node.availability === "DRAIN";
   const label = isDrained ? "Activate" : "Drain";
+  const isLast = () =>
+    !isDrained &&
+    ![...clusterStore.value.nodes.values()].some(
+      (other) => other.id !== node.id && other.availability === "ACTIVE" && other.status === "NODE_READY",
+    );
+  const wasLast = isLast();
+  const change = async () => {
+    if (isLast() && !wasLast) throw new Error("no other machine takes replicas now; close this dialog, and look again");
+    await callApi("Api/UpdateNode", { node: node.hostname, availability: isDrained ? "ACTIVE" : "DRAIN" });
+  };
   return (
     <Action
       label={label}
       title={`${label} ${node.hostname}?`}
       command={() => ["node", label.toLowerCase(), node.hostname]}
-      run={() => callApi("Api/UpdateNode", { node: node.hostname, availability: isDrained ? "ACTIVE" : "DRAIN" })}
+      run={change}
     >
+      {wasLast && <Notice tone="warn">No other machine takes replicas, so the services stop.</Notice>}
       <p>
         {isDrained
           ? "The machine gets new replicas again."

@@ -9,7 +9,7 @@ import { Loaded } from "../ui/Loaded";
 import { Card } from "../ui/layout";
 import { actionColumn, type Column, Table, textColumn, timeColumn } from "../ui/Table";
 import { BackupFacts, PlanFields } from "./PlanFields";
-import { deletesBackups, readSchedule, toPlanWords, usualHours } from "./plans";
+import { deletesBackups, readSchedule, refuseChanged, toPlanWords, usualHours } from "./plans";
 import { Overwrite, transfer } from "./transfer";
 
 type Schedule = Message<"VolumeSchedule">;
@@ -64,7 +64,14 @@ function SetSchedule({ subject, known }: { subject: Subject; known?: Schedule })
       confirmName={(values) => (deletesBackups(values, known?.record?.plan) ? subject.volume : undefined)}
       title={`Back up ${nameOf(subject)} regularly`}
       command={(values) => ["volume", "backup", "schedule", nameOf(subject), ...toPlanWords(values)]}
-      run={async (values) => callApi("Api/ScheduleVolumeBackups", readSchedule(subject.volume, subject.node, values))}
+      run={async (values) => {
+        const { schedules } = await callApi("Api/ListVolumeBackups", {});
+        refuseChanged(
+          known?.record?.plan,
+          schedules.find((each) => nameOf(each) === nameOf(known ?? subject))?.record?.plan,
+        );
+        await callApi("Api/ScheduleVolumeBackups", readSchedule(subject.volume, subject.node, values));
+      }}
     >
       {(values) => (
         <>

@@ -75,3 +75,9 @@ export function toPlanWords(values: Values): string[] {
     }),
   ];
 }
+
+/** A dialog sends the whole plan, so it would replace the one that a colleague has set meanwhile. */
+export function refuseChanged(seen?: Message<"BackupPlan">, present?: Message<"BackupPlan">): void {
+  if (JSON.stringify(seen) !== JSON.stringify(present))
+    throw new Error("the schedule has changed meanwhile; close this dialog, and look again");
+}
