@@ -34,6 +34,18 @@ public sealed class EditorTests(Lab lab) : LabTest
 
     [Fact]
     [Slow(Part.Shipped)]
+    public async Task An_open_page_loses_no_change_of_a_colleague()
+    {
+        (await lab.PushAsync("apps/edited:1")).Succeeded();
+        await using var web = await WebPrograms.EnableAsync(lab);
+
+        await web.RunAsync("colleagues", [Name, $"{Lab.Registry}/apps/edited:1"]);
+
+        Assert.Contains("no such stack", (await lab.OrcAsync("stack", "history", Name)).Error);
+    }
+
+    [Fact]
+    [Slow(Part.Shipped)]
     public async Task An_empty_cluster_offers_templates_that_apply_and_a_search_that_only_asks()
     {
         string[] images =
