@@ -91,6 +91,9 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
             foreach (var warning in new RemainingAccess(state, $"context:{name}", Rights.All, nowMs).Warnings()
                 .Concat(SourceOwner.FindResting(state, $"context:{name}", nowMs)))
                 yield return warning;
+        if (kind == CredentialKind.CredentialCertificate && state.Cluster!.AuthorityStep > 0)
+            yield return "a copy that was refreshed for a new CA has another certificate, which still works; "
+                + "`orc cluster revoke admin NAME` ends all of a person";
         if (kind == CredentialKind.CredentialAgent)
             yield return "if somebody else controls this machine, also run `orc cluster token rotate agent` and change "
                 + "the passwords that its services use";
