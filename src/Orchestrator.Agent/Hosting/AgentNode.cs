@@ -166,11 +166,11 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
 
     private StandbyParts StandbyPartsOf(ReplicaSurroundings around, NodeMembership membership)
     {
-        var (lease, record) = (around.Lease, new GrantRecord(Path.Combine(options.DataDirectory, "extended-lease")));
+        var lease = around.Lease;
         return new StandbyParts(around.Engine, options.Time, around.Logger)
         {
             Identity = () => membership.Identity.Current, Now = lease.Pauses.Now, Pull = around.PullAsync,
-            Grants = new LeaseGrants(lease.Pauses.Now, () => lease.UnconfirmedMs, record.Load(), record.Save),
+            Grants = new LeaseGrants(lease.Pauses.Now, () => lease.UnconfirmedMs),
             Extend = lease.Extend,
         };
     }

@@ -7,23 +7,19 @@ namespace Orchestrator.Agent.Standbys;
 /// up an owner's replicas only after that answer, so an extension cannot lead to two writers.</summary>
 /// <param name="clocks">Returns the time of this machine, and a time that the cluster has surely reached.</param>
 /// <param name="unconfirmedMs">Returns how long this node has reached no server.</param>
-/// <param name="savedMs">The last time that <paramref name="save"/> has got, or 0 if there is none.</param>
-/// <param name="save">Writes a time of the cluster to the disk, after which there was no extension.</param>
-internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirmedMs, long savedMs, Action<long> save)
+internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirmedMs)
 {
     // A heartbeat is confirmed with the answer to the next one. The shortest lease leaves enough time after this.
     private const long CutOffMs = 4000;
 
-    private const long AheadMs = 4000;
 
     private readonly Lock _lock = new Lock();
     private readonly Dictionary<LeaseRecall, LeaseRecall> _answers = [];
     private StandbyOrders _orders = new StandbyOrders();
 
-    // An earlier agent may have extended a lease until this one started. A replaced disk has no record of that.
+    // An earlier agent may have extended a lease until this one started. No file can disprove that, because the
+    // disk may have been rolled back.
     private long _grantedMs = clocks().OwnMs;
-    private long _savedMs = savedMs;
-    private bool _hasGranted;
 
     public bool IsCutOff => unconfirmedMs() >= CutOffMs;
 
@@ -39,23 +35,13 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
 
     /// <summary>Returns whether the owner's lease begins anew with its last answer, which this node must have read.
     /// </summary>
-    /// <exception cref="IOException">The extension cannot be recorded, so it must not be given.</exception>
     public bool TryGrant(StandbyOrder order)
     {
-        var now = clocks();
-        if (!MayGrant(order) || now.ClusterMs == 0)
-            return false;
-        if (now.ClusterMs >= _savedMs || now.ClusterMs < _savedMs - 2 * AheadMs)
-        {
-            save(now.ClusterMs + AheadMs);
-            _savedMs = now.ClusterMs + AheadMs;
-        }
         lock (_lock)
         {
-            // A recall may have come while the disk was written.
             if (!MayGrant(order))
                 return false;
-            (_grantedMs, _hasGranted) = (clocks().OwnMs, true);
+            _grantedMs = clocks().OwnMs;
             return true;
         }
     }
@@ -67,20 +53,14 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
         {
             var now = clocks();
             var ageMs = now.OwnMs - _grantedMs;
-            foreach (var recall in _orders.Recalls.Where(recall => ageMs >= recall.WaitMs))
-                _answers.TryAdd(recall, new LeaseRecall(recall)
-                {
-                    ExtendedMs = _hasGranted ? now.ClusterMs - ageMs : _savedMs,
-                });
+            foreach (var recall in _orders.Recalls.Where(recall => ageMs >= recall.WaitMs && now.ClusterMs > 0))
+                _answers.TryAdd(recall, new LeaseRecall(recall) { ExtendedMs = now.ClusterMs - ageMs });
             return [.. _orders.Recalls.Where(_answers.ContainsKey).Select(recall => _answers[recall])];
         }
     }
 
-    private bool MayGrant(StandbyOrder order)
-    {
-        lock (_lock)
-            return IsCutOff && _orders.Followed.Any(now =>
-                    now.ExtendsLease && now.PeerId == order.PeerId && now.Volumes.Equals(order.Volumes))
-                && !_orders.Recalls.Any(recall => order.Volumes.Any(volume => volume.Name == recall.Volume));
-    }
+    private bool MayGrant(StandbyOrder order) => IsCutOff
+        && _orders.Followed.Any(now =>
+            now.ExtendsLease && now.PeerId == order.PeerId && now.Volumes.Equals(order.Volumes))
+        && !_orders.Recalls.Any(recall => order.Volumes.Any(volume => volume.Name == recall.Volume));
 }

@@ -22,7 +22,7 @@ internal sealed record StandbyParts(ContainerEngine Engine, TimeProvider Time, I
 
     public required Func<ImagePull, CancellationToken, Task> Pull { get; init; }
 
-    public LeaseGrants Grants { get; init; } = new LeaseGrants(() => default, () => 0, 0, _ => { });
+    public LeaseGrants Grants { get; init; } = new LeaseGrants(() => default, () => 0);
 
     /// <summary>Gets the names of volumes whose standby has extended the lease, and its new start.</summary>
     public Action<IEnumerable<string>, long> Extend { get; init; } = (_, _) => { };

@@ -28,8 +28,7 @@ internal sealed class SimulatedAgent
         (Thread, Time) = (new(this), new(this));
         Logger = cluster.Trace.IsOn ? new AgentLog(cluster.Trace, machine.Name) : NullLogger.Instance;
         Lease = new(() => machine.BootMs, machine.Renew) { RenewOne = machine.Renew };
-        Grants = new LeaseGrants(
-            Lease.Pauses.Now, () => Lease.UnconfirmedMs, machine.Pool.GrantedMs, machine.SaveGrant);
+        Grants = new LeaseGrants(Lease.Pauses.Now, () => Lease.UnconfirmedMs);
         var own = new AgentMachine(this);
         _replicas = new(cluster.Rules.Machine(own), Time, CancellationToken.None);
         _pulls = new(own.PullAsync, Reports, Time, Logger, CancellationToken.None);

@@ -33,27 +33,15 @@ internal sealed class SimulatedLeaseLink(SimulatedAgent agent, StandbyOrder firs
     private void Offer(StandbyOrder order)
     {
         var isNew = _stream is null;
-        if ((isNew ? Connect() : _stream) is not { } stream || TryGrant(order, isNew) is not { } extends)
+        if ((isNew ? Connect() : _stream) is not { } stream)
         {
             Fail();
             return;
         }
         var owner = _owner!;
+        var extends = !isNew && agent.Cluster.Rules.TryGrant(agent.Grants, order);
         Next(isNew || !agent.Grants.IsCutOff ? IdlePatienceMs : PatienceMs, Fail);
         stream.SendUp(() => owner.Do(() => Answer(owner, stream, extends)));
-    }
-
-    // Returns null if the grant cannot be saved.
-    private bool? TryGrant(StandbyOrder order, bool isNew)
-    {
-        try
-        {
-            return !isNew && agent.Cluster.Rules.TryGrant(agent.Grants, order);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
     }
 
     // Only a server can give the ticket for a new connection.

@@ -223,9 +223,6 @@ internal sealed class SimulatedMachine(SimulatedCluster cluster, string name, No
             container.Lease = container.Lease! with { FromMs = fromMs };
     }
 
-    public void SaveGrant(long clusterMs) =>
-        Pool.GrantedMs = IsDiskFull ? throw new IOException("no space left on device") : clusterMs;
-
     public SimulatedContainer Create(Assignment replica) =>
         Containers[replica.ReplicaId] = new SimulatedContainer(this, replica);
 

@@ -27,9 +27,6 @@ internal sealed class SimulatedPool
     /// <summary>The volumes that the machine has owned or followed with a standby.</summary>
     public SortedSet<string> Known { get; private init; } = new(StringComparer.Ordinal);
 
-    /// <summary>The cluster's time after which this standby has extended no lease. 0: it never has.</summary>
-    public long GrantedMs { get; set; }
-
     public IEnumerable<StoredVolume> Stored => Files.Select(files => files.Value.Describe(files.Key));
 
     /// <summary>Returns the replica's volumes that have a standby.</summary>
@@ -44,8 +41,7 @@ internal sealed class SimulatedPool
     {
         Files = Files.ToDictionary(), Arrived = Arrived.ToDictionary(), Replaced = Replaced.ToDictionary(),
         Copies = Copies.ToDictionary(), Snapshots = Snapshots.ToDictionary(), Positions = Positions.ToDictionary(),
-        Known = new SortedSet<string>(Known, StringComparer.Ordinal), GrantedMs = GrantedMs,
-        _lastReplaced = _lastReplaced,
+        Known = new SortedSet<string>(Known, StringComparer.Ordinal), _lastReplaced = _lastReplaced,
     };
 
     /// <summary>Returns the records from which the volume could continue without a recovery.</summary>

@@ -20,8 +20,7 @@ public sealed class LeaseGrantsTests
         Followed = { s_order }, Recalls = { new LeaseRecall { Volume = "data", NodeRevision = 3, WaitMs = 30_000 } },
     };
 
-    private long _nowMs = 5000, _unconfirmedMs = 4000, _savedMs;
-    private Action _saving = () => { };
+    private long _nowMs = 5000, _unconfirmedMs = 4000;
 
     [Fact]
     public void Only_a_node_without_a_server_extends_and_only_for_its_present_order()
@@ -38,14 +37,14 @@ public sealed class LeaseGrantsTests
     }
 
     [Fact]
-    public void A_node_without_a_record_waits_from_its_start_because_its_disk_may_be_an_older_one()
+    public void A_new_agent_assumes_that_the_earlier_one_has_extended_until_its_start()
     {
         var grants = Start();
         grants.Apply(s_recalled);
         Assert.Empty(grants.Answers());
         _nowMs += 30_000;
 
-        Assert.Equal(s_recalled.Recalls, grants.Answers());
+        Assert.Equal([new LeaseRecall(s_recalled.Recalls[0]) { ExtendedMs = AheadMs + 5000 }], grants.Answers());
     }
 
     [Fact]
@@ -67,52 +66,10 @@ public sealed class LeaseGrantsTests
         Assert.Empty(grants.Answers());
     }
 
-    [Fact]
-    public void A_restarted_agent_waits_from_its_start_and_reports_no_earlier_time_than_the_true_one()
-    {
-        var first = Start();
-        for (var step = 0; step < 20; step++, _nowMs += 500)
-            Assert.True(first.TryGrant(s_order) && _savedMs >= AheadMs + _nowMs);
-
-        var second = Start();
-        second.Apply(s_recalled);
-        _nowMs += 29_999;
-        Assert.Empty(second.Answers());
-        _nowMs++;
-        Assert.Equal(_savedMs, Assert.Single(second.Answers()).ExtendedMs);
-    }
-
-    [Fact]
-    public void Nothing_is_extended_if_the_disk_fails_or_a_recall_comes_while_it_is_written()
-    {
-        var grants = Start();
-        _saving = () => throw new IOException("the disk is full");
-        Assert.Throws<IOException>(() => grants.TryGrant(s_order));
-
-        _saving = () => grants.Apply(s_recalled);
-        Assert.False(grants.TryGrant(s_order));
-    }
-
-    [Fact]
-    public void A_damaged_record_counts_as_an_extension()
-    {
-        var path = Path.GetTempFileName();
-        var record = new GrantRecord(path);
-        Assert.Equal(1, record.Load());
-        record.Save(1234);
-        Assert.Equal(1234, record.Load());
-        File.Delete(path);
-        Assert.Equal(0, record.Load());
-    }
-
     private LeaseGrants Start()
     {
         AnswerTime Now() => new AnswerTime(AheadMs + _nowMs, _nowMs);
-        var grants = new LeaseGrants(Now, () => _unconfirmedMs, _savedMs, ms =>
-        {
-            _saving();
-            _savedMs = ms;
-        });
+        var grants = new LeaseGrants(Now, () => _unconfirmedMs);
         grants.Apply(new StandbyOrders { Followed = { s_order } });
         return grants;
     }
