@@ -38,16 +38,35 @@ internal sealed class OwnerComparison(StandbyGroup group, StandbyFacts facts)
             .Where(other => other.Epoch == copy.Standby.Epoch).ToList();
         if (own is not null)
             Judge(next, copy, own, copies);
+        if (own is not null && !IsUnseen(next.UnseenId, volume))
+            next.UnseenId = "";
         if (next.Process == group.Owner!.Process)
             return next;
         var isComplete = own is not null && HasFilesOf(own, copy)
             && (group.Standby?.Status != NodeStatus.NodeReady
                 || facts.On(group.Record.NodeId, volume.Name) is not null);
         if (isComplete || (next.WaitsSinceMs > 0 && facts.ClusterMs - next.WaitsSinceMs > PatienceMs))
-            (next.Process, next.WaitsSinceMs) = (group.Owner.Process, 0);
+            Complete(next, volume);
         else if (next.WaitsSinceMs == 0)
             next.WaitsSinceMs = facts.ClusterMs;
         return next;
+    }
+
+    private void Complete(StandbyComparison next, Volume volume)
+    {
+        (next.Process, next.WaitsSinceMs) = (group.Owner!.Process, 0);
+        if (group.State.FormatLevel >= FormatLevel.Fifth && next.UnseenId.Length == 0)
+            next.UnseenId = group.Record.Extenders.Prepend(group.Record.NodeId)
+                .FirstOrDefault(nodeId => IsUnseen(nodeId, volume), "");
+    }
+
+    // A node that has returned without a copy reports none, so its report is awaited only for a while.
+    private bool IsUnseen(string nodeId, Volume volume)
+    {
+        if (group.State.Nodes.GetValueOrDefault(nodeId) is not { } node || facts.On(nodeId, volume.Name) is not null)
+            return false;
+        var nowMs = facts.ClusterMs + (group.State.Cluster?.ClockShiftMs ?? 0);
+        return !node.Answers() || nowMs - node.StatusSinceMs < PatienceMs;
     }
 
     private void Judge(StandbyComparison next, VolumeCopy copy, PooledVolume own, List<PooledVolume> copies)

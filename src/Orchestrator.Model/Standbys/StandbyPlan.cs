@@ -54,7 +54,8 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
     public static string? HandoverObstacle(StandbyGroup group, StandbyFacts facts) =>
         group.Standby is not { } standby ? "it has no standby"
         : (StandbyPlaces.Obstacle(group, facts, standby) ?? StandbyPlaces.Tie(group)
-            ?? facts.ProblemOn(standby.Id, group) ?? group.Doubt?.Problem) is { } obstacle ? obstacle
+            ?? facts.ProblemOn(standby.Id, group) ?? group.Doubt?.Problem ?? FindUnseenCopy(group)) is { } obstacle
+            ? obstacle
         : standby.PlannedStop != PlannedStop.StopNone ? $"{standby.Hostname} is being stopped"
         : facts.CopyOn(standby.Id, group) is not { } copy
             || facts.LagMs(copy) > (group.Record.Moves ? HandoverMs : HandoverLagMs)
@@ -63,6 +64,13 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
         : group.Record.Moves || !group.Users.Any(user => user.IsHealthy()) ? null
         : IsBackingOff(group, facts, group.Record.FailedHandovers) ? "the last handover has failed, and the next waits"
         : KeptAvailable(group) ?? FindMovingSlot(group);
+
+    // After a handover, nothing could show that the owner had returned with an older disk.
+    private static string? FindUnseenCopy(StandbyGroup group) => group.Copies
+        .Select(copy => group.State.Nodes.GetValueOrDefault(copy.Standby?.Comparison?.UnseenId ?? "")).OfType<Node>()
+        .Select(node => $"{node.Hostname} was away when {group.OwnerName} restarted, and may have newer files; "
+            + $"start it, or run `orc node rm {node.Hostname}`")
+        .FirstOrDefault();
 
     private static bool IsBackingOff(StandbyGroup group, StandbyFacts facts, int attempts) =>
         attempts > 0 && facts.ClusterMs - group.Record.HeldMs < Pauses.MsAfter(attempts);

@@ -158,6 +158,27 @@ public sealed class OwnerComparisonTests
         Assert.Equal(DataObstacleKind.Behind, Obstacle);
     }
 
+    [Theory]
+    [InlineData("old:9", "c")]
+    [InlineData("old:12", "a")]
+    public void A_handover_waits_for_the_standby_that_has_missed_the_comparison(string position, string owner)
+    {
+        _story.Lose("b");
+        _story.Reboot("a");
+        _story.ReportFiles("old:9");
+        Cluster.Drain("a");
+        _story.Pass(0);
+        _story.ReportCopy("c", "old:9");
+        Assert.EndsWith("or run `orc node rm b`", StandbyPlan.HandoverObstacle(_story.Group, _story.Facts));
+        Assert.Equal("a", Cluster.Place());
+
+        _story.Reboot("b");
+        _story.ReportCopy("b", position);
+        _story.ReportCopy("c", "old:9");
+
+        Assert.Equal(owner, _story.Group.OwnerId);
+    }
+
     [Fact]
     public void A_machine_that_joins_anew_is_compared_too()
     {
