@@ -39,7 +39,8 @@ internal sealed class VolumePlaces(ClusterState state)
         var bound = BoundTo(service, spec, slot, wanted.Only);
         if (bound.Concat(Unnamed(service, spec, slot)).FirstOrDefault(IsHeld) is { } held)
             return ([], Explanation.NoNode($"volume {held.Volume} {held.Copies[0].Held}"));
-        if (bound.Select(DoubtOf).FirstOrDefault(doubt => doubt is not null) is { } obstacle)
+        var doubts = bound.Select(DoubtOf).Concat(DoubtsOfNew(service, spec, slot));
+        if (doubts.FirstOrDefault(doubt => doubt is not null) is { } obstacle)
             return ([], Explanation.NoNode(obstacle.ToString()));
         var avoided = Avoided(service, spec, slot, bound).ToList();
         var found = wanted.Only is { } node ? PlaceOn(scheduler, service, spec, slot, node)
@@ -73,6 +74,11 @@ internal sealed class VolumePlaces(ClusterState state)
         .Select(copy => (Copy: copy, Obstacle: DataRules.WhyNotStart(state, Find(bound.Volume)!, copy)))
         .Where(each => each.Obstacle?.Kind != DataObstacleKind.Unconfirmed || IsReady(each.Copy))
         .Select(each => each.Obstacle).FirstOrDefault(obstacle => obstacle is not null);
+
+    private IEnumerable<DataObstacle?> DoubtsOfNew(Service service, ServiceSpec spec, int slot) =>
+        from volume in spec.HasStandby() ? Own(service, spec, slot) : []
+        where Find(volume) is null && !DataPaths.IsPath(volume)
+        select DataRules.WhyNotBegin(state, volume);
 
     private bool IsReady(VolumeCopy copy) => state.Nodes.GetValueOrDefault(copy.NodeId)?.Status == NodeStatus.NodeReady;
 

@@ -28,6 +28,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
             + $"was restored, and it may have moved to {Named}, which has not returned",
         DataObstacleKind.Unconfirmed => $"volume {Volume} on {Node} may be outdated, because the cluster was restored, "
             + $"and a newer copy may be on {Named}, which has not returned",
+        DataObstacleKind.Unknown => $"volume {Volume} may be newer than the restored cluster, and its files may be on "
+            + $"{Named}, which has not returned",
         DataObstacleKind.Uncompared => $"volume {Volume} on {Node} is being compared with its standby",
         DataObstacleKind.Behind => $"the files of volume {Volume} on {Node} are missing, or older than the copy on "
             + $"{Named}, perhaps because its disk was replaced or rolled back",
@@ -44,6 +46,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
         DataObstacleKind.Unconfirmed when IsMissing =>
             $"start {Named}, or continue with the newest snapshot by `orc volume restore {Volume} --at 0s`",
         DataObstacleKind.Unconfirmed => $"start {Named}, or continue with these files by {Keep(Node)}",
+        DataObstacleKind.Unknown => $"start {Named}, bring a backup by `orc volume restore {Volume} FILE --node NODE`, "
+            + "or begin with an empty volume by removing each lost node",
         DataObstacleKind.Behind => $"{Failover} continues with the newer copy, and {Keep(Node)} with the older files; "
             + $"the failover needs {Named} to be up",
         DataObstacleKind.Foreign or DataObstacleKind.Outdated => $"{Keep(Node)} continues with them"

@@ -29,4 +29,7 @@ public enum DataObstacleKind
 
     /// <summary>A rename has copied the files, so further writes would be missing in the new volume.</summary>
     Renamed,
+
+    /// <summary>A restored cluster does not know the volume, which a node that has not returned may have.</summary>
+    Unknown,
 }

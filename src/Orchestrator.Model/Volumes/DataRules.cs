@@ -35,6 +35,10 @@ public static class DataRules
             && owner.Process != (standby.Comparison?.Process ?? "") ? Obstacle(DataObstacleKind.Uncompared) : null;
     }
 
+    /// <summary>Returns the reason why a volume with a standby may not begin empty, or null if it may.</summary>
+    public static DataObstacle? WhyNotBegin(ClusterState state, string volume) => Absent(state) is [_, ..] absent
+        ? new DataObstacle(DataObstacleKind.Unknown, volume, "", absent.ConvertAll(node => node.Hostname)) : null;
+
     /// <summary>Returns whether the files that a node has found are those of the cluster's record. Files without an
     /// identity have just arrived, or come from an earlier release.</summary>
     public static bool Matches(DataIdentity? recorded, string arrival, StoredVolume found)
@@ -86,17 +90,13 @@ public static class DataRules
     }
 
     // Any node with a pool can have become the standby since the backup, and then the owner.
-    private static List<Node> Awaited(ClusterState state, VolumeCopy copy)
-    {
-        if (state.Cluster is not { RestoreId.Length: > 0 } cluster || copy.RestoreId == cluster.RestoreId
-            || !copy.Filled || !HasStandby(state, copy))
-            return [];
-        return
-        [
-            .. state.Nodes.Values.Where(node =>
-                node.Id != copy.NodeId && node.RestoreId != cluster.RestoreId && node.Description.KeepsStandbys),
-        ];
-    }
+    private static List<Node> Absent(ClusterState state) => state.Cluster is { RestoreId.Length: > 0 } cluster
+        ? [.. state.Nodes.Values.Where(node => node.RestoreId != cluster.RestoreId && node.Description.KeepsStandbys)]
+        : [];
+
+    private static List<Node> Awaited(ClusterState state, VolumeCopy copy) =>
+        copy.RestoreId == state.Cluster?.RestoreId || !copy.Filled || !HasStandby(state, copy)
+            ? [] : Absent(state).FindAll(node => node.Id != copy.NodeId);
 
     private static bool HasStandby(ClusterState state, VolumeCopy copy) => copy.Standby is not null
         || copy.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId)?.Spec.HasStandby() == true);

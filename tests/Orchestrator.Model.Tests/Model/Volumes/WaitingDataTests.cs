@@ -81,6 +81,24 @@ public sealed class WaitingDataTests
     }
 
     [Fact]
+    public void A_restored_cluster_begins_no_volume_with_a_standby_before_its_nodes_have_returned()
+    {
+        var cluster = Start(Specs.Service("web"));
+        var backup = cluster.State;
+        cluster.RestoreAlone(backup);
+        foreach (var node in (string[])["a", "b", "c"])
+            cluster.ReturnFrom(backup, node);
+
+        cluster.Apply(WithStandby());
+        cluster.Settle(120_000);
+        Assert.Contains("its files may be on d, which has not returned", cluster.Live("db")[0].Message);
+
+        cluster.ReturnFrom(backup, "d");
+        cluster.Settle();
+        Assert.Equal(1, cluster.Running("shop/db"));
+    }
+
+    [Fact]
     public void Volumes_of_one_service_on_two_nodes_name_the_move_that_unites_them()
     {
         var cluster = Start(Specs.Service("db").Mount("data").Mount("log"));
