@@ -2,7 +2,7 @@ import { useEffect, useState } from "preact/hooks";
 import { callApi } from "./api/client";
 import { clusterStore } from "./api/cluster";
 import { loginStore, setToken } from "./api/session";
-import { draftChanges, listDrafts, removeDraft } from "./editing/drafts";
+import { discardDrafts, draftChanges, listDrafts } from "./editing/drafts";
 import { maySee, screens } from "./screens";
 import { Search } from "./search/Search";
 import { Action } from "./ui/Action";
@@ -82,12 +82,12 @@ function LogOut() {
   draftChanges.use();
   const drafts = listDrafts();
   const discard = () => {
-    for (const { page } of drafts) removeDraft(page);
+    discardDrafts();
     return logOut();
   };
   if (drafts.length === 0)
     return (
-      <button type="button" title="orc auth logout" onClick={logOut}>
+      <button type="button" title="orc auth logout" onClick={discard}>
         Log out
       </button>
     );

@@ -3,7 +3,16 @@ import { beforeEach, mock, test } from "node:test";
 import { loginStore } from "../api/session";
 import type { Message } from "../api/types";
 import { partOf } from "../test-browser";
-import { listDrafts, readDraft, removeDraft, saveDraft, survivesReload, tidyDrafts } from "./drafts";
+import {
+  discardDrafts,
+  followOtherTab,
+  listDrafts,
+  readDraft,
+  removeDraft,
+  saveDraft,
+  survivesReload,
+  tidyDrafts,
+} from "./drafts";
 
 const page = "edit/shop";
 const draft = { stack: "shop", compose: "new", base: "old", revision: "7", values: { ".env": "PASSWORD=sesame" } };
@@ -42,6 +51,15 @@ test("another deployer gets neither the draft nor its values, and the text waits
 test("a draft is removed when somebody logs in who may not see the values of its stack", () => {
   logIn("carol", "USER_ROLE_VIEWER");
   assert.equal(textOf(localStorage), "");
+});
+
+test("a logout in another tab discards the values of this one", () => {
+  const written = mock.method(localStorage, "setItem");
+  discardDrafts();
+  const [key = "", newValue = ""] = written.mock.calls[0]?.arguments ?? [];
+  saveDraft(page, draft);
+  followOtherTab({ key, newValue });
+  assert.equal(textOf(localStorage) + textOf(sessionStorage), "");
 });
 
 test("values do not outlast a draft that another tab has removed", () => {

@@ -24,6 +24,7 @@ interface Stored extends Omit<Draft, "values" | "baseFiles"> {
 }
 
 const prefix = `orc-draft:${location.pathname}:`;
+const discardKey = `orc-discard:${location.pathname}`;
 const keptMs = 7 * 86_400_000;
 // The drafts that the browser has refused to store, for example because its storage is full.
 const unstored = new Map<string, Stored & Draft>();
@@ -31,7 +32,24 @@ const unstored = new Map<string, Stored & Draft>();
 /** Changes whenever a draft changes, also in another tab. */
 export const draftChanges = new Store(0);
 const announce = () => draftChanges.set(draftChanges.value + 1);
-addEventListener("storage", announce);
+addEventListener("storage", followOtherTab);
+
+export function followOtherTab({ key, newValue }: Pick<StorageEvent, "key" | "newValue">): void {
+  if (key === discardKey && newValue) removeAllOf(newValue);
+  announce();
+}
+
+/** Removes the user's drafts in all tabs, each of which has its own further files. */
+export function discardDrafts(): void {
+  removeAllOf(userName());
+  try {
+    localStorage.setItem(discardKey, userName());
+    localStorage.removeItem(discardKey);
+  } catch {
+    // A full storage must not prevent the logout.
+  }
+  announce();
+}
 
 export function readDraft(page: string): Draft | undefined {
   const key = keyOf(page);
@@ -90,6 +108,10 @@ function listKeys(): string[] {
     Array.from({ length: storage.length }, (_, index) => storage.key(index) ?? ""),
   );
   return [...new Set([...keys.filter((key) => key.startsWith(prefix)), ...unstored.keys()])];
+}
+
+function removeAllOf(user: string): void {
+  for (const key of listKeys()) if (parse<string[]>(key.slice(prefix.length))?.[0] === user) remove(key);
 }
 
 function remove(key: string): void {
