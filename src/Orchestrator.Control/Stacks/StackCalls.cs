@@ -116,7 +116,8 @@ internal sealed class StackCalls(
             spec, path => confinement.MayReadOnNodes(path) || shared.Contains(path), confinement.FindUntouched(spec));
         confinement.Check(spec);
         StackResolver.Validate(spec, state);
-        var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec));
+        var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec))
+            .Concat(EarlierApplies.FindOpenedRoutes(state, spec));
         var stack = new ResolvedStack(spec, state, [], [.. warnings], new())
         {
             Reverts = true, EarlierOrigin = apply.Origin, Consent = consent, TextVersion = apply.TextVersion,

@@ -61,6 +61,25 @@ public static class EarlierApplies
         RouteSecretsOf(restored).Except(RouteSecretsOf(apply.Spec)).Select(secret =>
             $"the routes keep the present content of secret {secret.Name}; only an apply changes their users");
 
+    /// <summary>Warns of each protection that a route loses. It is not kept, because a wrong one may be the reason for
+    /// the rollback.</summary>
+    public static IEnumerable<string> FindOpenedRoutes(ClusterState state, StackSpec restored) =>
+        from route in restored.Services.SelectMany(service => service.Http)
+        from present in state.Stacks[restored.Name].Spec.Services.SelectMany(service => service.Http)
+        where HttpRoutes.Name(present) == HttpRoutes.Name(route)
+        from key in ProtectionsOf(present).Except(ProtectionsOf(route))
+        select $"the route {HttpRoutes.Name(route)} loses its {key}, which a later apply has added";
+
+    private static IEnumerable<string> ProtectionsOf(HttpRoute route)
+    {
+        if (route.Options?.Allow.Count > 0)
+            yield return "allow";
+        if (route.Options?.BasicAuth is not null)
+            yield return "basic_auth";
+        if (route.Options?.ForwardAuth is not null)
+            yield return "forward_auth";
+    }
+
     private static IEnumerable<RouteSecret> RouteSecretsOf(StackSpec spec) =>
         spec.Services.SelectMany(service => service.Http).SelectMany(route => route.OptionSecrets());
 
