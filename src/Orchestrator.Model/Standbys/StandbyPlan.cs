@@ -177,8 +177,10 @@ public sealed class StandbyPlan(IReadOnlyList<StandbyGroup> groups, StandbyFacts
             : new ChangeStandby { Assign = new VolumeStandby { Policy = group.Policy, NodeId = newer.Id } };
     }
 
+    // A service that is being removed is not worth the loss of the last writes.
     private ChangeStandby? FailOver(StandbyGroup group) =>
-        !group.Users.Any() && !LeaseRecalls.MayKeepUnclaimed(group) && FailoverObstacle(group, facts) is null
+        !group.Users.Any() && !group.Members.Any(member => member.Service.Removing)
+        && !LeaseRecalls.MayKeepUnclaimed(group) && FailoverObstacle(group, facts) is null
         && facts.SilenceOf(group.OwnerId).Ms >= group.Specs.Max(StableIdentity.GoneAfterMs) ? Promote(group) : null;
 
     private ChangeStandby Promote(StandbyGroup group) => new()
