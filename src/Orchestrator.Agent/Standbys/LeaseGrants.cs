@@ -15,6 +15,10 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
 
     private readonly Lock _lock = new Lock();
     private readonly Dictionary<LeaseRecall, LeaseRecall> _answers = [];
+
+    // The leader cannot have given up the owners of these volumes, because it has had no answer since their extension.
+    // So a server that returns only for a moment does not end their leases.
+    private readonly HashSet<string> _extended = [];
     private StandbyOrders _orders = new StandbyOrders();
 
     // An earlier agent may have extended a lease until this one started. No file can disprove that, because the
@@ -42,6 +46,7 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
             if (!MayGrant(order))
                 return false;
             _grantedMs = clocks().OwnMs;
+            _extended.UnionWith(order.Volumes.Select(volume => volume.Name));
             return true;
         }
     }
@@ -55,6 +60,7 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
             var ageMs = now.OwnMs - _grantedMs;
             foreach (var recall in _orders.Recalls.Where(recall => ageMs >= recall.WaitMs && now.ClusterMs > 0))
                 _answers.TryAdd(recall, new LeaseRecall(recall) { ExtendedMs = now.ClusterMs - ageMs });
+            _extended.ExceptWith(_answers.Keys.Select(recall => recall.Volume));
             return [.. _orders.Recalls.Where(_answers.ContainsKey).Select(recall => _answers[recall])];
         }
     }
@@ -62,5 +68,6 @@ internal sealed class LeaseGrants(Func<AnswerTime> clocks, Func<long> unconfirme
     private bool MayGrant(StandbyOrder order) => IsCutOff
         && _orders.Followed.Any(now =>
             now.ExtendsLease && now.PeerId == order.PeerId && now.Volumes.Equals(order.Volumes))
-        && !_orders.Recalls.Any(recall => order.Volumes.Any(volume => volume.Name == recall.Volume));
+        && !_orders.Recalls.Any(recall =>
+            !_extended.Contains(recall.Volume) && order.Volumes.Any(volume => volume.Name == recall.Volume));
 }

@@ -41,10 +41,24 @@ public sealed class LeaseGrantsTests
     {
         var grants = Start();
         grants.Apply(s_recalled);
+        Assert.False(grants.TryGrant(s_order));
         Assert.Empty(grants.Answers());
         _nowMs += 30_000;
 
         Assert.Equal([new LeaseRecall(s_recalled.Recalls[0]) { ExtendedMs = AheadMs + 5000 }], grants.Answers());
+    }
+
+    [Fact]
+    public void Extensions_go_on_if_the_servers_are_lost_again_before_the_answer()
+    {
+        var grants = Start();
+        grants.TryGrant(s_order);
+        grants.Apply(s_recalled);
+        _nowMs += 8000;
+
+        Assert.True(grants.TryGrant(s_order));
+        _nowMs += 29_999;
+        Assert.Empty(grants.Answers());
     }
 
     [Fact]
@@ -54,11 +68,11 @@ public sealed class LeaseGrantsTests
         grants.TryGrant(s_order);
         grants.Apply(s_recalled);
         _nowMs += 29_999;
-        Assert.False(grants.TryGrant(s_order));
         Assert.Empty(grants.Answers());
 
         _nowMs++;
         Assert.Equal(AheadMs + 5000, Assert.Single(grants.Answers()).ExtendedMs);
+        Assert.False(grants.TryGrant(s_order));
 
         grants.Apply(new StandbyOrders { Followed = { s_order } });
         Assert.True(grants.TryGrant(s_order));
