@@ -85,7 +85,7 @@ public static class DataRules
         var current = volume.Copies.Where(copy => copy is { LeftBehind: false, Filled: true }).ToList();
         var same = current.FindAll(copy => identity is not null && copy.Identity?.Id == identity.Id);
         return (same.Count > 0 ? same : current).FindAll(copy =>
-            !state.Nodes.GetValueOrDefault(copy.NodeId).Answers()
+            copy.IsMissing || !state.Nodes.GetValueOrDefault(copy.NodeId).Answers()
             || WhyNotStart(state, volume, copy) is { NeedsDecision: true } or { Kind: DataObstacleKind.Uncompared });
     }
 

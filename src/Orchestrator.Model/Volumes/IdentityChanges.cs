@@ -57,8 +57,10 @@ internal static class IdentityChanges
             return;
         var copy = draft.Edit(name).On(nodeId)!;
         copy.RestoreId = cluster.RestoreId;
+        var staysMissing = copy.IsMissing && draft.Level >= FormatLevel.Fifth;
         if (draft.Nodes.Any(node => node.Id != nodeId && node.RestoreId != cluster.RestoreId))
             Continue(draft, copy, copy.Identity);
+        copy.IsMissing |= staysMissing;
     }
 
     /// <summary>Gives the slots of one copy to another, and stops the replicas that still use the first.</summary>

@@ -46,6 +46,8 @@ internal static class VolumeChanges
             {
                 if (!replica.IsLive())
                     UseRecords.Note(draft, replica, name);
+                if (copy.IsMissing && replica.State() == ReplicaState.Running && draft.Level >= FormatLevel.Fifth)
+                    draft.Edit(name).On(replica.NodeId)!.IsMissing = false;
                 if (!copy.Filled)
                     Observed(draft, replica, name);
                 if (user.OfSlot && replica.Observed.StartedMs > 0 && replica.Spec.Mode == ServiceMode.Global)
