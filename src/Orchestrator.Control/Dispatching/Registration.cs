@@ -107,6 +107,7 @@ internal static class Registration
         from held in state.Nodes.GetValueOrDefault(register.NodeId)?.Unclaimed ?? []
         let report = register.Replicas.FirstOrDefault(r => r.ReplicaId == held.ReplicaId)
         where report is null || report.Observed.State.IsFinal()
+            || (report.Observed.State == ReplicaState.Assigned && held.Spec.HasStandby())
         select new Operation
         {
             SetObserved = new SetObserved
