@@ -73,6 +73,7 @@ internal sealed class VolumePlaces(ClusterState state)
     private DataObstacle? DoubtOf(Bound bound) => bound.Copies.Where(copy => !copy.LeftBehind)
         .Select(copy => (Copy: copy, Obstacle: DataRules.WhyNotStart(state, Find(bound.Volume)!, copy)))
         .Where(each => each.Obstacle?.Kind != DataObstacleKind.Unconfirmed || IsReady(each.Copy))
+        .Where(each => each.Obstacle?.Kind != DataObstacleKind.Rival || Current(bound.Volume).Exists(IsReady))
         .Select(each => each.Obstacle).FirstOrDefault(obstacle => obstacle is not null);
 
     private IEnumerable<DataObstacle?> DoubtsOfNew(Service service, ServiceSpec spec, int slot) =>

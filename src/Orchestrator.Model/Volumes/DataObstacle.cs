@@ -15,6 +15,9 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
     /// <summary>True if the node no longer has the files, so that only their snapshots are left.</summary>
     public bool IsMissing { get; init; }
 
+    /// <summary>True if a command must say which copy it means.</summary>
+    public bool HasSeveralCopies { get; init; }
+
     /// <summary>True if the obstacle stays until a user has chosen a copy.</summary>
     public bool NeedsDecision =>
         Kind is DataObstacleKind.Rival or DataObstacleKind.Unconfirmed or DataObstacleKind.Behind;
@@ -44,7 +47,8 @@ public sealed record DataObstacle(DataObstacleKind Kind, string Volume, string N
     {
         DataObstacleKind.Rival => $"choose one with {Keep(Node)} or {Keep(Others[0])}",
         DataObstacleKind.Unconfirmed when IsMissing =>
-            $"start {Named}, or continue with the newest snapshot by `orc volume restore {Volume} --at 0s`",
+            $"start {Named}, or continue with the newest snapshot by `orc volume restore {Volume} "
+            + (HasSeveralCopies ? $"--node {Node} --at 0s`" : "--at 0s`"),
         DataObstacleKind.Unconfirmed => $"start {Named}, or continue with these files by {Keep(Node)}",
         DataObstacleKind.Unknown => $"start {Named}, bring a backup by `orc volume restore {Volume} FILE --node NODE`, "
             + "or begin with an empty volume by removing each lost node",

@@ -24,6 +24,7 @@ public static class DataRules
             return Obstacle(DataObstacleKind.Unconfirmed, awaited.Select(node => node.Hostname)) with
             {
                 IsMissing = copy.IsMissing,
+                HasSeveralCopies = volume.Copies.Count(each => !each.LeftBehind) > 1,
             };
         if (copy.Standby is not { } standby || standby.Arrival != copy.Arrival)
             return null;

@@ -42,6 +42,7 @@ internal static partial class Advice
             "keep" or "failover" when HasCopy(cluster, volume) => [new FailoverCommand(volume)],
             "move" when IsWhereRecorded(cluster, volume) => [new MoveCommand(volume, nodeId, holderId)],
             "move" => [new RestoreCommand(volume, "", holderId)],
+            "restore" when nodeId.Length > 0 => [new RestoreCommand(volume, nodeId)],
             "rm --force" => [new RemoveCommand(volume, nodeId, force: true)],
             _ => Restores(cluster, service),
         };
