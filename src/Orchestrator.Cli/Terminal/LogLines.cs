@@ -20,6 +20,8 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
 
     public bool AnySourceFailed { get; private set; }
 
+    public bool HasGap { get; private set; }
+
     /// <summary>The time of the newest line. If the stream breaks, the log is read again from this time on.</summary>
     public long LatestMs => _written.Values.Select(w => w.LastNs).DefaultIfEmpty().Max() / NanosecondsOfMillisecond;
 
@@ -51,6 +53,9 @@ internal sealed class LogLines(Session session, bool timestamps, bool prefix)
         if (!written.IsNew(line.TimeNs) || (UntilMs > 0 && line.TimeNs / NanosecondsOfMillisecond > UntilMs))
             return;
         _silent = false;
+        HasGap |= line.FollowsGap;
+        if (line.FollowsGap)
+            session.Error.WriteLine($"orc: {line.ReplicaName}: lines may be missing here, because the log was rotated");
         var target = line.Stderr ? session.Streams.RawError : session.Streams.RawOut;
         await target.WriteAsync(Bytes(line), cancellation);
         await target.FlushAsync(cancellation);

@@ -22,6 +22,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
     private readonly SemaphoreSlim _writing = new(1, 1);
     private string _said = "";
     private int _interrupts;
+    private bool _hasGap;
 
     public async Task<int> RunAsync()
     {
@@ -130,6 +131,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
         try
         {
             await lines.WriteAsync(line, left);
+            _hasGap |= lines.HasGap;
         }
         finally
         {
@@ -157,6 +159,9 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
             session.Error.WriteLine($"orc: {run}: {Text.OneLine(message)}");
         return state switch
         {
+            RunState.RunSucceeded when _hasGap => throw new RefusedException(
+                $"{run} has succeeded, but its output may be incomplete; write much output into a volume, or use "
+                + "`orc exec`"),
             RunState.RunSucceeded => ExitCode.Done,
             RunState.RunStopped => ExitCode.Interrupted,
             _ => code > 0 ? code : ExitCode.NotMade,

@@ -5,7 +5,11 @@ using System.Text;
 namespace Orchestrator.Engine.Logs;
 
 /// <summary>A line of a container's log, without the line end. The time is in Unix nanoseconds.</summary>
-public readonly record struct LogEntry(long TimeNs, bool Stderr, ReadOnlyMemory<byte> Text);
+public readonly record struct LogEntry(long TimeNs, bool Stderr, ReadOnlyMemory<byte> Text)
+{
+    /// <summary>True if rotations have overtaken the reader, so that lines before this one may be missing.</summary>
+    public bool FollowsGap { get; init; }
+}
 
 /// <summary>Selects the lines to read from a container's log.</summary>
 /// <param name="Tail">The number of lines to read from the end of the log, or -1 for all lines.</param>

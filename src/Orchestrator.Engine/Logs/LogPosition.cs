@@ -5,6 +5,7 @@ namespace Orchestrator.Engine.Logs;
 internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposable
 {
     private LogFile? _file;
+    private bool _isOvertaken;
 
     public bool TryRead(LogLines lines, out LogEntry entry)
     {
@@ -15,7 +16,10 @@ internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposab
             var rotation = _file?.Rotation(path);
             while (_file is not null && _file.TryReadLine(out var line))
                 if (lines.Add(line, out entry))
+                {
+                    (entry, _isOvertaken) = (entry with { FollowsGap = _isOvertaken }, false);
                     return true;
+                }
             if (!Advance(rotation))
             {
                 entry = default;
@@ -67,6 +71,7 @@ internal sealed class LogPosition(string path, Queue<LogFile> files) : IDisposab
         var rotation = 0;
         while (File.Exists(LogFile.NameOf(path, rotation + 1)))
             rotation++;
+        _isOvertaken |= rotation > 0;
         return LogFile.Open(LogFile.NameOf(path, rotation));
     }
 }

@@ -37,6 +37,6 @@ internal sealed class ContainerLogs(LocalTable table)
     private static LogLine ToLine(string id, string name, LogEntry entry) => new LogLine
     {
         ReplicaId = id, ReplicaName = name, TimeNs = entry.TimeNs, Stderr = entry.Stderr,
-        Text = UnsafeByteOperations.UnsafeWrap(entry.Text),
+        Text = UnsafeByteOperations.UnsafeWrap(entry.Text), FollowsGap = entry.FollowsGap,
     };
 }

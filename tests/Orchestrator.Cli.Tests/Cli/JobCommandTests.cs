@@ -78,6 +78,18 @@ public sealed class JobCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_run_whose_output_has_a_gap_does_not_succeed()
+    {
+        Ends(RunState.RunSucceeded, "", 0);
+        _cluster.Lines[0].FollowsGap = true;
+
+        var result = await _cluster.OrcAsync(["run", "--cluster", "tool"]);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("its output may be incomplete", result.Error);
+    }
+
+    [Fact]
     public async Task A_job_of_a_stopped_stack_has_no_next_run()
     {
         var spec = new ServiceSpec { Replicas = 1, Job = new JobSpec { Cron = new CronSpec { Schedule = "@hourly" } } };

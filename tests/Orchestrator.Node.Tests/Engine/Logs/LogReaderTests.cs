@@ -86,6 +86,24 @@ public sealed class LogReaderTests : IDisposable
         Assert.Equal(Enumerable.Range(0, 41).Select(n => n.ToString(CultureInfo.InvariantCulture)), seen);
     }
 
+    [Theory, InlineData(4, ""), InlineData(6, "2")]
+    public async Task A_reader_learns_where_rotations_have_overtaken_it(int rotations, string afterGap)
+    {
+        Write(Log, "0 stdout F 0");
+        var (stop, seen) = (TestContext.Current.CancellationToken, new List<LogEntry>());
+        await foreach (var entry in LogReader.ReadAsync(Log, new LogQuery(), Task.CompletedTask, stop))
+        {
+            foreach (var number in Enumerable.Range(1, seen.Count == 0 ? rotations : 0))
+            {
+                Rotate();
+                Append($"{number} stdout F {number}");
+            }
+            seen.Add(entry);
+        }
+
+        Assert.Equal(afterGap, string.Concat(Texts(seen.Where(entry => entry.FollowsGap))));
+    }
+
     [Fact]
     public async Task A_log_that_comes_later_is_followed_and_one_that_never_comes_is_empty()
     {
