@@ -102,6 +102,19 @@ public sealed class RunsTests
     }
 
     [Fact]
+    public async Task A_run_by_hand_names_the_one_that_it_overlaps()
+    {
+        await using var group = await ServerGroup.StartAsync(1);
+        var (api, request) = (new ApiClient(group.Channel(Role.Admin)), new StartRunRequest { Service = "backup" });
+        await api.ApplyStackAsync(new() { Spec = Stack("") }, cancellationToken: ServerGroup.Deadline);
+
+        var first = await api.StartRunAsync(request, cancellationToken: ServerGroup.Deadline);
+        var second = await api.StartRunAsync(request, cancellationToken: ServerGroup.Deadline);
+
+        Assert.StartsWith(first.Run, Assert.Single(first.Warnings.Concat(second.Warnings)));
+    }
+
+    [Fact]
     public async Task A_command_in_the_environment_of_a_service_does_not_take_its_route()
     {
         await using var group = await ServerGroup.StartAsync(1);
