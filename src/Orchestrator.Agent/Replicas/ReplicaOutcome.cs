@@ -54,6 +54,10 @@ public static class ReplicaOutcome
         return final;
     }
 
+    /// <summary>Returns the end of a container. One that a shutdown has stopped has not completed its work.</summary>
+    public static ContainerExit? ExitOf(ContainerRecord? record) => record is { EndsWithMachine: true, Exit: { } exit }
+        ? exit with { Error = "its machine was shut down", IsLost = true } : record?.Exit;
+
     /// <summary>A server that has ended with its machine has not failed, so no rollout may blame its version.</summary>
     public static Observed ExcuseLoss(this Observed final, ContainerExit? exit, ServiceSpec spec) =>
         final.State == ReplicaState.Failed && exit is { IsLost: true } && !spec.IsJob()

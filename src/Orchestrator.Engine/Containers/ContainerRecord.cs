@@ -63,6 +63,10 @@ public sealed record ContainerRecord
     public IReadOnlyList<string> OwnVolumes { get; init; } = [];
     public ContainerInput Input { get; init; }
 
+    /// <summary>True if a shutdown has stopped the container, so that its exit code tells nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool EndsWithMachine { get; init; }
+
     /// <summary>True if the container can be started again after a reboot.</summary>
     public bool IsKept { get; init; }
 

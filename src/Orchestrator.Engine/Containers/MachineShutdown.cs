@@ -13,11 +13,18 @@ public static class MachineShutdown
         .Where(c => c.State == ContainerState.Running).Select(c => Grace(c.Record)).DefaultIfEmpty().Max();
 
     /// <summary>Stops all containers with their own signals and times. Their records and files stay.</summary>
-    public static Task StopAllAsync(this ContainerEngine engine) => Task.WhenAll(engine.Containers.Select(container =>
+    public static Task StopAllAsync(this ContainerEngine engine) =>
+        Task.WhenAll(engine.Containers.Select(container => StopAsync(engine, container)));
+
+    private static async Task StopAsync(ContainerEngine engine, Container container)
     {
+        await container.Gate.WaitAsync();
+        if (container.Record is { State: ContainerState.Running, IsKept: false })
+            container.Become(container.Record with { EndsWithMachine = true });
+        container.Gate.Release();
         engine.KillIfFrozen(container);
-        return container.StopAsync(Grace(container.Record));
-    }));
+        await container.StopAsync(Grace(container.Record));
+    }
 
     private static TimeSpan Grace(ContainerRecord record) => record.StopGraceMs switch
     {

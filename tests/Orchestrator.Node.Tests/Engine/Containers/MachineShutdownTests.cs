@@ -1,4 +1,6 @@
+using Orchestrator.Agent.Replicas;
 using Orchestrator.Engine.Containers;
+using Orchestrator.Model;
 using Xunit;
 
 namespace Orchestrator.Tests.Engine.Containers;
@@ -26,5 +28,19 @@ public sealed class MachineShutdownTests
         var changes = next.Containers.Single(c => c.Id == polite.Id).ChangesDirectory;
         Assert.True(File.Exists(Path.Combine(changes, "tmp/end")));
         Assert.Equal(TimeSpan.Zero, next.LongestStop());
+    }
+
+    [Fact]
+    public async Task A_program_that_a_shutdown_ends_with_0_has_not_completed()
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var daemon = await lab.StartAsync(lab.Shell("trap 'exit 0' TERM; echo up; while :; do sleep 0.05; done"));
+        await EngineLab.SaysAsync(daemon, "up");
+
+        await (await lab.ReopenAsync()).StopAllAsync();
+
+        var exit = ReplicaOutcome.ExitOf((await lab.ReopenAsync()).Containers.Single().Record);
+        var final = ReplicaOutcome.Of(new Observed(), ReplicaGoal.Run, exit, null, 1);
+        Assert.Equal((0, ReplicaState.Failed), (final.ExitCode, final.State));
     }
 }
