@@ -58,7 +58,8 @@ internal sealed class Placing(Scheduler scheduler, string serviceId, ServiceSpec
         return null;
     }
 
-    public Rank RankOf(Candidate candidate) => new(Fails(candidate), Packs ? 0 : Counts.Staying(candidate.Node.Id), candidate.Rank, Packs);
+    public Rank RankOf(Candidate candidate) =>
+        new Rank(Fails(candidate), Packs ? 0 : Counts.Weight(candidate.Node.Id), candidate.Rank, Packs);
 
     /// <summary>Returns whether replicas failed to start on the node lately, so that all other nodes come before
     /// it.</summary>

@@ -119,8 +119,7 @@ internal sealed class Scheduler(ClusterState state)
     public ServiceCounts CountsOf(string serviceId)
     {
         if (!_counts.TryGetValue(serviceId, out var counts))
-            _counts[serviceId] = counts = new(state.Services.GetValueOrDefault(serviceId) is { } job && job.Spec.IsScheduled()
-                ? job.Runs.SelectMany(run => state.ReplicasOf(run).All) : state.ReplicasOf(serviceId).All);
+            _counts[serviceId] = counts = Count(serviceId);
         return counts;
     }
 
@@ -150,6 +149,17 @@ internal sealed class Scheduler(ClusterState state)
         return refusals.Exists(r => r.Filter!.Reason == ReplicaReason.NoPlatform)
             && !state.Nodes.Values.Any(node => NodeRules.Suits(placing.Spec, node, state.Cluster))
                 ? Explanation.NoPlatform(text) : Explanation.NoneFits(text);
+    }
+
+    private ServiceCounts Count(string serviceId)
+    {
+        var (service, all) = (state.Services.GetValueOrDefault(serviceId), state.ReplicasOf(serviceId).All);
+        if (service is not null && service.Spec.IsScheduled())
+            return new ServiceCounts(service.Runs.SelectMany(run => state.ReplicasOf(run).All), []);
+        var outgoing = service?.Spec.Update?.Order != RolloutOrder.StartFirst ? []
+            : all.Where(r => r.SpecRevision != service.SpecRevision)
+                .Where(r => r.IsLive() && r.Desired == DesiredState.DesiredRunning);
+        return new ServiceCounts(all, outgoing);
     }
 
     /// <summary>Returns the nodes that have already pulled the image for a waiting replica of the service. The

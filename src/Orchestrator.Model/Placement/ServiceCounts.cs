@@ -7,9 +7,12 @@ namespace Orchestrator.Model.Placement;
 internal sealed class ServiceCounts
 {
     private readonly Dictionary<string, Count> _byNode = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _outgoing;
 
-    public ServiceCounts(IEnumerable<Replica> replicas)
+    /// <param name="outgoing">The replicas that a start-first update is about to replace.</param>
+    public ServiceCounts(IEnumerable<Replica> replicas, IEnumerable<Replica> outgoing)
     {
+        _outgoing = outgoing.CountBy(replica => replica.NodeId).ToDictionary();
         foreach (var replica in replicas)
             if (replica.IsLive() && replica.IsPlaced())
                 Add(replica.NodeId, replica.Desired == DesiredState.DesiredRunning);
@@ -22,6 +25,9 @@ internal sealed class ServiceCounts
 
     /// <summary>The number of replicas on the node, without those that are stopping.</summary>
     public int Staying(string nodeId) => _byNode.GetValueOrDefault(nodeId).Staying;
+
+    /// <summary>An outgoing replica counts half, because its successors would otherwise gather on one node.</summary>
+    public int Weight(string nodeId) => Math.Max(0, (2 * Staying(nodeId)) - _outgoing.GetValueOrDefault(nodeId));
 
     /// <summary>The number of replicas on the node that have not ended.</summary>
     public int Live(string nodeId) => _byNode.GetValueOrDefault(nodeId).Live;
