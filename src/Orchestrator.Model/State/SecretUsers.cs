@@ -8,9 +8,13 @@ public static class SecretUsers
     /// versions of a service are ignored, although the service could return to them.</summary>
     public static IEnumerable<string> Of(ClusterState state, Secret secret) => Of(secret, state.Secrets.Values, state.Services.Values, state.ReplicasOf);
 
-    /// <summary>Returns the ids of the services that use this version of the content now.</summary>
+    /// <summary>Returns the ids of the services that use this version of the content now. A replica keeps the spec of
+    /// its start, but the routes are always those of the service.</summary>
     public static IEnumerable<string> OfVersion(ClusterState state, Secret secret) =>
-        Of(secret, [secret], state.Services.Values, state.ReplicasOf);
+        from service in state.Services.Values
+        let files = state.ReplicasOf(service.Id).All.Where(r => r.IsLive()).SelectMany(r => VersionsIn(r.Spec, _ => []))
+        where VersionsIn(service.Spec).Concat(service.Certificates.Values).Concat(files).Contains(secret.Version)
+        select service.Id;
 
     internal static IEnumerable<string> Of(Secret secret, IEnumerable<Secret> all, IEnumerable<Service> services, Func<string, ServiceReplicas> replicasOf)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Model.Endpoints;
 using Orchestrator.Model.Planning;
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Stacks;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Routes;
@@ -85,6 +86,16 @@ public sealed class HttpRouteTests
         _cluster.Settle();
         var web = _cluster.State.Services["shop/web"];
         Assert.Equal(("app", "v2"), (web.Spec.Container.Image, web.Spec.Http.Single().CertificateVersion));
+    }
+
+    [Fact]
+    public void A_replica_is_no_user_of_a_replaced_certificate()
+    {
+        foreach (var version in (string[])["v1", "v2"])
+            Apply(Specs.Stack("shop", Specs.Service("web", image: "next").Route("shop.test", certificate: version)));
+
+        Assert.Empty(SecretUsers.OfVersion(_cluster.State, new Secret { Version = "v1" }));
+        Assert.Equal(["shop/web"], SecretUsers.OfVersion(_cluster.State, new Secret { Version = "v2" }));
     }
 
     [Fact]
