@@ -59,6 +59,7 @@ internal sealed record StackChange(
             return [];
         var stacks = state.Sources.GetValueOrDefault(origin.Source)?.Stacks ?? [];
         return stacks.Where(stack => stack is { Vanished: true, Owned: true })
+            .Where(stack => state.Stacks.GetValueOrDefault(stack.Name) is not { RenamedTo.Length: > 0 })
             .SelectMany(stack => ServicesOf(state, stack.Name));
     }
 }

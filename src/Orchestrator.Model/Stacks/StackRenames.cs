@@ -45,6 +45,9 @@ public static class StackRenames
         StackChanges.Remove(draft, former.Name);
         foreach (var path in draft.Volumes.Where(v => v.Stack == former.Name && DataPaths.IsPath(v.Name)).ToList())
             draft.Edit(path.Name).Stack = name;
+        foreach (var own in put.Spec.Networks.Where(network => !network.External))
+            if (draft.Network(NetworkNames.IdOf(name, own)) is { } named && named.Stack == former.Name)
+                draft.Put(new Network(named) { Stack = name });
         FollowingSchedules.RenameStack(draft, former.Name, name);
         // A later stack of the old name must not reach the data that has gone to the new one.
         if (draft.Accounts.PolicyOf(former.Name).Permits is { Count: > 0 } permits)

@@ -90,6 +90,19 @@ public sealed class StackRenameTests
     }
 
     [Fact]
+    public void A_network_with_a_name_goes_to_the_new_stack()
+    {
+        Operation Put(string stack) => Specs.Put(_shop.Put(stack, Web).PutStack.Spec
+            .With(spec => spec.Networks.Add(new NetworkSpec { Name = "edge", Id = "edge" })));
+        _shop.Do(Put("shop"));
+        Rename("store");
+
+        _shop.Do(Put("store"));
+
+        Assert.Equal("store", State.Networks["edge"].Stack);
+    }
+
+    [Fact]
     public void A_new_stack_of_the_old_name_has_no_permits_and_does_not_get_the_data()
     {
         var (db, blog) = (Web.Bind("/srv/orc-stacks/shop/d"), Specs.Service("blog").Bind("/srv/orc-stacks/shop/d"));
