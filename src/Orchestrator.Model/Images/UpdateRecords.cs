@@ -23,12 +23,21 @@ public static class UpdateRecords
     /// server that runs the digest already keeps it, because it may have converted its data.</summary>
     public static Service? FindSubstitute(ClusterState state, string stack, ServiceSpec spec, string digest)
     {
-        var alike = state.Services.Values.Where(other => other.Stack == stack && other is { Removing: false, Run: null }
-            && other.Spec.Container.Image == spec.Container.Image).OrderBy(other => other.Name != spec.Name).ToList();
-        if (spec.Container.Image.Contains('@') || !alike.Exists(other => FindRejected(other, digest) is not null))
+        var all = ServicesOf(state, stack).OrderBy(other => other.Name != spec.Name).ToList();
+        var alike = all.FindAll(other => other.Spec.Container.Image == spec.Container.Image);
+        if (spec.Container.Image.Contains('@'))
             return null;
+        if (!alike.Exists(other => FindRejected(other, digest) is not null))
+            return FindEarlier(all.Find(own => own.Name == spec.Name), spec.Container.Image, digest);
         return alike[0].Name == spec.Name && alike[0].Spec.Container.ImageDigest == digest && !spec.IsJob() ? null
             : alike.Find(other => other.Spec.Container.ImageDigest != digest);
+    }
+
+    /// <summary>Returns the services that an apply of this stack replaces.</summary>
+    public static IEnumerable<Service> ServicesOf(ClusterState state, string stack)
+    {
+        var name = PresentName(state, stack);
+        return state.Services.Values.Where(other => other.Stack == name && other is { Removing: false, Run: null });
     }
 
     /// <summary>Returns when the cluster first saw the digest under the service's tag, or null.</summary>
@@ -43,7 +52,8 @@ public static class UpdateRecords
     /// <summary>Returns the running service whose digest an apply must keep for this spec, or null.</summary>
     public static Service? FindHolder(ClusterState state, StackSpec stack, ServiceSpec spec) =>
         UpdateSpecs.FindOwner(stack, spec) is { } owner
-        && state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, owner.Name)) is { Removing: false } running
+        && state.Services.GetValueOrDefault(ServiceIds.Of(PresentName(state, stack.Name), owner.Name))
+            is { Removing: false } running
         && running.Spec.Container is { ImageDigest.Length: > 0 } container && container.Image == spec.Container.Image
         && !container.Image.Contains('@') && !IsMade(state, container) ? running : null;
 
@@ -96,6 +106,19 @@ public static class UpdateRecords
             }
     }
 
+    /// <summary>Gives a renamed service the record of its predecessor, so that no failed digest is tried again.
+    /// </summary>
+    internal static void Inherit(Draft draft, StackSpec stack, string formerName)
+    {
+        var leaving = draft.Services.Where(old => old.Stack == formerName && old.Removing);
+        foreach (var spec in stack.Services.Where(spec => spec.AutoUpdate is not null))
+            if (draft.Level >= FormatLevel.Fifth
+                && draft.Service(ServiceIds.Of(stack.Name, spec.Name)) is { UpdateRecord: null } next
+                && leaving.OrderBy(old => old.Name != spec.Name).ThenBy(old => old.Name, StringComparer.Ordinal)
+                    .FirstOrDefault(old => old.UpdateRecord?.Image == spec.Container.Image) is { } predecessor)
+                draft.Put(new Service(next) { UpdateRecord = predecessor.UpdateRecord.Clone() });
+    }
+
     internal static void Accept(UpdateRecord record, string digest)
     {
         if (record.Rejected.FirstOrDefault(rejected => rejected.Digest == digest) is { } known)
@@ -111,6 +134,19 @@ public static class UpdateRecords
             seen.FirstMs = move(seen.FirstMs);
         foreach (var update in record.Updates)
             update.AtMs = move(update.AtMs);
+    }
+
+    // A renamed stack has its former name until its next apply.
+    private static string PresentName(ClusterState state, string stack) => state.Stacks.ContainsKey(stack) ? stack
+        : state.Stacks.Values.FirstOrDefault(former => former.RenamedTo == stack)?.Name ?? stack;
+
+    // A service that returns from another tag gets the digest with which it has last run this one.
+    private static Service? FindEarlier(Service? own, string image, string digest)
+    {
+        if (own is null || FindRejected(own, digest) is null || own.Spec.Container.ImageDigest == digest)
+            return null;
+        return own.History.Select(version => new Service { Id = own.Id, Spec = version.Spec }).LastOrDefault(
+            old => old.Spec.Container.Image == image && FindRejected(own, old.Spec.Container.ImageDigest) is null);
     }
 
     private static ServiceSpec? Refresh(ServiceSpec spec, Service running, bool reverts)

@@ -53,8 +53,8 @@ public static class GitRuns
     public static Dictionary<string, string> RunningDigests(
         ClusterState state, string stack, IEnumerable<ServiceSpec> specs)
     {
-        var running = state.Services.Values.Where(service => service.Stack == stack)
-            .Where(service => service is { Removing: false, Run: null, Spec.Container.ImageDigest.Length: > 0 })
+        var running = UpdateRecords.ServicesOf(state, stack)
+            .Where(service => service is { Spec.Container.ImageDigest.Length: > 0 })
             .Select(service => service.Spec).Where(spec => !UpdateRecords.IsMade(state, spec.Container))
             .ToLookup(spec => spec.Container.Image);
         return specs.Where(spec => spec.Container is { } own && running.Contains(own.Image) && !own.Image.Contains('@'))

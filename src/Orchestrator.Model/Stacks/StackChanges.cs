@@ -40,7 +40,8 @@ internal static class StackChanges
             return taken;
         if (VolumeRenames.Follow(draft, spec) is { } renamed)
             return renamed;
-        draft.Put(RecordOf(draft, put, spec, known, StackRenames.End(draft, put)));
+        var former = StackRenames.End(draft, put);
+        draft.Put(RecordOf(draft, put, spec, known, former));
         if (put.AppliedBy.Length > 0 && draft.Level >= FormatLevel.Third)
             StackHistories.Add(draft, known, draft.Stack(spec.Name)!, put);
         if (put.Reverts && draft.Level >= FormatLevel.Fourth)
@@ -50,6 +51,7 @@ internal static class StackChanges
         HostnameChanges.Inherit(draft, spec);
         if ((PutNetworks(draft, spec) ?? PutServices(draft, spec, starts: !put.IsEdit)) is { } obstacle)
             return obstacle;
+        UpdateRecords.Inherit(draft, spec, former?.Name ?? spec.Name);
         UpdateRecords.NoteRevert(draft, reverted);
         Rollouts.NoteUndone(draft, reverted);
         Adoption.Claim(draft, spec.Name);
