@@ -13,6 +13,7 @@ internal static class SourceApplies
         if (draft.Sources.IsEmpty || change.Actor is not { Kind: ActorKind.ActorPerson } actor)
             return null;
         OutdatePlans(draft, operation);
+        KeepImages(draft, operation);
         if (StackOf(operation) is not { } name)
             return null;
         var origin = draft.Accounts.Logins.GetValueOrDefault(actor.Login)?.Run;
@@ -38,6 +39,21 @@ internal static class SourceApplies
         { SteerRollout: { Verb: RolloutVerb.RolloutUndo } undo } => ServiceIds.StackOf(undo.ServiceId),
         _ => null,
     };
+
+    // Only the services know the updates of their images. A repair must not start an older program on their data.
+    private static void KeepImages(Draft draft, Operation operation)
+    {
+        var name = StackOf(operation) ?? draft.Service(operation.RemoveService?.ServiceId ?? "")?.Stack;
+        if (draft.Level < FormatLevel.Fifth || name is null
+            || draft.Sources.Values.FirstOrDefault(source => source.FindStack(name)?.Spec is not null) is not { } known)
+            return;
+        var present = Drift.WithPresentImages(known.FindStack(name)!.Spec, draft.Service);
+        if (present.Equals(known.FindStack(name)!.Spec))
+            return;
+        var edit = new SourceEdit(draft, known);
+        edit.Source.FindStack(name)!.Spec = present;
+        edit.Save();
+    }
 
     // These changes leave the revision of the stack as it is, but an apply would undo them or roll them out.
     private static void OutdatePlans(Draft draft, Operation operation)

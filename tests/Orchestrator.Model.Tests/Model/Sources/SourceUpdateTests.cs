@@ -39,6 +39,21 @@ public sealed class SourceUpdateTests
         Assert.Null(SourceSteps.FindDelay(_cluster.State, "shop"));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_repair_after_a_removal_keeps_the_update(bool removesStack)
+    {
+        Deploy(new AutoUpdate());
+        Update(isAutomatic: true);
+        _cluster.Cluster.Settle(2000);
+        _cluster.Act(null, removesStack ? new Operation { RemoveStack = new RemoveStack { Name = "shop" } }
+            : new Operation { RemoveService = new RemoveService { ServiceId = Web.Id } });
+        _cluster.Cluster.Settle(2000);
+
+        _cluster.Do(new ChangeSource { Queue = new GitRun { Stack = "shop", IsRepair = true, AskedBy = "ann" } });
+
+        Assert.Equal("b", _cluster.Last().Images["web app"]);
+    }
+
     [Fact]
     public void No_update_begins_while_a_commit_is_built()
     {
