@@ -57,7 +57,7 @@ internal sealed class FollowedStacks(Proposals proposals)
             return CheckHarm(stack, run);
         var warning = $"stack {name} follows the source {source.Name}, so its next commit "
             + $"{(source.Settings.RepairsDrift ? "or repair " : "")}replaces this apply";
-        return stack with { Warnings = [.. stack.Warnings, warning] };
+        return stack with { Warnings = [.. stack.Warnings, warning, .. GitRuns.FindComing(stack.State, name)] };
     }
 
     public static StackHome HomeOf(ClusterState state, string stack) =>

@@ -117,7 +117,7 @@ internal sealed class StackCalls(
         confinement.Check(spec);
         StackResolver.Validate(spec, state);
         var warnings = EarlierApplies.FindRolledBack(state, apply).Concat(EarlierApplies.FindKeptSecrets(apply, spec))
-            .Concat(EarlierApplies.FindOpenedRoutes(state, spec));
+            .Concat(EarlierApplies.FindOpenedRoutes(state, spec)).Concat(GitRuns.FindComing(state, spec.Name));
         var stack = new ResolvedStack(spec, state, [], [.. warnings], new())
         {
             Reverts = true, EarlierOrigin = apply.Origin, Consent = consent, TextVersion = apply.TextVersion,

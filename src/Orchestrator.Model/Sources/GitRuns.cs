@@ -29,6 +29,14 @@ public static class GitRuns
     public static GitRun? LastCommitRunOf(this GitSource source, string stack) =>
         source.Runs.LastOrDefault(run => run.Stack == stack && !run.IsRepair);
 
+    /// <summary>Warns a person of each run that will replace the stack without a further commit.</summary>
+    public static IEnumerable<string> FindComing(ClusterState state, string stack) =>
+        from source in state.Sources.Values
+        from run in source.Runs
+        where run.Stack == stack
+            && run is { IsRepair: false, AppliedRevision: 0, State: GitRunState.Queued or GitRunState.Deploying }
+        select $"run {run.Number} is about to replace this by commit {NameOf(run.Commit)}; check the stack after it";
+
     /// <summary>True if the stack still has the spec of this failed run.</summary>
     public static bool HasLeftFailure(this GitRun run) =>
         run is { State: GitRunState.Failed, AppliedRevision: > 0, RolledBack: false };

@@ -74,7 +74,7 @@ internal sealed class HeadChange(SourceEdit edit, ReadHead read)
         && _source.Head?.Id == read.Commit.Id && stack.Directory == found.Directory
         && edit.Draft.Stack(stack.Name) is not null && _source.LastCommitRunOf(stack.Name)?.Waits() != true
             ? $"{stack.HeldBy} has rolled back this commit, so the change is not deployed; push a correction, or run "
-                + $"`orc git deploy {_source.Name}`" : null;
+                + $"`orc git deploy {stack.Name}`" : null;
 
     private void ReportUndeployed()
     {

@@ -74,6 +74,9 @@ internal sealed class RunChanges(SourceEdit edit)
         if (_source.LastCommitRunOf(stack.Name) is { } open && !open.HasEnded())
             return open.State == GitRunState.AwaitsApproval ? SourceFindings.AdviseOnPlan(_source, open)
                 : $"run {open.Number} deploys a commit to stack {stack.Name}, which also ends its drift";
+        if (edit.Draft.Level >= FormatLevel.Fifth && stack.HeldBy.Length > 0
+            && _source.LastCommitRunOf(stack.Name) is { State: GitRunState.Failed, Attempts: 0 })
+            return $"stack {stack.Name} has a change that is not deployed; run `orc git deploy {stack.Name}`";
         return asked.AskedBy.Length == 0 && stack.HeldBy.Length > 0
             ? $"{stack.HeldBy} has rolled back stack {stack.Name}" : null;
     }

@@ -111,6 +111,9 @@ internal static class SourceApplies
             return Refuse.Forbidden(lack);
         if (run.ApprovedBy.Length > 0 && run.BaseRevision != (draft.Stack(run.Stack)?.Revision ?? 0))
             return Refuse.Conflict($"stack {run.Stack} has changed since the approved plan");
+        if (BringsBack(edit, run, spec))
+            return Refuse.Conflict($"this commit gives the very stack that {stack.HeldBy} has rolled back; push a "
+                + $"correction, or run `orc git deploy {run.Stack}`");
         StackHistories.NoteRunning(draft, run.Stack, withScale: !run.IsRepair && stack.Deployed is not null);
         // A source whose applies have all failed has nothing good to return to.
         if (draft.Histories.GetValueOrDefault(run.Stack)?.Applies is [.., var last] && !last.Spec.Equals(spec)
@@ -125,6 +128,14 @@ internal static class SourceApplies
         return paths.Count == 0 ? null
             : PolicyChanges.Update(draft, new UpdatePolicyRequest { Stack = run.Stack, Allow = { paths } });
     }
+
+    // A commit to other code in the same build context starts a run, too, but it corrects nothing.
+    private static bool BringsBack(SourceEdit edit, GitRun run, StackSpec spec) =>
+        edit.Draft.Level >= FormatLevel.Fifth && run is { AskedBy: "", ApprovedBy: "" }
+        && edit.Source.FindStack(run.Stack) is { HeldBy.Length: > 0 } stack && spec.Equals(stack.Spec)
+        && spec.Services.Any(next => edit.Draft.Service(ServiceIds.Of(spec.Name, next.Name)) is { Removing: false } now
+            && now.Spec.Container.Image == next.Container.Image
+            && now.Spec.Container.ImageDigest != next.Container.ImageDigest);
 
     // A run that has given way to this one was never up, so a rollback returns to what ran before both.
     private static GitRun? FindSkipped(SourceEdit edit, StackApply last) => edit.Source.Runs.LastOrDefault(run =>

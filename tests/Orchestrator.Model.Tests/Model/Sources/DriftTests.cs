@@ -277,6 +277,9 @@ public sealed class DriftTests
 
         Assert.Empty(SourceSteps.FindDue(cluster.Source));
         Assert.Contains("has rolled back this commit", cluster.Last().Message);
+        var repair = new ChangeSource { Queue = new GitRun { Stack = "shop", IsRepair = true, AskedBy = "ann" } };
+        Assert.EndsWith("`orc git deploy shop`", cluster.Last().Message);
+        Assert.EndsWith("`orc git deploy shop`", cluster.Change(repair)?.Message);
     }
 
     private static SourceCluster Deployed(bool repairs)

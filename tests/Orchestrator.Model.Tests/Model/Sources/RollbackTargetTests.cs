@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Sources;
 using Orchestrator.Model.Stacks;
 using Xunit;
 using static Orchestrator.Tests.Model.Sources.SourceCluster;
@@ -55,6 +56,16 @@ public sealed class RollbackTargetTests
 
         Assert.Contains("were undone or have failed", Undo()?.Message);
         Assert.Equal("good", Image);
+    }
+
+    [Fact]
+    public void A_person_learns_of_the_run_that_has_not_applied_yet()
+    {
+        Assert.Empty(GitRuns.FindComing(_git.State, "shop"));
+        _git.Push("shop=3");
+        _git.Begin();
+
+        Assert.StartsWith("run 3 is about to replace", Assert.Single(GitRuns.FindComing(_git.State, "shop")));
     }
 
     [Fact]

@@ -54,6 +54,18 @@ public sealed class SourceUpdateTests
         Assert.Equal("b", _cluster.Last().Images["web app"]);
     }
 
+    [Theory, InlineData("a", false), InlineData("corrected", true)]
+    public void Only_another_build_ends_a_rollback_by_hand(string digest, bool isApplied)
+    {
+        static StackSpec Built(string digest) => Specs.Stack("shop", Specs.Service("web").WithDigest(digest, []));
+        _cluster.Push("shop=1");
+        _cluster.Deploy(Built("a"));
+        _cluster.Apply(null, Built("earlier"), reverts: true);
+        _cluster.Push("shop=2");
+
+        Assert.Equal(isApplied, _cluster.Apply(_cluster.Begin(), Built(digest)) is null);
+    }
+
     [Fact]
     public void No_update_begins_while_a_commit_is_built()
     {
