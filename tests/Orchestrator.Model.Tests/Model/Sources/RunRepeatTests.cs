@@ -112,6 +112,21 @@ public sealed class RunRepeatTests
     }
 
     [Fact]
+    public void A_run_that_lacks_a_host_is_repeated_once_after_the_other_stacks_of_its_commit()
+    {
+        _cluster.Deploy(new StackSpec(SourceCluster.Shop()) { Name = "proxy" });
+        _cluster.Push("shop=2", "proxy=2");
+        Fail(Need(StackNeedKind.Permit, "host:docs.test"));
+        Assert.Empty(Due(0));
+
+        _cluster.Deploy(new StackSpec(SourceCluster.Shop("other")) { Name = "proxy" });
+        _cluster.Do(new ChangeSource { Repeat = Assert.Single(Due(0)).Number });
+
+        Fail(Need(StackNeedKind.Permit, "host:docs.test"));
+        Assert.Empty(Due(DayMs));
+    }
+
+    [Fact]
     public void New_warnings_start_a_run_but_the_longer_digest_after_an_upgrade_does_not()
     {
         var meaning = new string('a', 32);
