@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
@@ -79,6 +80,28 @@ internal sealed class CheckoutFiles(string root, SourceStepOrder order, SecretMa
         if (Directory.Exists(top))
             foreach (var (file, _) in LocalEntries.Walk(new DirectoryInfo(top), "."))
                 Check(root + file.FullName[_real.Length..]);
+    }
+
+    /// <summary>Returns whether a .gitignore above the path names a part of it. It is more lenient than Git.</summary>
+    public bool MayBeIgnored(string path)
+    {
+        var parts = Check(path).Split('/');
+        return Enumerable.Range(0, parts.Length).Any(depth => ReadPatterns(parts[..depth]).Exists(pattern =>
+            parts[depth..].Any(part => FileSystemName.MatchesSimpleExpression(pattern, part, ignoreCase: false))));
+    }
+
+    private List<string> ReadPatterns(string[] directory)
+    {
+        using var file = Open(string.Join('/', [root, .. directory, ".gitignore"]));
+        if (file is not { Length: <= TextBytesMost })
+            return [];
+        using var reader = new StreamReader(file);
+        return
+        [
+            .. reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries)
+                .Where(line => line is [not ('#' or '!'), ..])
+                .Select(line => line.Split('/').LastOrDefault(part => part.Trim('*').Length > 0, "*")),
+        ];
     }
 
     private string Follow(string path)

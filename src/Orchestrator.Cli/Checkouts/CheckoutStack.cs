@@ -64,10 +64,13 @@ internal sealed class CheckoutStack(CheckoutFiles files, GitSettings settings, R
     // The variables for all stacks seldom have the passwords that the file in one stack's directory would have.
     private bool MayReplace(string envFile, bool isRequired)
     {
-        if (!isRequired && Path.GetFileName(envFile) is not (".env" or "stack.env"))
+        var isUsual = Path.GetFileName(envFile) is ".env" or "stack.env";
+        if (!isRequired && !isUsual)
             return false;
-        return !SourceLayout.IsPattern(settings) || files.HasVariablesOnlyFor(stack.Name)
-            || !DataPaths.IsWithin(files.Check(envFile), stack.Directory);
+        if (stack.Directory is "" or "." || DataPaths.IsWithin(files.Check(envFile), stack.Directory))
+            return !SourceLayout.IsPattern(settings) || files.HasVariablesOnlyFor(stack.Name);
+        // A shared file that was moved must not give its services all variables of the source.
+        return isUsual || files.MayBeIgnored(envFile);
     }
 
     private static void Explained(string place, Action read)

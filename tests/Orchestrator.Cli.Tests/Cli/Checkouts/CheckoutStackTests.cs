@@ -215,6 +215,18 @@ public sealed class CheckoutStackTests : IDisposable
         Assert.Equal(replaces ? "a$b'" : null, Load().Spec?.Services[0].Container.Environment.GetValueOrDefault("A"));
     }
 
+    [Theory]
+    [InlineData("", false), InlineData("build/*\n!all.env\n.env", false)]
+    [InlineData("*.env\r\n", true), InlineData("/shared/", true), InlineData("**/shared/all.env", true)]
+    public void The_variables_replace_a_missing_file_only_if_Git_ignores_it(string ignored, bool isReplaced)
+    {
+        Write(".gitignore", ignored);
+        Write("shop/compose.yaml", Web + "env_file: ../shared/all.env");
+        _order.Variables.Add(new GitVariable { Name = "A", Value = "secret" });
+
+        Assert.Equal(isReplaced, Load().Spec is not null);
+    }
+
     [Fact]
     public void A_link_may_lead_anywhere_in_the_repository()
     {
