@@ -61,10 +61,11 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
             {
                 NodeId = await StartWorkerAsync(request.Servers, token, cancellation), Hostname = _agent.Hostname,
             };
+        var wasServer = _server.LoadCredentials() is not null;
         await StartServerAsync(token, cancellation);
         using var cluster = Connect();
         if (request.Restore is { } source)
-            await CheckRestoredAsync(new Api.ApiClient(cluster), source, cancellation);
+            await CheckRestoredAsync(new Api.ApiClient(cluster), source, wasServer, cancellation);
         var result = new SetupResult { Hostname = _server.Hostname };
         if (!request.NoWorker)
             result.NodeId = await StartOwnWorkerAsync(new(cluster), cancellation);
@@ -160,14 +161,15 @@ public sealed class MachineSetup(SetupRequest request, Action<string> say)
     }
 
     // A server with data ignores a backup, and the user must not take its cluster for the restored one.
-    private async Task CheckRestoredAsync(Api.ApiClient api, RestoreSource source, CancellationToken cancellation)
+    private async Task CheckRestoredAsync(
+        Api.ApiClient api, RestoreSource source, bool wasServer, CancellationToken cancellation)
     {
         var info = await api.GetClusterInfoAsync(new GetClusterInfoRequest(), cancellationToken: cancellation);
-        if (!info.IsRestored || info.IsDrill != source.IsDrill)
+        if (!info.IsRestored || info.IsDrill != source.IsDrill || (wasServer && info.StacksWaiting == 0))
             throw new SetupException(
                 $"the backup was not restored, because this machine has a {(info.IsDrill ? "drill" : "cluster")} "
                 + "already. Choose an empty machine, or run `systemctl disable --now orcd-server orcd-agent` and "
-                + $"`orcd leave --force` on it, and move {_server.IdentityDirectory} away");
+                + $"`orcd leave --force` on it, and move {_server.DataDirectory} away with its volumes");
     }
 
     // A server that has just joined writes the file a moment later, and an earlier cluster may have left one.

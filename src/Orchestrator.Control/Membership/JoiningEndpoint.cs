@@ -69,6 +69,7 @@ internal sealed class JoiningEndpoint(
     {
         if (!caller.IsFormerNode || role != Role.Agent)
             return null;
+        Drills.Refuse(store.State, "takes no worker of the real cluster; use an empty machine");
         // The state still shows this node as ready. One reason may be that the caller is a copy of a machine that still
         // runs with the same certificate. Or the node was off, and the leader has not noticed it yet. In both cases,
         // the caller must try again later.

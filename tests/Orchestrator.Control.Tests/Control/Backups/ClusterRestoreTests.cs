@@ -5,6 +5,7 @@ using Orchestrator.Model.Backups;
 using Orchestrator.Model.State;
 using Orchestrator.Tests.Control.Volumes;
 using Orchestrator.Tests.Model;
+using Orchestrator.Transport;
 using Xunit;
 using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 
@@ -76,6 +77,19 @@ public sealed class ClusterRestoreTests : IDisposable
         Assert.Contains("another password", await RefusalAsync(() => ScheduleAsync("a better horse")));
 
         Assert.Equal(secrets, cluster.State.Secrets.Keys);
+    }
+
+    [Fact]
+    public async Task A_drill_refuses_a_former_worker_even_with_a_token()
+    {
+        await using var drill = await RestoreServerAsync(RestoreKind.Drill);
+        var former = drill.Servers.Authority.Issue(Role.Agent, "a", DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
+        Assert.True(JoinToken.TryParse(drill.Servers.Servers[0].AgentToken, out var token, out _));
+
+        var refusal = await Assert.ThrowsAsync<JoinException>(
+            () => Joiner.JoinAsync([drill.Servers.Servers[0].ApiAddress], token, "a", Stop, former));
+
+        Assert.Contains("takes no worker of the real cluster", refusal.Message);
     }
 
     [Fact]
