@@ -23,7 +23,7 @@ internal sealed class ClusterRestore(ServerParts parts, StoredVolumeBackups stor
         await parts.Store.ReadBarrierAsync(stop.Token);
         Check(request);
         var secrets = ReadSecrets();
-        if (!request.Confirmed && ListConsequences(request.Stack) is [_, ..] consequences)
+        if (!request.Confirmed && ListConsequences(request) is [_, ..] consequences)
         {
             await responses.WriteAsync(new RestoreStep { Consequences = { consequences } }, stop.Token);
             return;
@@ -63,11 +63,12 @@ internal sealed class ClusterRestore(ServerParts parts, StoredVolumeBackups stor
         }
     }
 
-    private List<string> ListConsequences(string stack) =>
+    private List<string> ListConsequences(RestoreClusterRequest request) =>
     [
         .. LostMachines.Of(State).Select(
             node => $"the former machine {node.Hostname} is removed, and backups take the place of its data"),
-        .. new LostData(State, stack).LeftOut.Select(
+        .. request.Replaces ? [] : new LostData(State, request.Stack).DescribeFound(),
+        .. new LostData(State, request.Stack).LeftOut.Select(
             data => $"volume {data.Name} begins empty, because x-orc-backup has left it out"),
     ];
 

@@ -52,7 +52,7 @@ internal sealed class RestoreRun(
                 reason => reports.Add(Fail(chosen.Where(each => !earlier.Contains(KeyOf(each))), reason)),
                 () => RestoreAsync(data, chosen, search, cancellation));
         }
-        Result.Warnings.Add(search.Warnings.Distinct());
+        Result.Warnings.Add(search.Warnings.Distinct().Concat(Data.DescribeFound()).Concat(Data.DescribeUnused()));
     }
 
     public async Task StartStacksAsync()

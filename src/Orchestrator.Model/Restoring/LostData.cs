@@ -23,6 +23,17 @@ public sealed class LostData(ClusterState state, string stack)
     public IEnumerable<DataCopy> Wanted =>
         Lost.Where(data => data.Schedule is not null || data is { IsLeftOut: false, Mounts.Count: > 0 });
 
+    /// <summary>Names the data that does not come from a backup. A machine may have it from an earlier drill.</summary>
+    public IEnumerable<string> DescribeFound() =>
+        from data in All
+        where !IsLost(data) && state.Cluster!.WaitingStacks.Contains(data.Volume.Stack)
+            && data.Copy.RestoreId != state.Cluster.RestoreId
+        select $"volume {data.Name} keeps the files that {data.Hostname} had already; `orc cluster restore "
+            + $"{data.Volume.Stack} --replace` takes its backup instead";
+
+    public IEnumerable<string> DescribeUnused() => Lost.Where(data => data is { Schedule: null, Mounts: [] })
+        .Select(data => $"volume {data.Name} is not restored; it has no backup, because no service used it");
+
     /// <summary>The stacks of which no data is missing.</summary>
     public List<string> Complete =>
     [

@@ -3,6 +3,7 @@ using Orchestrator.Control.Backups;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 using Orchestrator.Tests.Control.Volumes;
 using Orchestrator.Tests.Model;
 using Orchestrator.Transport;
@@ -90,6 +91,26 @@ public sealed class ClusterRestoreTests : IDisposable
             () => Joiner.JoinAsync([drill.Servers.Servers[0].ApiAddress], token, "a", Stop, former));
 
         Assert.Contains("takes no worker of the real cluster", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_restore_asks_before_it_keeps_the_files_of_an_earlier_drill()
+    {
+        await using var drill = await RestoreServerAsync(RestoreKind.Drill);
+        await drill.JoinAsync("x");
+        var files = drill.State.Volumes.Keys.Select(name => new StoredVolume
+        {
+            Name = name, Identity = DataIdentities.Next("drill", drill.Copy("a", name).Identity),
+        });
+        await drill.DoAsync(new Operation { AdoptVolumes = new AdoptVolumes { NodeId = "x", Volumes = { files } } });
+
+        using var question = drill.Api.RestoreCluster(new RestoreClusterRequest(), cancellationToken: Stop);
+        var asked = await question.ResponseStream.ReadAllAsync(Stop).LastAsync(Stop);
+        Assert.Contains($"{Data} keeps the files that x had already", string.Concat(asked.Consequences));
+
+        using var call = drill.Api.RestoreCluster(new() { Stack = "shop", Replaces = true }, cancellationToken: Stop);
+        Assert.Empty((await call.ResponseStream.ReadAllAsync(Stop).LastAsync(Stop)).Result.Warnings);
+        Assert.Equal(2, drill["x"].Got(VolumeVerb.VolumeWrite).Length);
     }
 
     [Fact]
