@@ -5,6 +5,7 @@ using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Control.Backups;
 
@@ -53,7 +54,8 @@ internal sealed class StoredVolumeBackups(
                select new RestoredTar(PlaceOf(part.Schedule, request), part.ReadAsync(cancellation)),
         ];
         var sum = await transfers.RestoreAsync(tars, request.Stop, progress, caller, cancellation);
-        await progress.EndAsync(RestoredTar.Describe(tars), sum, string.Join("; ", search.Warnings), cancellation);
+        var warnings = search.Warnings.Concat(MoveWarnings.Of(store.State, tars[0].Place.Volume, tars[0].Place.Node));
+        await progress.EndAsync(RestoredTar.Describe(tars), sum, string.Join("; ", warnings), cancellation);
     }
 
     /// <summary>Reads a backup to its end, so that damage and a wrong password show before a restore needs

@@ -128,7 +128,8 @@ internal sealed class VolumeTransfers(ReplicatedStore store, Proposals proposals
             return;
         }
         var sum = await RestoreAsync([new RestoredTar(place, tar)], start.Stop, progress, caller, cancellation);
-        await progress.EndAsync($"is on {place.Node.Hostname}", sum, "", cancellation);
+        var warning = WithWarnings("", place.Volume, place.Node);
+        await progress.EndAsync($"is on {place.Node.Hostname}", sum, warning, cancellation);
     }
 
     /// <inheritdoc cref="VolumeRestore.RunAsync"/>
