@@ -20,9 +20,15 @@ internal sealed class UnnamedRisks(ClusterState before, ClusterState after, Risk
     private bool IsLeft(Service old, Service next, WrittenData data) => UseRecords.IsAsked(next, data.User)
         && VolumeNames.Pinning(next.Stack, next.Spec, data.Slot).Except(Tying(next, data.Slot))
             .Contains(data.Volume.Name)
-        && NodeOf(before, old, data.Slot) == data.Copy.NodeId
+        && (NodeOf(before, old, data.Slot) == data.Copy.NodeId || IsApart(before, old, data.Slot))
+        && !IsApart(after, next, data.Slot)
         && NodeOf(after, next, data.Slot) != CopyOf(after, next, data.Slot, data.Volume.Name)?.NodeId
         && !facts.IsEmpty(data.Volume.Name, data.Copy);
+
+    // A slot whose other volumes are on several nodes cannot start, so only the move that unites them has a risk.
+    private static bool IsApart(ClusterState state, Service service, int slot) => Tying(service, slot)
+        .Select(name => CopyOf(state, service, slot, name)).OfType<VolumeCopy>().Where(copy => copy.IsOnlyHere())
+        .DistinctBy(copy => copy.NodeId).Count() > 1;
 
     // Returns the node on which the slot's next replica would start, or null if it must choose a new one.
     private static string? NodeOf(ClusterState state, Service service, int slot)
@@ -47,14 +53,17 @@ internal sealed class UnnamedRisks(ClusterState before, ClusterState after, Risk
         Kind = RiskKind.OtherData, Stack = next.Stack, Service = next.Name, Data = data.Volume.Name,
         Problem = $"{next.Id}.{data.Slot} would start without its data in volume {data.Volume.Name} on "
             + $"{RiskText.HostnameOf(before, data.Copy)}, because a volume without a name does not follow its replica",
-        Remedy = left.Count == 1 && FindTarget(old, next, data) is { } target
+        Remedy = (FindMeeting(old, next, data) ?? (left.Count == 1 ? FindTarget(old, next, data) : null)) is { } target
             ? $"to keep the data, first run `orc volume move {data.Volume.Name} {target.Hostname} --stop`"
             : $"to keep the data, first run orc volume rename {data.Volume.Name} {next.Stack}_NAME, and mount NAME",
     }.Identify(data.Copy.NodeId));
 
+    private Node? FindMeeting(Service old, Service next, WrittenData data) =>
+        IsApart(before, old, data.Slot) ? after.Nodes.GetValueOrDefault(NodeOf(after, next, data.Slot) ?? "") : null;
+
     // The replica follows a move only to a node that it may use now.
     private Node? FindTarget(Service old, Service next, WrittenData data) => Tying(old, data.Slot).Any() ? null
-        : before.Nodes.Values.Where(node => node.Id != data.Copy.NodeId && node.Status == NodeStatus.NodeReady)
+        : before.Nodes.Values.Where(node => data.Volume.On(node.Id) is null && node.Status == NodeStatus.NodeReady)
             .Where(node => Takes(before, old, node) && Takes(after, next, after.Nodes[node.Id]))
             .MinBy(node => before.ReplicasOn(node.Id).Live);
 }

@@ -52,6 +52,24 @@ public sealed class UnnamedRiskTests
         Assert.Single(_shop.Apply(Unnamed().With(spec => spec.Constraints.Add($"node.hostname=={Other}"))));
     }
 
+    [Theory, InlineData("shop_log", "shop_media"), InlineData("shop_media", "shop_log")]
+    public void The_volume_moves_while_the_others_are_on_their_way(string first, string last)
+    {
+        _shop.Apply(Unnamed().Mount("log").Mount("media"));
+        var (home, other) = (Home, Other);
+        IReadOnlyList<Risk> Examine(string volume) => _shop.Examine(Hold(volume, home), Move(volume, home, other));
+        foreach (var volume in (string[])[first, s_volume, last])
+        {
+            if (volume == s_volume)
+                Assert.Contains($"move {s_volume} {other}", Assert.Single(Examine(last)).Remedy);
+            Assert.Empty(Examine(volume));
+            _shop.Do(Hold(volume, home));
+            _shop.Do(Move(volume, home, other));
+        }
+
+        Assert.Equal(other, Home);
+    }
+
     [Fact]
     public void The_move_of_a_named_volume_must_not_leave_the_other_one_behind()
     {
