@@ -57,6 +57,10 @@ internal static class StandbyCommands
             request.AtMs = LogOptionSet.ParseTime(at) ?? throw new RefusedException(
                 $"--at: got \"{at}\"; expected a time such as 2026-01-31T12:00:00Z, an age such as 10m, or a snapshot "
                 + "from `orc volume history`", ExitCode.Usage);
+        if (request.AtMs > DateTimeOffset.UtcNow.AddMinutes(1).ToUnixTimeMilliseconds())
+            throw new RefusedException(
+                $"--at: got \"{at}\", which is in the future; a time without a zone is in UTC, and 0s is now",
+                ExitCode.Usage);
         using var call = session.Api.RewindVolume(request, cancellationToken: stop);
         await new TransferView(session, to.Length > 0 ? to : volume.Name).ShowAsync(call.ResponseStream, stop);
         return ExitCode.Done;
