@@ -49,15 +49,18 @@ internal sealed class WriterRisks(
         && DatabaseFiles.FindShared(stack.Name, one.Spec, other.Spec) is not null;
 
     private IEnumerable<Risk> OfNewMounts(ServiceSpec spec) =>
-        from data in spec.VolumeOverlap ? [] : WrittenBy(stack.Name, spec).Except(ExternalOf(spec))
+        from data in spec.VolumeOverlap ? [] : WrittenBy(stack.Name, spec)
         where !WrittenBefore.Exists(known => Covers(known, data))
         from other in Foreign
         where Covers(other.Data, data) || Covers(data, other.Data)
-        // Users share a named volume between different services on purpose, so only the same service twice is a risk.
-        where (DataPaths.IsPath(data) && !IsOfOneRepository(data, other.Service)) || IsTwin(spec, other.Service)
-            || HasHadThisName(other.Service)
+        where DatabaseFiles.IsSecondServer(spec, other.Service, data) || MayBeMistake(spec, data, other.Service)
         where WouldMeet(spec, other.Service, other.Data)
         select SecondWriter(spec, data, other.Service);
+
+    // Users share a named volume between different services on purpose, so only the same service twice is a risk.
+    private bool MayBeMistake(ServiceSpec spec, string data, Service other) => !ExternalOf(spec).Contains(data)
+        && ((DataPaths.IsPath(data) && !IsOfOneRepository(data, other)) || IsTwin(spec, other)
+            || HasHadThisName(other));
 
     private bool IsOfOneRepository(string path, Service other) =>
         DataPaths.IsWithin(path, DataPaths.GitRoot) && SharedPaths.AreSiblings(after, stack.Name, other.Stack);

@@ -103,6 +103,16 @@ public sealed class WriterRiskTests
         Assert.Equal(risks, _shop.Apply(db, renamed).Count);
     }
 
+    [Theory, InlineData("postgres:17", 1), InlineData("restic", 0)]
+    public void An_external_volume_gets_no_second_database_server(string image, int risks)
+    {
+        var (shop, files) = (new RiskyCluster(), new MountSpec { Source = "data", Target = "/var/lib/postgresql" });
+        shop.Apply(RiskyCluster.Db(files));
+        var second = RiskyCluster.Db(new MountSpec(files) { Source = "shop_data", External = true }, "pg", image);
+
+        Assert.Equal(risks, shop.Do(shop.Put("other", second)).Count);
+    }
+
     [Fact]
     public void Autoscaling_of_a_database_is_a_risk()
     {
