@@ -4,6 +4,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Volumes;
 
@@ -40,9 +41,10 @@ internal sealed class StoredVolumeBackups(
             ? [await search.FindAloneAsync(schedule, request.Backup, cancellation)]
             : await search.FindTogetherAsync(schedule, request.Backup, cancellation);
         RefuseShared(schedule, parts.Skip(1));
-        // An external volume can connect a service with the volumes of another stack.
+        // An external volume can connect a service with the volumes of another stack. Paths belong to the cluster.
         foreach (var other in parts.Skip(1))
-            caller.Need(Right.Own, store.State.Volumes.GetValueOrDefault(other.Schedule.Volume)?.Stack ?? "");
+            caller.Need(Right.Own, DataPaths.IsPath(other.Schedule.Volume) ? ""
+                : store.State.Volumes.GetValueOrDefault(other.Schedule.Volume)?.Stack ?? "");
         // The first file is opened before replicas are stopped, so that a wrong password stops nothing.
         using var first = await parts[0].OpenAsync(cancellation);
         var progress = new TransferProgress(responses);
