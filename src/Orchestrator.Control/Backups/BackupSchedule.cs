@@ -34,6 +34,9 @@ internal sealed class BackupSchedule(
         Drills.Refuse(store.State, "makes no scheduled backups");
         if (BackupTimes.Error(request.Plan) is { } error)
             throw Refusals.Invalid(error);
+        if (!request.Plan.Everything && store.State.Cluster?.Backups?.Plan is { Everything: true })
+            throw Refusals.Precondition(
+                "this would end the backups of all volumes and images; add --all, or end them with --off first");
         var secrets = new BackupSecrets(request.Password, request.AccessKey, request.SecretKey)
             .With(request.SessionToken, store.State).Or(BackupSecrets.Of(store.State, key()));
         if (secrets.Error is { } wrong)

@@ -50,6 +50,9 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         }
         Drills.Refuse(store.State, "makes no scheduled backups");
         var schedule = Complete(store.State, request);
+        var covering = FindCovering(store.State, schedule);
+        if (covering is not null)
+            await RefuseDeletionAsync(covering, schedule.Record.Plan, cancellation);
         var (saved, runs) = (new SavedData(store.State, schedule), work.Get<VolumeBackupRuns>());
         var group = saved.GroupOf(schedule);
         using var reservation = runs.Reserve(group);
@@ -60,6 +63,9 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
         schedule.Doubtful &= !schedule.Incremental;
         var answer = await PutAsync(schedule, caller, cancellation);
         await runs.RecordAsync(group.Zip(reports).Skip(1));
+        if (covering is not null)
+            answer.Warnings.Add("this takes the place of the cluster's schedule, also for the other volumes of its "
+                + "services, because a volume has only one");
         if (saved.ApartFrom(schedule) is [_, ..] apart)
             answer.Warnings.Add(DescribeApart(schedule, apart));
         return answer;
@@ -79,6 +85,19 @@ internal sealed class VolumeScheduling(ReplicatedStore store, Proposals proposal
                 $"the backup of volume {schedule.Volume} {(report.Bytes > 0 ? "was stored, but" : "failed:")} "
                 + report.Error)
             : WithoutSecrets(Find(store.State, schedule.Volume, schedule.Node));
+    }
+
+    // Users expect a further schedule, but this one takes over the backups of the cluster's schedule.
+    private async Task RefuseDeletionAsync(VolumeSchedule covering, BackupPlan plan, CancellationToken cancellation)
+    {
+        var earlier = covering.Record.Plan;
+        if (plan.Place.TrimEnd('/') != earlier.Place.TrimEnd('/') || plan.Keep >= earlier.Keep)
+            return;
+        using var search = new BackupSearch(store.State.Cluster!, key(), proposals.Clock.GetUtcNow());
+        if ((await search.ListAsync(covering, cancellation)).Names.Count >= plan.Keep)
+            throw Refusals.Precondition(
+                $"--keep {plan.Keep} would delete backups that the cluster's schedule has made, because a volume has "
+                + $"only one schedule; if you mean that, begin with --keep {earlier.Keep}, and lower it afterwards");
     }
 
     private static string DescribeApart(VolumeSchedule schedule, List<DataCopy> apart) =>

@@ -114,6 +114,22 @@ public sealed class ClusterRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task No_other_schedule_silently_ends_or_deletes_the_backups_of_everything()
+    {
+        await using var cluster = await StartShopAsync();
+        await SaveAsync(cluster);
+        var (files, plan) = (Place.Files, new BackupPlan { Place = Place.Path, Schedule = "@yearly", Keep = 1 });
+        var own = new VolumeSchedule { Volume = Data, TimeoutMs = 60_000, Record = new BackupRecord { Plan = plan } };
+
+        Assert.Contains("would delete backups", await RefusalAsync(
+            () => cluster.Api
+                .ScheduleVolumeBackupsAsync(new() { Schedule = own }, cancellationToken: Stop).ResponseAsync));
+        Assert.Contains("add --all", await RefusalAsync(
+            () => cluster.Api.ScheduleBackupsAsync(new() { Plan = plan }, cancellationToken: Stop).ResponseAsync));
+        Assert.Equal(files, Place.Files);
+    }
+
+    [Fact]
     public async Task The_loop_saves_a_later_stack_and_reports_a_node_that_fails()
     {
         await using var cluster = await StartShopAsync();
