@@ -4,6 +4,7 @@ using Orchestrator.Control.Calls;
 using Orchestrator.Control.Leading;
 using Orchestrator.Control.Store;
 using Orchestrator.Model;
+using Orchestrator.Model.Backups;
 using Orchestrator.Model.Specs;
 using Orchestrator.Model.Standbys;
 using Orchestrator.Model.Volumes;
@@ -76,10 +77,21 @@ internal sealed class VolumeRecovery(
         var nearby = ReplacedCatalog.All(store.State, work).Where(found => found.Node.Id == node.Id)
             .Select(found => found.Files).Where(other => Math.Abs(other.ReplacedMs - files.ReplacedMs) <= TogetherMs)
             .OrderBy(other => Math.Abs(other.ReplacedMs - files.ReplacedMs)).ToList();
-        var others = (StandbyGroups.Find(store.State, files.Volume)?.Volumes ?? [])
+        var others = (StandbyGroups.Find(store.State, files.Volume)?.Volumes ?? CompanionsOf(files.Volume))
             .Where(volume => volume.Name != files.Volume)
             .Select(volume => nearby.Find(other => other.Volume == volume.Name && other.Reason == files.Reason));
         return [files, .. others.OfType<ReplacedFiles>()];
+    }
+
+    // A restore has replaced these together, and a database cannot start from files of two moments.
+    private List<Volume> CompanionsOf(string name)
+    {
+        var saved = new SavedData(store.State);
+        var companions = from data in saved.Copies.Where(data => data.Volume.Name == name)
+                         from other in saved.CompanionsOf(data)
+                         where other.Volume.Stack == data.Volume.Stack && !DataPaths.IsPath(other.Volume.Name)
+                         select other.Volume;
+        return [.. companions.DistinctBy(volume => volume.Name)];
     }
 
     private static VolumeCall Read(ReplacedFiles files) =>

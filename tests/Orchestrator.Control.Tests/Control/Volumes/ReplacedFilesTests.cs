@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Tests.Model;
 using Xunit;
 using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 
@@ -87,6 +88,21 @@ public sealed class ReplacedFilesTests
 
         Assert.Equal(["c"], cluster.Holders("test_data"));
         Assert.Empty(cluster["a"].Calls);
+    }
+
+    [Fact]
+    public async Task Volumes_of_one_service_come_back_together_without_a_standby_too()
+    {
+        await using var cluster = await StartAloneAsync();
+        await cluster.JoinAsync("a");
+        var shop = Specs.Stack("shop", Specs.Service("db").Mount("data").Mount("log"));
+        await cluster.DoAsync(Specs.Put(shop.WithItsVolumes()));
+        await cluster.RunsOnAsync("a");
+        await cluster.ReportReplacedAsync("a", Files("data", Data, 1), Files("log", Log, 2));
+
+        var step = await RecoverAsync(cluster, new RecoverVolumeRequest { Name = Data, Id = "data", Stop = true });
+
+        Assert.EndsWith($"and so has {Log}", step);
     }
 
     [Fact]
