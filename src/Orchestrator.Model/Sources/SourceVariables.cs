@@ -56,11 +56,13 @@ public static class SourceVariables
 
     private static string? FindSuccessor(ClusterState state, GitSource source, string stack)
     {
-        if (stack.Length == 0 || source.FindStack(stack) is { Vanished: false })
+        bool HasDirectory(string name) => source.FindStack(name) is { Vanished: false, Obstacle: "" };
+        if (stack.Length == 0 || HasDirectory(stack))
             return null;
-        if (state.Stacks.TryGetValue(stack, out var known))
-            return known.RenamedTo.Length > 0 ? known.RenamedTo : null;
-        return state.Stacks.Values.FirstOrDefault(other => other.FormerNames.Contains(stack))?.Name;
+        var holder = state.Stacks.GetValueOrDefault(stack)
+            ?? state.Stacks.Values.FirstOrDefault(other => other.FormerNames.Contains(stack));
+        var name = holder is { RenamedTo.Length: > 0 } && !HasDirectory(holder.Name) ? holder.RenamedTo : holder?.Name;
+        return name == stack ? null : name;
     }
 
     // A stack of a pattern can get its variables before its directory is pushed.

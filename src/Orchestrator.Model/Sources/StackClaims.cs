@@ -28,6 +28,9 @@ internal static class StackClaims
         var owner = new SourceOwner(source.Owner, draft.Accounts, draft.Access, draft.NowMs);
         if (owner.FindObstacle(source.Settings, stack.Name) is { } lack)
             return lack;
+        if (FindHeir(draft, source, stack.Name) is { } heir)
+            return $"stack {heir.Name} had this name, and keeps its paths and variables; choose another name, or run "
+                + $"`orc stack rename {heir.Name} {stack.Name}`";
         if (stack.Owned)
             return null;
         if (FindOther(draft, source, stack.Name) is { } other && !other.FindStack(stack.Name)!.Vanished)
@@ -37,6 +40,10 @@ internal static class StackClaims
         var command = draft.Sources.ContainsKey(source.Name) ? $"run `orc git set {source.Name} " : "add `";
         return $"{trace}; to let the repository take it over, {command}--adopt {stack.Name}`";
     }
+
+    private static Stack? FindHeir(Draft draft, GitSource source, string name) => draft.Stack(name) is not null ? null
+        : source.Stacks.Where(own => own.Owned).Select(own => draft.Stack(own.Name)).OfType<Stack>()
+            .FirstOrDefault(other => other.FormerNames.Contains(name) && other.RenamedTo != name);
 
     private static GitSource? FindOther(Draft draft, GitSource source, string stack) =>
         draft.Sources.Values.FirstOrDefault(other =>

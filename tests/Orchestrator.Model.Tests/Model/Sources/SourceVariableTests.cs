@@ -55,6 +55,12 @@ public sealed class SourceVariableTests
         _cluster.Deploy(new StackSpec(SourceCluster.Shop()) { Name = "store" });
         Assert.Equal("store", Holder());
 
+        _cluster.Push("store=1", "shop=2");
+        Assert.Equal(("store", GitRunState.Failed), (Holder(), _cluster.Last().State));
+        _cluster.Cluster.Do(new Operation { RenameStack = new RenameStack { Name = "store", To = "mall" } });
+        _cluster.Push("mall=1");
+        Assert.Equal("mall", Holder());
+
         string Holder() =>
             SourceVariables.FollowRenames(_cluster.State, _cluster.Source, [Variable("shop", "A")]).Single().Stack;
     }
