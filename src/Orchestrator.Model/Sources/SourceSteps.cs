@@ -49,9 +49,9 @@ public static class SourceSteps
     /// for the bad digest of an update.</summary>
     public static string? FindDelay(ClusterState state, string stack)
     {
-        var services = state.Services.Values.Where(service => service.Stack == stack && !service.Removing).ToList();
-        if (services.Exists(service => service is { Stopped: true, StopReason: "" }))
-            return $"the stack is stopped; `orc stack start {stack}` lets the run begin";
+        var services = UpdateRecords.ServicesOf(state, stack).ToList();
+        if (services.Find(service => service is { Stopped: true, StopReason: "" }) is { } stopped)
+            return $"the stack is stopped; `orc stack start {stopped.Stack}` lets the run begin";
         return services.Find(UpdateRecords.IsUpdating) is not { Id: var id } ? null
             : $"an update of the image of {id} is under way; `orc rollout undo {id}` ends it";
     }

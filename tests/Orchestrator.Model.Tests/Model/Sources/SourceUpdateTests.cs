@@ -67,6 +67,17 @@ public sealed class SourceUpdateTests
     }
 
     [Fact]
+    public void The_first_run_under_a_new_name_waits_for_the_same_reasons()
+    {
+        Deploy(new AutoUpdate());
+        Update(isAutomatic: true);
+
+        _cluster.Cluster.Do(new Operation { RenameStack = new RenameStack { Name = "shop", To = "store" } });
+
+        Assert.Contains("shop/web", SourceSteps.FindDelay(_cluster.State, "store"));
+    }
+
+    [Fact]
     public void No_update_begins_while_a_commit_is_built()
     {
         Deploy(new AutoUpdate());
