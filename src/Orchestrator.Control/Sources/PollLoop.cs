@@ -33,7 +33,6 @@ internal sealed class PollLoop(SourceParts parts, GitSource followed, Func<strin
         var turn = turns(GitUrl.Parse((parts.Find(followed) ?? followed).Settings.Url)!.Host);
         await turn.WaitAsync(stop);
         var (rereads, done) = _signal.Take();
-        _ = parts.Memory.PullSignalOf(followed.Id).Ask(rereads: false);
         try
         {
             if (parts.Find(followed) is not { Paused: false } source)
@@ -44,6 +43,7 @@ internal sealed class PollLoop(SourceParts parts, GitSource followed, Func<strin
         finally
         {
             turn.Release();
+            _ = parts.Memory.PullSignalOf(followed.Id).Ask(rereads: false);
             done.TrySetResult();
         }
     }

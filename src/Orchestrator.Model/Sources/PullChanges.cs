@@ -11,6 +11,10 @@ internal sealed class PullChanges(SourceEdit edit)
     {
         if (listed.SettingsRevision != _source.SettingsRevision || !_source.Settings.Previews)
             return Outdated();
+        // A forge gives the requests of a renamed branch another target, so they all look closed.
+        if (edit.Draft.Level >= FormatLevel.Fifth && _source.Problem?.Kind == GitProblemKind.NoRef
+            && _source.Settings.Branch.Length > 0)
+            return null;
         Close(pull => listed.Closed.Contains(pull.Number)
             || listed.Open.Any(open => open.Number == pull.Number && open.IsFork != pull.IsFork));
         foreach (var open in listed.Open.Where(open => !open.IsFork || _source.Settings.PreviewsForks))

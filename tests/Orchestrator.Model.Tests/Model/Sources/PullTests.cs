@@ -219,6 +219,20 @@ public sealed class PullTests
     }
 
     [Fact]
+    public void No_request_ends_while_the_branch_is_missing()
+    {
+        var git = SourceCluster.Following(settings => (settings.Previews, settings.Branch) = (true, "prod"));
+        var listed = new ListPulls { SettingsRevision = git.Source.SettingsRevision };
+        git.Do(new ChangeSource { ListPulls = new ListPulls(listed) { Open = { new GitPull { Number = 7 } } } });
+        var problem = new GitProblem { Kind = GitProblemKind.NoRef, Message = "no branch prod" };
+        git.Do(new ChangeSource { ReadHead = new ReadHead(git.Push("shop=1")) { Problem = problem } });
+
+        git.Do(new ChangeSource { ListPulls = new ListPulls(listed) { Closed = { 7 } } });
+
+        Assert.Single(git.Source.Pulls);
+    }
+
+    [Fact]
     public void Other_files_with_variables_give_an_existing_preview_a_new_run()
     {
         Make();
