@@ -78,7 +78,9 @@ internal static class Registration
                 {
                     ReplicaId = replica.Id,
                     NodeId = register.NodeId,
-                    Observed = returns && !replica.Spec.IsJob() ? s_replaced.Clone() : s_lost.Clone(),
+                    // Without its start, the loss would count as a failed start, and the slot would leave its node.
+                    Observed = returns && !replica.Spec.IsJob() ? s_replaced.Clone()
+                        : new Observed(s_lost) { StartedMs = replica.Observed.StartedMs },
                 },
             });
     }

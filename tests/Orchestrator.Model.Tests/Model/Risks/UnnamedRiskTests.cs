@@ -1,3 +1,4 @@
+using Orchestrator.Control.Dispatching;
 using Orchestrator.Model;
 using Orchestrator.Model.Risks;
 using Orchestrator.Model.Volumes;
@@ -68,6 +69,18 @@ public sealed class UnnamedRiskTests
         }
 
         Assert.Equal(other, Home);
+    }
+
+    [Fact]
+    public void The_slot_stays_on_a_node_that_returns_with_an_older_disk()
+    {
+        _shop.Apply(Unnamed());
+        var node = _shop.Cluster.State.Nodes[Home];
+        var register = new Register { NodeId = node.Id, Hostname = node.Hostname, Description = node.Description };
+
+        _shop.Do([.. Registration.Operations(register, _shop.Cluster.State)]);
+
+        Assert.Equal(node.Id, Home);
     }
 
     [Fact]
