@@ -11,9 +11,12 @@ internal static class FreeReplicas
 {
     public static bool MayMove(ClusterState state, Replica replica) => replica.IsServing() && IsFree(state, replica);
 
-    /// <summary>Requests wait for the replica of a waking service, so it may move before it has started.</summary>
-    public static bool MayWakeElsewhere(ClusterState state, Replica replica) => replica.IsLive()
-        && state.Services.GetValueOrDefault(replica.ServiceId)?.IsWaking() == true && IsFree(state, replica);
+    /// <summary>A replica may move before it serves if requests wait for its wake, or if its node has never got it.
+    /// </summary>
+    public static bool MayStartElsewhere(ClusterState state, Replica replica) => replica.IsLive()
+        && (replica.State() == ReplicaState.Assigned
+            || state.Services.GetValueOrDefault(replica.ServiceId)?.IsWaking() == true)
+        && IsFree(state, replica);
 
     private static bool IsFree(ClusterState state, Replica replica) =>
         replica is { Desired: DesiredState.DesiredRunning, Rebalancing: false }

@@ -17,7 +17,7 @@ internal static class Rescues
             return;
         var scheduler = new Scheduler(state.At(round.NowMs));
         var stranded = silent.SelectMany(node => state.ReplicasOn(node.Id).All.Values)
-            .Where(replica => FreeReplicas.MayMove(state, replica) || FreeReplicas.MayWakeElsewhere(state, replica))
+            .Where(replica => FreeReplicas.MayMove(state, replica) || FreeReplicas.MayStartElsewhere(state, replica))
             .Where(replica => !HasBeenTried(state, replica))
             .DistinctBy(replica => replica.ServiceId).Where(replica => !HasOther(state, replica.ServiceId));
         foreach (var replica in stranded.OrderByDescending(replica => replica.Spec.Priority))

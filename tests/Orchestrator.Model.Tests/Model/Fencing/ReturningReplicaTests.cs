@@ -114,6 +114,21 @@ public sealed class ReturningReplicaTests
         Assert.Equal("a", _cluster.Live("web").Single().NodeId);
     }
 
+    [Fact]
+    public void A_replica_for_a_node_that_has_just_gone_starts_elsewhere_before_that_is_down()
+    {
+        var cluster = new FakeCluster { HasShippedTimes = true };
+        Array.ForEach(["a", "b", "c"], node => cluster.AddNode(node));
+        cluster.Do(Specs.Put(Specs.Stack("shop", Specs.Service("web"))));
+        cluster.Reconcile();
+
+        cluster.Cut(cluster.Live("web").Single().NodeId);
+        for (var untilMs = cluster.NowMs + 10_000; cluster.NowMs < untilMs;)
+            cluster.Step();
+
+        Assert.Contains(cluster.Live("web"), replica => replica.IsServing());
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public void A_scale_down_keeps_the_last_replica_that_answers_until_the_remaining_slot_serves(bool returns)
     {
