@@ -262,6 +262,11 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
     private static bool IsRemoved(ClusterState state, Replica replica) =>
         state.Services.GetValueOrDefault(replica.ServiceId) is not { Removing: false };
 
+    // An edit of x-orc-drain replaces no replica, so the order to stop brings the new time.
+    private static ServiceSpec SpecOf(ClusterState state, Replica replica) =>
+        replica.Desired == DesiredState.DesiredShutdown && state.DrainMsOf(replica) is var drainMs
+        && drainMs != replica.Spec.DrainMs ? new ServiceSpec(replica.Spec) { DrainMs = drainMs } : replica.Spec;
+
     private Assignment AssignmentOf(ClusterState state, Replica replica) => new()
     {
         ReplicaId = replica.Id,
@@ -270,7 +275,7 @@ public sealed class NodeAssignments(string nodeId, IEnumerable<string>? running 
         ServiceId = replica.ServiceId,
         Slot = replica.Slot,
         Desired = DesiredOf(replica),
-        Spec = SpecTemplates.Fill(StableIdentity.SpecOf(replica.Spec, replica.Slot), ValuesOf(state, replica))
+        Spec = SpecTemplates.Fill(StableIdentity.SpecOf(SpecOf(state, replica), replica.Slot), ValuesOf(state, replica))
             .WithHostname(replica.SlotHostname),
         ServiceRemoved = IsRemoved(state, replica),
         GivenUp = IsGivenUp(replica),

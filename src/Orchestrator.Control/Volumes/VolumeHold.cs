@@ -67,7 +67,8 @@ internal sealed class VolumeHold : IAsyncDisposable
 
     /// <summary>Returns the longest time that the replicas that use the copy may need to stop.</summary>
     public static TimeSpan LongestWait(ClusterState state, string volume, string nodeId) =>
-        s_margin + TimeSpan.FromMilliseconds(VolumeNames.Users(state.ReplicasOn(nodeId), volume).Select(r => r.Spec.DrainMs + StableIdentity.GraceMs(r.Spec)).DefaultIfEmpty().Max());
+        s_margin + TimeSpan.FromMilliseconds(VolumeNames.Users(state.ReplicasOn(nodeId), volume)
+            .Select(r => state.DrainMsOf(r) + StableIdentity.GraceMs(r.Spec)).DefaultIfEmpty().Max());
 
     private static async Task AwaitUnusedAsync(ReplicatedStore store, string volume, Node node, TimeSpan patience, CancellationToken cancellation)
     {

@@ -154,4 +154,7 @@ public sealed class ClusterState
         public static readonly ImmutableSortedDictionary<string, T> Value =
             ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal, ReferenceEqualityComparer.Instance);
     }
+
+    public long DrainMsOf(Replica replica) =>
+        Math.Max(replica.Spec.DrainMs, Services.GetValueOrDefault(replica.ServiceId)?.Spec.DrainMs ?? 0);
 }

@@ -26,6 +26,19 @@ public sealed class EgressEditTests
     }
 
     [Fact]
+    public void The_order_to_stop_has_the_edited_time_for_open_requests()
+    {
+        _cluster.Offer("a", isCurrent: true);
+        _cluster.Apply(Specs.Service("web"));
+        _cluster.Apply(Specs.Service("web").With(web => web.DrainMs = 30_000));
+
+        var stop = new SetDesired { ReplicaId = Web.Id, Desired = DesiredState.DesiredShutdown };
+        _cluster.Do(new Operation { SetDesired = stop });
+
+        Assert.Equal(30_000, new NodeAssignments("a").Whole(View()).Put.Single().Spec.DrainMs);
+    }
+
+    [Fact]
     public void The_agent_learns_of_an_edit_but_not_of_another_spelling()
     {
         _cluster.Offer("a", isCurrent: true);
