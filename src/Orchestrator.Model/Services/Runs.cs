@@ -57,14 +57,14 @@ internal static class Runs
         return null;
     }
 
-    /// <summary>Stops the scheduled runs that still wait with an image which their job has left. They would start
-    /// beside another release, or keep all later runs from starting.</summary>
+    /// <summary>Stops the scheduled runs that wait for a retry, or with an image which their job has left. They would
+    /// start beside another release, or keep all later runs from starting.</summary>
     public static void StopOutdated(Draft draft, Service job)
     {
         static (string, string) ImageOf(Service each) => (each.Spec.Container.Image, each.Spec.Container.ImageDigest);
         foreach (var run in draft.Level >= FormatLevel.Fifth ? job.Runs.Select(draft.Service).OfType<Service>() : [])
-            if (run.Run.ScheduledMs != 0 && ImageOf(run) != ImageOf(job)
-                && !draft.ReplicasOf(run.Id).All.Any(replica => replica.IsPlaced()))
+            if (run.Run.ScheduledMs != 0 && draft.ReplicasOf(run.Id).All.ToList() is var all
+                && (WaitsToRetry(all) || (ImageOf(run) != ImageOf(job) && !all.Exists(each => each.IsPlaced()))))
                 Stop(draft, run.Id);
     }
 
@@ -192,4 +192,7 @@ internal static class Runs
     }
 
     private static Refusal Unknown(string id) => Refuse.NotFound($"run {id}: there is no such run");
+
+    private static bool WaitsToRetry(List<Replica> all) => all.FindAll(replica => replica.IsLive()) is [_, ..] live
+        && live.TrueForAll(replica => !replica.IsPlaced() && replica.FailuresInRow > 0);
 }

@@ -104,6 +104,22 @@ public sealed class WayBackTests
     }
 
     [Fact]
+    public void A_failing_run_gives_way_to_the_correction_of_its_job()
+    {
+        static ServiceSpec Job(string image) => new ServiceSpec(Specs.Service("web", image: image))
+        {
+            Job = new() { Cron = new() { Schedule = "* * * * *" } },
+            Restart = new RestartPolicy { Condition = RestartCondition.OnFailure, DelayMs = 600_000 },
+        };
+        var story = new UpdateStory(Job("bad"));
+        story.Cluster.Settle(2000);
+
+        story.Apply(Job("one"));
+
+        Assert.Equal(RunState.RunStopped, story["web@1"].Run.State);
+    }
+
+    [Fact]
     public void The_history_of_an_update_lacks_what_was_undone_before_it()
     {
         var story = new UpdateStory(Web("one"), UpdateStory.Followed("db"));
