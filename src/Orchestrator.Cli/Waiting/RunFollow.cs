@@ -164,7 +164,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
                 + "`orc exec`"),
             RunState.RunSucceeded => ExitCode.Done,
             RunState.RunStopped => ExitCode.Interrupted,
-            _ => code > 0 ? code : ExitCode.NotMade,
+            _ => code > 0 ? code : _logs.Count > 0 ? ExitCode.Failed : ExitCode.NotMade,
         };
     }
 }

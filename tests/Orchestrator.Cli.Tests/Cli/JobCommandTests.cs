@@ -38,6 +38,7 @@ public sealed class JobCommandTests : IAsyncLifetime
     public async Task What_never_began_says_why()
     {
         Ends(RunState.RunFailed, "no such image", 0);
+        _cluster.Run.Replicas[0].Observed = new Observed { State = ReplicaState.Rejected };
         var (exitCode, _, error) = await _cluster.OrcAsync(["service", "run", "backup"]);
         Assert.Equal((125, "orc: run/tool@r1: no such image\n"), (exitCode, error));
         Assert.Null(Assert.Single(_cluster.Requests.OfType<StartRunRequest>()).Spec);
@@ -87,6 +88,14 @@ public sealed class JobCommandTests : IAsyncLifetime
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("its output may be incomplete", result.Error);
+    }
+
+    [Fact]
+    public async Task A_run_that_has_started_does_not_end_like_one_that_has_not()
+    {
+        Ends(RunState.RunFailed, "stopped: it ran longer than 3 s", 0);
+
+        Assert.Equal(1, (await _cluster.OrcAsync(["run", "--cluster", "tool"])).ExitCode);
     }
 
     [Fact]
