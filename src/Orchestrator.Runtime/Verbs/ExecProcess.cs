@@ -15,6 +15,9 @@ internal static class ExecProcess
         if (arguments.Rest.Count == 0)
             throw new UsageException("the command is missing");
         var process = config.Process!;
+        var user = User(process.User, arguments);
+        // The kernel gives root its capabilities at the start of a program, but not with no-new-privileges.
+        var ofRoot = user.Uid == 0 && process.User.Uid != 0 ? process.Capabilities?.Bounding ?? [] : [];
         return process with
         {
             Terminal = arguments.Has("--tty", "-t"),
@@ -22,8 +25,8 @@ internal static class ExecProcess
             Args = arguments.Rest,
             Env = [.. process.Env, .. arguments.Values("--env", "-e"), .. arguments.Values("--env-from").Select(OwnVariable)],
             Cwd = arguments.Value("--cwd") ?? process.Cwd,
-            User = User(process.User, arguments),
-            Capabilities = Capabilities(process.Capabilities, [.. arguments.Values("--cap", "-c")]),
+            User = user,
+            Capabilities = Capabilities(process.Capabilities, [.. ofRoot, .. arguments.Values("--cap", "-c")]),
             ApparmorProfile = arguments.Value("--apparmor") is { Length: > 0 } profile ? profile : process.ApparmorProfile,
             SelinuxLabel = arguments.Value("--process-label") is { Length: > 0 } label ? label : process.SelinuxLabel,
             NoNewPrivileges = process.NoNewPrivileges || arguments.Has("--no-new-privs"),

@@ -95,6 +95,18 @@ public sealed class ExecSessionTests
         await detached.DisposeAsync();
     }
 
+    [Theory, InlineData("root", 0), InlineData("web", 1)]
+    public async Task Only_root_has_capabilities_in_the_container_of_another_user(string user, int exitCode)
+    {
+        await using var lab = await EngineLab.OpenAsync();
+        var container = await lab.StartAsync(lab.Shell("exec sleep 1000", options => options with { User = "web" }));
+
+        var command = new ExecOptions(["busybox", "chown", "33", "/tmp"]) { User = user };
+        await using var session = lab.Engine.Exec(container, command);
+
+        Assert.Equal(exitCode, await session.WaitAsync(TestContext.Current.CancellationToken));
+    }
+
     [Fact]
     public async Task Where_nothing_runs_nothing_can_be_run()
     {
