@@ -80,8 +80,10 @@ internal sealed class Revoking(ReplicatedStore store, AccessProposals proposals,
             throw Refusals.Precondition($"server {server.Hostname} is the only server of the cluster");
         if (server.RaftAddress == store.LeaderRaftAddress)
             throw Refusals.Precondition(
-                $"server {server.Hostname} is the leader, so it cannot be removed; stop it, and try again when "
-                + "another server is the leader");
+                $"server {server.Hostname} is the leader, so it cannot be removed; "
+                + (store.State.Cluster.Servers.Count == 2
+                    ? "restart it until the other one leads, but do not leave it off, because two servers need both"
+                    : "stop it, and try again when another server is the leader"));
         await servers.RemoveAsync(id, caller, cancellation, revoke: true);
     }
 

@@ -175,7 +175,7 @@ public sealed class RevocationTests
         var leader = await group.LeaderAsync();
         foreach (var (kind, name, words) in new[]
         {
-            (CredentialKind.CredentialServer, leader.Id, "is the leader, so it cannot be removed"),
+            (CredentialKind.CredentialServer, leader.Id, "is the leader, so it cannot be removed; restart it"),
             (CredentialKind.CredentialServer, "server9", "there is no server 'server9'"),
             (CredentialKind.CredentialAdmin, "alcie", "there is no administrator 'alcie'"),
             (CredentialKind.CredentialAgent, "node9", "there is no node 'node9'"),
