@@ -79,18 +79,27 @@ internal sealed class DataStory(SimulatedCluster cluster, long untilMs)
         void SwitchOff(bool wiped = false)
         {
             machine.PowerOff();
-            After(lastsMs, () => machine.PowerOn(wiped));
+            Repair(machine, lastsMs, () => machine.PowerOn(wiped));
         }
         void EndAgent()
         {
             machine.CrashAgent();
-            After(lastsMs, machine.StartAgent);
+            Repair(machine, lastsMs, machine.StartAgent);
         }
         Dice.Of<Action>(
             () => SwitchOff(), () => SwitchOff(wiped: Dice.Chance(40)), () => CutOff(machine, lastsMs),
             () => Stop(machine, stop => stop.StopAgent(EndAgent)),
             () => Stop(machine, stop => stop.ShutDown(() => SwitchOff())),
             () => RollBack(machine, lastsMs), RestoreCluster, () => Destroy(machine), Separate)();
+    }
+
+    // A stop in order can outlast the failures, and nothing else would then start its machine.
+    private void Repair(SimulatedMachine machine, int delayMs, Action start)
+    {
+        if (cluster.Time.NowMs < untilMs)
+            After(delayMs, start);
+        else if (!machine.IsLostForGood)
+            cluster.Time.After(1, start);
     }
 
     private void Stop(SimulatedMachine machine, Action<SimulatedStop> begin)
