@@ -31,7 +31,14 @@ public static class NodeDataOrders
 
     public static bool MayBeLast(ClusterState state, ReplacedFiles files) =>
         state.Volumes.GetValueOrDefault(files.Volume) is { } volume
-        && DataRules.IsEndangered(state, volume, files.Identity);
+        && (DataRules.IsEndangered(state, volume, files.Identity) || MayContinueElsewhere(state, volume, files));
+
+    // A restored cluster can use an old copy, while the successor of these files is on a node that has not returned.
+    private static bool MayContinueElsewhere(ClusterState state, Volume volume, ReplacedFiles files) =>
+        files.Identity is not null && state.Cluster is { RestoreId.Length: > 0 } cluster
+        && state.Nodes.Values.Any(node => node.RestoreId != cluster.RestoreId)
+        && !volume.Copies.Any(copy => copy is { LeftBehind: false, Identity: not null }
+            && DataIdentities.Compare(files.Identity, copy.Identity) == DataOrder.Older);
 
     // A restored cluster can expect the volume on a node that has only its replaced files.
     private static bool IsMissing(ClusterState state, string nodeId, MachineReport report, string name) =>
