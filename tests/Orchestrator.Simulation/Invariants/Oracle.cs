@@ -45,7 +45,7 @@ internal static class Oracle
         var inUse = free.FindAll(c => c.Users.Any(u =>
             state.Services.GetValueOrDefault(u.ServiceId) is { Removing: false } other
             && (!u.OfSlot || other.Spec.Mode == ServiceMode.Global || u.Slot <= Math.Max(1, other.Spec.Replicas))));
-        var wanted = own.Count > 0 ? own : inUse.Count > 0 ? inUse : OfSlot(free, slot);
+        var wanted = own.Count > 0 ? own : inUse.Count > 0 ? inUse : free;
         return wanted.Count == 0 || wanted.Exists(c => c.NodeId == node.Id);
     }
 
@@ -53,10 +53,6 @@ internal static class Oracle
     public static bool IsBackend(ClusterState state, Replica replica) => IsReady(state, replica)
         && (state.Nodes[replica.NodeId].SilentSinceMs == 0 || !state.ReplicasOf(replica.ServiceId).All
             .Any(other => IsReady(state, other) && state.Nodes[other.NodeId].SilentSinceMs == 0));
-
-    // A service that is applied again must get each slot's own data, also if that means waiting for a node.
-    private static List<VolumeCopy> OfSlot(List<VolumeCopy> free, int slot) =>
-        free.FindAll(copy => copy.Users.Any(user => user.Slot == slot)) is [_, ..] earlier ? earlier : free;
 
     private static bool IsReady(ClusterState state, Replica replica) =>
         replica.Desired == DesiredState.DesiredRunning && replica.Observed.State == ReplicaState.Running

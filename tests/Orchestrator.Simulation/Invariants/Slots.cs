@@ -49,15 +49,6 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
     private static bool Waits(ClusterState state, List<Replica> up) =>
         up is [{ OneAttempt: true } only] && state.Nodes.GetValueOrDefault(only.NodeId)?.Status == NodeStatus.NodeDown;
 
-    // A surplus replica outlasts a scale down while the remaining slots have lost a node, and serve nobody.
-    private static bool StandsIn(ClusterState state, Service service, List<Replica> up)
-    {
-        bool Answers(Replica replica) => state.Nodes.GetValueOrDefault(replica.NodeId).Answers();
-        bool Serves(Replica replica) => replica.IsServing() && Answers(replica);
-        var remaining = state.ReplicasOf(service.Id).All.Where(r => r.IsPlaced() && r.Slot <= service.Spec.Replicas);
-        return up.TrueForAll(Serves) && !remaining.Any(Serves) && !remaining.All(Answers);
-    }
-
     private void Check(ClusterState state)
     {
         foreach (var service in state.Services.Values)
@@ -67,8 +58,7 @@ internal sealed class Slots(SimulatedCluster cluster) : Invariant(cluster)
             {
                 var up = slot.All.Where(r => r.IsLive() && r.Desired == DesiredState.DesiredRunning).ToList();
                 if (up.Count > 0 && (service.Removing
-                    || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up)
-                        && !StandsIn(state, service, up))))
+                    || (!asked.Contains(number) && !IsOtherMode(service) && !Waits(state, up))))
                     throw Violation($"{service.Id}.{number} is wanted, asked are {asked.Count}{(service.Removing ? ", it is being removed" : "")}");
                 if (up.Count > (service.Rollout?.WithoutTraffic.Count > 0 ? 4 : 2)
                     || up.Where(r => r.IsServing() && !IsLeaving(state, service, r))
