@@ -4,6 +4,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Linux;
 using Orchestrator.Model;
 using Orchestrator.Model.Autoscaling;
+using Orchestrator.Model.Services;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Stacks;
@@ -40,7 +41,7 @@ internal sealed class AutoscalingLoop(ReplicatedStore store, LeaderProposals pro
         var load = uses.LoadOf(state, service);
         var (replicas, memory) = Autoscaler.Decide(service, load, _memory.GetValueOrDefault(service.Id), time.GetUtcNow().ToUnixTimeMilliseconds());
         _memory[service.Id] = memory;
-        if (replicas == service.Spec.Replicas)
+        if (replicas == service.Spec.Replicas || ScaleObstacles.Find(state, service, replicas) is not null)
             return;
         logger.LogInformation(
             "the number of replicas of service {Service} changes from {Before} to {After}, because they use {Cpu:F0} % "

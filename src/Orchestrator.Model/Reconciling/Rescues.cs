@@ -31,21 +31,6 @@ internal static class Rescues
                 Redirect(round, scheduler, replica);
     }
 
-    /// <summary>Returns whether a replica must outlast a scale down, because the remaining slots have lost their nodes.
-    /// It gives way if these find no room.</summary>
-    public static bool StandsIn(ClusterState state, Replica surplus)
-    {
-        var service = state.Services[surplus.ServiceId];
-        bool Answers(Replica replica) => state.Nodes.GetValueOrDefault(replica.NodeId).Answers();
-        if (service is not { Removing: false, Stopped: false, Spec: { Mode: ServiceMode.Replicated, Job: null } }
-            || service.IsAsleep() || service.IsUnderWay() || !surplus.IsServing() || !Answers(surplus))
-            return false;
-        var remaining = Enumerable.Range(1, service.Spec.Replicas)
-            .SelectMany(slot => state.ReplicasOf(service.Id).Slot(slot).All).Where(replica => replica.IsPlaced());
-        return !remaining.Any(replica => replica.IsServing() && Answers(replica))
-            && remaining.Any(replica => replica.IsLive()) && !remaining.All(Answers);
-    }
-
     private static void Replace(Round round, Service service, Replica replica, Node node)
     {
         round.MoveTo(service, replica, node);

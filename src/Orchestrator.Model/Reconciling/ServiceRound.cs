@@ -101,7 +101,7 @@ internal sealed partial class ServiceRound(
     /// that have ended.</summary>
     private int Retire(SlotView view)
     {
-        foreach (var replica in view.Up.FindAll(r => !IsOnlyAttemptOfNode(r) && !Rescues.StandsIn(round.State, r)))
+        foreach (var replica in view.Up.FindAll(r => !IsOnlyAttemptOfNode(r)))
             view.Shut(replica);
         var isNeeded = HasDoneItsWork(view) || MayReturn(view)
             || (view.Ended.LastOrDefault() is { } last && IsOnlyAttemptOfNode(last));

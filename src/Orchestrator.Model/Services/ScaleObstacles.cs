@@ -5,10 +5,27 @@ using Orchestrator.Model.State;
 namespace Orchestrator.Model.Services;
 
 /// <summary>A rollout begins with the first slots, and scaling removes the last ones. So fewer replicas can leave only
-/// a version that has not proved itself.</summary>
+/// a version that has not proved itself, or only replicas on lost nodes.</summary>
 public static class ScaleObstacles
 {
-    public static string? Find(ClusterState state, Service service, int replicas)
+    public static string? Find(ClusterState state, Service service, int replicas) =>
+        FindUnprovenVersion(state, service, replicas) ?? FindLostSlots(state, service, replicas);
+
+    private static string? FindLostSlots(ClusterState state, Service service, int replicas)
+    {
+        if (service.Spec is not { Mode: ServiceMode.Replicated, Job: null } || replicas >= service.Spec.Replicas)
+            return null;
+        var placed = state.ReplicasOf(service.Id).All.Where(replica => state.Nodes.ContainsKey(replica.NodeId));
+        var serving = placed.Where(replica => replica.IsServing() && state.Nodes[replica.NodeId].Answers()).ToList();
+        if (serving.Count == 0 || serving.Exists(replica => replica.Slot <= replicas))
+            return null;
+        var lost = placed.FirstOrDefault(replica => replica.Slot <= replicas && !state.Nodes[replica.NodeId].Answers());
+        return lost is null ? null
+            : $"service {service.Id}: no replica that serves would remain, because {service.Name}.{lost.Slot} has lost "
+                + $"its node {state.Nodes[lost.NodeId].Hostname}; wait until it serves again, or scale to 0 first";
+    }
+
+    private static string? FindUnprovenVersion(ClusterState state, Service service, int replicas)
     {
         if (!service.IsUnderWay() || service.IsRollback() || service.History.Count == 0
             || replicas >= service.Spec.Replicas)

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Services;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Fencing;
@@ -130,7 +131,7 @@ public sealed class ReturningReplicaTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void A_scale_down_keeps_the_last_replica_that_answers_until_the_remaining_slot_serves(bool returns)
+    public void A_scale_down_is_refused_until_the_remaining_slot_serves(bool returns)
     {
         var cluster = new FakeCluster { HasShippedTimes = true };
         Array.ForEach(["a", "b", "c"], node => cluster.AddNode(node));
@@ -138,16 +139,25 @@ public sealed class ReturningReplicaTests
         cluster.Settle(2000);
         var lost = cluster.Live("web").Single(replica => replica.Slot == 1).NodeId;
         cluster.Cut(lost);
+        cluster.Step();
 
-        cluster.Do(Specs.Scale("shop/web", 1));
+        string? Obstacle(int replicas) =>
+            ScaleObstacles.Find(cluster.State, cluster.State.Services["shop/web"], replicas);
+        Assert.Contains($"web.1 has lost its node {lost}", Obstacle(1), StringComparison.Ordinal);
+        Assert.Null(Obstacle(0));
         for (var step = 0; step < (returns ? 20 : 400); step++)
         {
+            if (Obstacle(1) is null)
+                cluster.Do(Specs.Scale("shop/web", 1));
             cluster.Step();
             Assert.Contains(cluster.Live("web"), replica => replica.NodeId != lost && replica.IsServing());
         }
         cluster.Return(returns ? [lost] : []);
         cluster.Settle();
 
+        Assert.Null(Obstacle(1));
+        cluster.Do(Specs.Scale("shop/web", 1));
+        cluster.Settle();
         Assert.Equal(1, cluster.Live("web").Single().Slot);
     }
 
