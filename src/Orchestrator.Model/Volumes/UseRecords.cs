@@ -43,7 +43,8 @@ internal static class UseRecords
             state.Services.GetValueOrDefault(user.ServiceId) is { } service && IsAsked(service, user);
         if (copies.FindAll(copy => copy.Users.Any(IsPresent)) is [_, ..] present)
             return present;
-        var ofSlot = copies.FindAll(copy => copy.Users.Any(user => user.Slot == slot));
+        // The slot of a global service is only the number of a node.
+        var ofSlot = copies.FindAll(copy => copy.Users.Any(user => user.OfSlot && user.Slot == slot));
         var candidates = ofSlot.Count > 0 ? ofSlot : copies;
         var newest = candidates.Max(LastWritten);
         return candidates.FindAll(copy => LastWritten(copy) == newest);
