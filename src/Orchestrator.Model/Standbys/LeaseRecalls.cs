@@ -20,9 +20,13 @@ public static class LeaseRecalls
         && owner.Unclaimed.Any(held => held.Spec.HasStandby()) && group.Record.Extenders.Count > 0
         && !LeaseExtensions.IsRecalled(group.Record, owner);
 
-    /// <summary>Drops former standbys from the list, once the owner has shown that it knows the present one.</summary>
+    /// <summary>Drops former standbys from the list, once the owner has shown that it knows the present one. They stay
+    /// until that one has a copy, because only they could show that the owner has returned with an older disk.
+    /// </summary>
     public static ChangeStandby? Trim(StandbyGroup group, StandbyFacts facts)
     {
+        if (group.Standby is { } standby && facts.CopyOn(standby.Id, group) is null)
+            return null;
         var hasFormer = group.Copies.SelectMany(copy => copy.Standby.Extenders).Any(id => id != group.Record.NodeId);
         return hasFormer && group.Volumes.Zip(group.Copies).All(each =>
             facts.On(group.OwnerId, each.First.Name)?.AssignedRevision == each.Second.Standby.AssignedRevision)
