@@ -25,12 +25,22 @@ public sealed class AlertRounds
             .ToHashSet();
         var late = unserved.Where(finding => open.Contains(AlertRules.KeyOf(finding))
             || nowMs - _unservedSince[AlertRules.KeyOf(finding)] >= SlowStartMs);
-        var all = findings.Concat(late).Concat(_losses.Next(state, findings, nowMs));
+        var all = findings.Concat(late).Concat(FindUnconfirmed(state, findings))
+            .Concat(_losses.Next(state, findings, nowMs));
         // Servers of earlier releases would drop the weight.
         var hasWeights = FormatLevel.Of(state.Cluster) >= FormatLevel.Fourth;
         return Tracker.Next(
             state.Alerts, hasWeights ? all : all.Select(WithoutWeight), nowMs);
     }
+
+    // A replica on a silent node still counts as serving, but nobody knows whether it does.
+    private static IEnumerable<Finding> FindUnconfirmed(ClusterState state, IReadOnlyList<Finding> findings) =>
+        from alert in state.Alerts.Alerts
+        where alert is { EndedMs: 0, Finding: { Subject: "service", Outage: true } }
+        let serving = state.ReplicasOf(alert.Finding.About).All.Where(replica => replica.IsServing()).ToList()
+        where serving.Count > 0 && serving.TrueForAll(each => state.Nodes.GetValueOrDefault(each.NodeId).IsSilent())
+        where !findings.Select(AlertRules.KeyOf).Contains(AlertRules.KeyOf(alert.Finding))
+        select alert.Finding;
 
     private static Finding WithoutWeight(Finding finding) => new Finding(finding) { Outage = false };
 }

@@ -41,7 +41,7 @@ internal sealed class FakeCluster
     public bool HoldsPulls { get; init; }
 
     /// <summary>True if a node that is cut off is first silent. Otherwise it is down at once.</summary>
-    public bool HasShippedTimes { get; init; }
+    public bool HasShippedTimes { get; set; }
 
     public ChangeResult Propose(params IEnumerable<Operation> operations) =>
         Propose(new Change { NowMs = NowMs, Operations = { operations } });

@@ -127,6 +127,26 @@ public sealed class AlertStoryTests
     }
 
     [Fact]
+    public void An_outage_is_not_resolved_while_the_only_worker_of_its_service_is_silent()
+    {
+        _cluster.HasShippedTimes = true;
+        var web = Specs.Service("web");
+        web.Constraints.Add("node.hostname==a");
+        _cluster.Apply(web);
+        Pass(3);
+        _cluster.SetReady(_cluster.Live("web")[0], false);
+        Pass(120);
+        _cluster.SetReady(_cluster.Live("web")[0], true);
+        Pass(54);
+
+        _cluster.Cut("a");
+        Pass(60);
+
+        Assert.StartsWith("Outage", Titles.First(), StringComparison.Ordinal);
+        Assert.DoesNotContain("Resolved in prod: shop/web runs again", Titles);
+    }
+
+    [Fact]
     public void A_crash_loop_names_its_cause_and_links_to_its_page()
     {
         _cluster.Do(new Operation { SetWeb = new WebListener { Port = 4603, Hosts = { "orc.example.com" } } });
