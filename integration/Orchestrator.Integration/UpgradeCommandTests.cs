@@ -110,6 +110,28 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
         Assert.Equal("own\nown\nsent\n", files.Succeeded());
     }
 
+    [Fact]
+    public async Task The_last_release_is_upgraded_under_requests_with_a_source_a_preview_a_standby_and_backups()
+    {
+        await StartReleaseAsync(LastRelease);
+        await using var git = await GiteaRepository.StartAsync(_lab, "site");
+        var shop = new UpgradedShop(_lab, git);
+        await shop.OpenAsync();
+        var before = await Task.WhenAll(UpgradedShop.Stacks.Select(StartedAsync));
+        var requests = await Task.WhenAll(
+            Lab.Agents.Select(agent => RequestLoop.StartAsync(_lab, Lab.Url(agent, UpgradedShop.Port))));
+
+        (await UpgradeAsync(await PackAsync("next", File.ReadAllBytes), "3m")).Succeeded();
+        _lab.Programs = null;
+        await shop.RepeatUnchangedAsync();
+
+        await Task.WhenAll(requests.Select(loop => loop.AssertNoneFailedAsync()));
+        Assert.All(before, Assert.NotEmpty);
+        Assert.Equal(before, await Task.WhenAll(UpgradedShop.Stacks.Select(StartedAsync)));
+        await shop.AssertCommitsArriveAsync();
+        await shop.AssertDataIsWholeAsync();
+    }
+
     private static string Data => $$"""
         name: upgraded
         services:
@@ -169,9 +191,9 @@ public sealed class UpgradeCommandTests : IAsyncLifetime
         == new FileInfo(Lab.Program("orcd")).Length + "new"u8.Length;
 
     // The start time shows that a container was not restarted.
-    private async Task<HashSet<string>> StartedAsync() =>
+    private async Task<HashSet<string>> StartedAsync(string stack = "upgraded") =>
     [
-        .. from replica in await _lab.RunningAsync("upgraded")
+        .. from replica in await _lab.RunningAsync(stack)
         select $"{Lab.Text(replica, "id")} {Lab.Text(replica["observed"]!, "startedMs")}",
     ];
 }
