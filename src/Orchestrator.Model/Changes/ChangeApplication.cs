@@ -75,6 +75,7 @@ public static class ChangeApplication
         foreach (var volume in draft.EditedVolumes.Where(_ => draft.Level >= FormatLevel.Fourth))
             IdentityChanges.Name(draft, volume);
         FollowingSchedules.Follow(draft);
+        Adoption.FollowVolumes(draft);
         draft.Finish();
         return null;
     }

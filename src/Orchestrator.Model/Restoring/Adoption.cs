@@ -111,6 +111,13 @@ internal static class Adoption
             draft.Put(new Service(service) { Rollout = { State = RolloutState.RolloutRunning, Held = true } });
     }
 
+    /// <summary>Runs at the end of each change, so that it covers moves and failovers alike.</summary>
+    public static void FollowVolumes(Draft draft)
+    {
+        if (draft.Level >= FormatLevel.Fifth && draft.EditedVolumes.Any(v => v.Copies.Any(copy => copy.LeftBehind)))
+            StopOnOldFiles(draft);
+    }
+
     // Another node has the newer files, so an unclaimed replica would take writes that nobody reads again.
     private static void StopOnOldFiles(Draft draft)
     {
