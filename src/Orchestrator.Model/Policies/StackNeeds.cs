@@ -174,6 +174,9 @@ public sealed class StackNeeds(ClusterState state, StackSpec spec)
     {
         if (state.Volumes.GetValueOrDefault(name) is { KnownAs.Length: > 0 } renamed)
             return renamed.Stack == spec.Name || HasOwnPrefix(renamed.KnownAs);
+        // A stack that gets its first name back also gets the first names of its volumes.
+        if (state.Stacks.GetValueOrDefault(state.Volumes.GetValueOrDefault(name)?.Stack ?? "")?.RenamedTo == spec.Name)
+            return HasOwnPrefix(name);
         name = name.Replace("{{.Task.Slot}}", "1", StringComparison.Ordinal);
         return HasOwnPrefix(name) && !ForeignVolumes.Contains(Stem(spec.Name, name));
     }

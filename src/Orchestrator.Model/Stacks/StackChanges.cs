@@ -38,7 +38,7 @@ internal static class StackChanges
         if (put.ChecksVolumeNames && draft.Level >= FormatLevel.Second
             && VolumeOwners.Refuse(draft, spec, known?.Spec) is { } taken)
             return taken;
-        if (VolumeRenames.Follow(draft, spec) is { } renamed)
+        if ((StackRenames.CheckVolumes(draft, spec.Name) ?? VolumeRenames.Follow(draft, spec)) is { } renamed)
             return renamed;
         var former = StackRenames.End(draft, put);
         draft.Put(RecordOf(draft, put, spec, known, former));

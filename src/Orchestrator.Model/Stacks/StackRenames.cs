@@ -25,7 +25,8 @@ public static class StackRenames
             return Refuse.Invalid($"stack {ShortText.Line(rename.To, 100)}: the name must be {Names.Accepted}");
         if (draft.Stacks.Any(other => other != stack && (other.Name == rename.To || other.RenamedTo == rename.To)))
             return Refuse.Conflict($"stack {rename.To} exists already; choose another name, or remove it first");
-        foreach (var volume in Renames(draft, stack, rename.To).ToList())
+        var volumes = Renames(draft, stack, rename.To).UnionBy(OtherRenames(draft, stack, rename.To), v => v.Name);
+        foreach (var volume in volumes.ToList())
             if (VolumeRenames.Apply(draft, volume) is { } refusal)
                 return refusal;
         if (CopyPolicy(draft, stack, rename.To) is { } conflict)
@@ -33,6 +34,14 @@ public static class StackRenames
         draft.Amend(new Stack(stack) { RenamedTo = rename.To == stack.Name ? "" : rename.To });
         return null;
     }
+
+    /// <summary>Refuses the first apply under the new name while a volume still has the old one.</summary>
+    internal static Refusal? CheckVolumes(Draft draft, string name) =>
+        draft.Stack(name) is null && FindFormer(draft.RenamedStacks, name) is { } former
+        && OtherRenames(draft, former, name).Any(volume => draft.Volume(volume.Name)!.KnownAs.Length == 0)
+            ? Refuse.Conflict($"stack {name}: a volume was added after the rename, and would stay behind; repeat "
+                + $"`orc stack rename {former.Name} {name}`")
+            : null;
 
     /// <summary>Removes the stack whose place a new one takes, and returns it. A part cannot stand for a whole stack.
     /// </summary>
@@ -43,8 +52,8 @@ public static class StackRenames
             || FindFormer(draft.RenamedStacks, name) is not { } former)
             return null;
         StackChanges.Remove(draft, former.Name);
-        foreach (var path in draft.Volumes.Where(v => v.Stack == former.Name && DataPaths.IsPath(v.Name)).ToList())
-            draft.Edit(path.Name).Stack = name;
+        foreach (var volume in draft.Volumes.Where(volume => volume.Stack == former.Name).ToList())
+            draft.Edit(volume.Name).Stack = name;
         foreach (var own in put.Spec.Networks.Where(network => !network.External))
             if (draft.Network(NetworkNames.IdOf(name, own)) is { } named && named.Stack == former.Name)
                 draft.Put(new Network(named) { Stack = name });
@@ -96,6 +105,20 @@ public static class StackRenames
                where volume is not null
                select new RenameVolume { Name = volume.Name, To = pair.Second };
     }
+
+    // No service may mount a volume at present, for example because its profile is off.
+    private static IEnumerable<RenameVolume> OtherRenames(Draft draft, Stack stack, string to) =>
+        from volume in draft.Volumes
+        where volume.Stack == stack.Name && !HasFixedName(stack.Spec, volume)
+        let name = volume.PresentName()
+        let prefix = new[] { stack.Name, stack.RenamedTo }
+            .Where(each => name.StartsWith($"{each}_", StringComparison.Ordinal)).MaxBy(each => each.Length)
+        where prefix is not null && prefix != to
+        select new RenameVolume { Name = volume.Name, To = to + name[prefix.Length..] };
+
+    private static bool HasFixedName(StackSpec stack, Volume volume) => stack.Volumes
+        .SelectMany(declared => new[] { declared.Id, declared.ExternalName })
+        .Any(name => $"{volume.PresentName()}.".StartsWith($"{name}.", StringComparison.Ordinal));
 
     // The volumes with the names of the other identity count, too, because a slot may have kept one of them.
     private static IEnumerable<string?> UsualNames(string stack, ServiceSpec spec, int slot) =>

@@ -103,6 +103,48 @@ public sealed class StackRenameTests
     }
 
     [Fact]
+    public void A_stack_that_gets_its_first_name_back_owns_its_volumes_again()
+    {
+        Rename("store");
+        _shop.Do(_shop.Put("store", Web));
+        _shop.Do(new Operation { RenameStack = new RenameStack { Name = "store", To = "shop" } });
+
+        Assert.Empty(new StackNeeds(State, _shop.Put("shop", Web).PutStack.Spec).Find());
+        _shop.Apply(Web);
+
+        Assert.Equal("shop", State.Volumes.Values.Single().Stack);
+    }
+
+    [Fact]
+    public void A_volume_that_no_service_mounts_follows_its_stack()
+    {
+        var archive = RiskyCluster.Db(RiskyCluster.Volume("old"), "archive");
+        _shop.Apply(Web, archive);
+        _shop.Apply(Web);
+        Rename("store");
+
+        _shop.Do(_shop.Put("store", Web));
+        Assert.Equal("store", State.Volumes["shop_old"].Stack);
+        _shop.Do(_shop.Put("store", Web, archive));
+
+        Assert.Equal(["shop_data", "shop_old"], State.Volumes.Keys);
+    }
+
+    [Fact]
+    public void A_volume_that_is_added_after_the_rename_needs_another_one()
+    {
+        var late = RiskyCluster.Db(RiskyCluster.Volume("late"), "late");
+        Rename("store");
+        _shop.Apply(Web, late);
+
+        Assert.Contains("repeat `orc stack", _shop.Cluster.Propose(_shop.Put("store", Web, late)).Refusal?.Message);
+        Rename("store");
+
+        Assert.Empty(_shop.Do(_shop.Put("store", Web, late)));
+        Assert.Equal(["shop_data", "shop_late"], State.Volumes.Keys);
+    }
+
+    [Fact]
     public void A_new_stack_of_the_old_name_has_no_permits_and_does_not_get_the_data()
     {
         var (db, blog) = (Web.Bind("/srv/orc-stacks/shop/d"), Specs.Service("blog").Bind("/srv/orc-stacks/shop/d"));
