@@ -18,10 +18,20 @@ internal static class VolumeChanges
             volume.Take(replica.NodeId, replica.ServiceId, replica.Slot, replica.Id, draft.NowMs, isGlobal);
             if (!knowsSlots)
                 volume.On(replica.NodeId)!.UserOf(replica.ServiceId, replica.Slot)!.OfSlot = false;
+            if (draft.Level >= FormatLevel.Fifth && IsNamedAfter(volume, replica))
+                volume.Stack = replica.Stack;
             IdentityChanges.Use(draft, volume.Name, replica.NodeId);
             UseRecords.Note(draft, replica, volume.Name);
         }
     }
+
+    // A restore or a reader from another stack may have made the record before the stack that declares the volume.
+    private static bool IsNamedAfter(Volume volume, Replica replica) =>
+        volume.KnownAs.Length == 0 && !PreviewNames.IsPreview(replica.Stack)
+        && volume.Name.StartsWith($"{replica.Stack}_", StringComparison.Ordinal)
+        && !volume.Name.StartsWith($"{volume.Stack}_", StringComparison.Ordinal)
+        && replica.Spec.Container.Mounts.Any(mount =>
+            !mount.External && VolumeNames.OfSlot(replica.Stack, replica.Spec, mount, replica.Slot) == volume.Name);
 
     /// <summary>Marks the volumes whose data belongs to a slot, such as db.1, and not to a node. Records of the first
     /// release have no such mark, so the cluster adds it when it reaches the second format level.</summary>
