@@ -24,6 +24,8 @@ internal sealed class VolumeList(ReplicatedStore store, Proposals proposals, Lea
         var state = await store.ReadAsync(caller, cancellation);
         var volumes = request.Names.Count == 0 ? state.Volumes.Values : request.Names.Select(n => VolumeLookup.Find(state, n)).OfType<Volume>();
         var shown = volumes.SelectMany(v => v.Copies.Select(c => Show(state, v, c))).ToList();
+        foreach (var volume in shown.Where(each => each is { Doubt: "", Services.Count: 0, Copy.LeftBehind: false }))
+            volume.Doubt = VolumeNeeds.FindHidden(store.State, volume.Name, volume.Copy.NodeId) ?? "";
         var facts = work.Sessions.Standbys();
         foreach (var group in StandbyGroups.Of(state).Where(group => group.Policy is not null))
             foreach (var volume in shown.Where(v => v.Copy.NodeId == group.OwnerId && group.Has(v.Name)))

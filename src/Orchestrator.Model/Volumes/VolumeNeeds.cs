@@ -23,6 +23,17 @@ public static class VolumeNeeds
             .Distinct(StringComparer.Ordinal);
     }
 
+    /// <summary>Returns why a prune must leave a copy for which its caller sees no service, or null.</summary>
+    public static string? FindHidden(ClusterState state, string name, string nodeId)
+    {
+        if (state.Volumes.GetValueOrDefault(name) is not { } volume || volume.On(nodeId) is not { } copy)
+            return null;
+        if (Of(state, volume, copy).Any())
+            return $"volume {name} is needed by a service of another stack";
+        return volume.KnownAs.Length > 0 && !volume.KnownAs.StartsWith($"{volume.Stack}_", StringComparison.Ordinal)
+            ? $"volume {name} was renamed, and may wait for the first apply of its new stack" : null;
+    }
+
     // A restored cluster may have found the files of a volume that was made anew after the backup.
     private static bool IsAdopted(ClusterState state, VolumeCopy copy) =>
         copy is { Users.Count: 0, Identity: not null } && state.Cluster is { RestoreId.Length: > 0 };

@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Volumes;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Risks;
@@ -17,5 +18,22 @@ public sealed class VolumeOwnershipTests
         shop.Do(shop.Put("blog", reader));
 
         Assert.Equal("shop", shop.Cluster.State.Volumes["shop_data"].Stack);
+    }
+
+    [Fact]
+    public void A_prune_leaves_a_volume_that_waits_for_its_new_stack()
+    {
+        var (shop, db) = (new RiskyCluster(), RiskyCluster.Db(RiskyCluster.Volume("data")));
+        string? Reason() => VolumeNeeds.FindHidden(shop.Cluster.State, "shop_data", "a");
+        shop.Apply(db);
+        shop.Do(new Operation { RenameStack = new RenameStack { Name = "shop", To = "store" } });
+        shop.Do(new Operation { RemoveStack = new RemoveStack { Name = "shop" } });
+        Assert.Contains("may wait", Reason());
+
+        shop.Do(shop.Put("store", db));
+        Assert.Contains("is needed", Reason());
+
+        shop.Do(new Operation { RemoveStack = new RemoveStack { Name = "store" } });
+        Assert.Null(Reason());
     }
 }
