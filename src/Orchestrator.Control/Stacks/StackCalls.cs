@@ -142,6 +142,9 @@ internal sealed class StackCalls(
     public async Task<Stack> RenameAsync(RenameStack request, Caller caller, CancellationToken cancellation)
     {
         proposals.NeedLevel(FormatLevel.Fifth, "orc stack rename");
+        if (StackRenames.FindObstacle(await store.ReadAsync(caller, cancellation), request) is { } obstacle)
+            throw Refusals.Precondition(obstacle);
+        caller.Actor.Call?.Stack = request.Name;
         await proposals.CommitAsync(caller.Actor, cancellation, new Operation { RenameStack = request });
         return new Stack { Name = request.Name, RenamedTo = request.To == request.Name ? "" : request.To };
     }

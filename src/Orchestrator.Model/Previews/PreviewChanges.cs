@@ -29,11 +29,13 @@ internal static class PreviewChanges
             return null;
         var record = known?.Preview;
         var images = put.Spec.Services.Select(service => service.Container.ImageDigest).Where(d => d.Length > 0);
+        // The end deletes data, so only --preview-for brings it closer.
+        var keptMs = draft.Level >= FormatLevel.Fifth && put.Preview is not { LivesMs: > 0 } ? record?.EndsMs ?? 0 : 0;
         return new Preview
         {
             Parent = parent,
             Name = record?.Name ?? (put.Preview?.Name is [_, ..] name ? name : PreviewNames.LabelOf(put.Spec.Name)),
-            EndsMs = draft.NowMs + PreviewLimits.LifeOf(put.Spec.Preview, put.Preview),
+            EndsMs = Math.Max(keptMs, draft.NowMs + PreviewLimits.LifeOf(put.Spec.Preview, put.Preview)),
             Untrusted = record?.Untrusted == true || put.Preview?.Untrusted == true || put.Origin?.Pull?.IsFork == true,
             Pull = record is null ? put.Origin?.Pull : record.Pull,
             Images = { (record?.Images ?? []).Union(images).TakeLast(ImagesMost) },

@@ -15,6 +15,14 @@ public static class StackRenames
     public static Stack? FindFormer(IEnumerable<Stack> stacks, string name) =>
         stacks.FirstOrDefault(stack => stack.RenamedTo == name && name.Length > 0);
 
+    /// <summary>A source makes its previews anew under the new name, but nothing does that for the others.</summary>
+    public static string? FindObstacle(ClusterState state, RenameStack rename) => state.Stacks.Values
+        .Where(stack => stack.Preview is { Pull: null } && stack.Preview.Parent == rename.Name)
+        .Where(stack => rename.To != rename.Name && stack.Spec.Volumes.Count > 0)
+        .Select(stack => $"stack {rename.Name}: its previews would end with their data; first remove those with "
+            + $"volumes, as with `orc preview rm {stack.Name}`")
+        .FirstOrDefault();
+
     internal static Refusal? Begin(Draft draft, RenameStack rename)
     {
         if (draft.Level < FormatLevel.Fifth)

@@ -40,6 +40,9 @@ public static class VolumeRenames
             return NoteCopy(draft, rename);
         if (DataPaths.IsPath(rename.Name) || DataPaths.IsPath(rename.To) || rename.To.Length == 0)
             return Refuse.Invalid($"volume {rename.Name}: a path gets another name only by a copy");
+        if (PreviewNames.IsPreview(draft.Volume(rename.Name)!.Stack))
+            return Refuse.Invalid($"volume {rename.Name}: it ends with its preview under any name; copy it with "
+                + $"`orc volume snapshot {rename.Name} -o FILE` and `orc volume restore {rename.To} FILE --node NODE`");
         if (FindObstacle(draft.Volumes, rename.Name, rename.To) is { } obstacle)
             return Refuse.Conflict(obstacle);
         draft.Edit(rename.Name).KnownAs = rename.To == rename.Name ? "" : rename.To;

@@ -164,6 +164,20 @@ public sealed class PreviewApplyTests
     }
 
     [Fact]
+    public async Task A_stack_is_not_renamed_while_its_preview_has_volumes()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        foreach (var stack in new[] { "shop", Name })
+            await cluster.Owner.AskAsync(
+                "Api/ApplyCompose", Preview(cluster, "volumes: [data:/data]", "volumes: {data: }", stack));
+
+        var refusal = await Record.ExceptionAsync(
+            () => cluster.Owner.AskAsync("Api/RenameStack", "'name':'shop','to':'store'"));
+
+        Assert.Contains($"orc preview rm {Name}", refusal?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_leader_stops_a_preview_whose_node_reports_a_low_disk()
     {
         await using var cluster = await TeamCluster.StartAsync();

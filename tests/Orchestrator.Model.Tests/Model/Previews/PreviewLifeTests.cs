@@ -174,6 +174,29 @@ public sealed class PreviewLifeTests
     }
 
     [Fact]
+    public void A_plain_apply_does_not_bring_the_end_closer()
+    {
+        RaiseLevel();
+        Apply(Put(Web(), options: new PreviewOptions { LivesMs = PreviewLimits.LifeMostMs }));
+        var endsMs = _cluster.State.Stacks[Name].Preview.EndsMs;
+
+        Apply(Put(Web()));
+
+        Assert.Equal(endsMs, _cluster.State.Stacks[Name].Preview.EndsMs);
+    }
+
+    [Fact]
+    public void The_volume_of_a_preview_cannot_be_renamed()
+    {
+        RaiseLevel();
+        Apply(Put(Web()));
+
+        var rename = new RenameVolume { Name = $"{Name}_data", To = "bank_data" };
+
+        Refused("ends with its preview", new Operation { RenameVolume = rename });
+    }
+
+    [Fact]
     public void A_preview_takes_the_wildcard_certificate_of_its_domain_and_leaves_it()
     {
         Apply(Put(Web().With(web => web.Http[0].Ordered = true)));
@@ -216,6 +239,9 @@ public sealed class PreviewLifeTests
         _cluster.Do(operation);
         _cluster.Settle();
     }
+
+    private void RaiseLevel() => _cluster.Do(
+        new Operation { RaiseFormatLevel = new RaiseFormatLevel { Level = FormatLevel.Fifth } });
 
     private void Expire() => _cluster.Do(new Operation { ExpirePreview = new ExpirePreview { Stack = Name } });
 
