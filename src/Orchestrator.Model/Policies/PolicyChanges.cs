@@ -26,10 +26,12 @@ internal static class PolicyChanges
         var demands = draft.Level >= FormatLevel.Fourth ? update.Demands : null;
         if (demands is not null && DemandChanges.FindError(demands, draft.Level) is { } malformed)
             return Refuse.Invalid(malformed);
+        var replacesCount = draft.Level >= FormatLevel.Fifth && update.Allow.Any(IsCount);
+        var kept = known.Permits.Where(permit => !replacesCount || !IsCount(permit));
         var next = new StackPolicy
         {
             Stack = update.Stack, Quota = Merge(known.Quota ?? new(), update),
-            Permits = { known.Permits.Union(update.Allow).Except(update.Deny).Order(StringComparer.Ordinal) },
+            Permits = { kept.Union(update.Allow).Except(update.Deny).Order(StringComparer.Ordinal) },
             Demands = demands is null ? known.Demands
                 : DemandChanges.Merge(known.Demands ?? new Demands(), demands, draft.Level),
         };
@@ -62,6 +64,12 @@ internal static class PolicyChanges
                 draft.Put(new Service(service) { Rollout = new Rollout(service.Rollout) { Confined = true } });
     }
 
+    private static bool IsCount(string permit) => permit.StartsWith("previews:", StringComparison.Ordinal);
+
+    // Scripts for earlier releases allow the new number, and then deny the old one.
+    private static bool IsReplaced(string permit, StackPolicy known, int level) =>
+        level >= FormatLevel.Fifth && IsCount(permit) && known.Permits.Any(IsCount);
+
     private static string? StackOf(Operation operation) => operation switch
     {
         { PutStack: { } put } => put.Spec.Name,
@@ -74,7 +82,8 @@ internal static class PolicyChanges
     private static string? FindError(UpdatePolicyRequest update, StackPolicy known, int level) =>
         (DemandChanges.IsForAllStacks(update, level) ? null : AccountRules.StackError(update.Stack))
         ?? update.Allow.Select(permit => Permits.FindError(permit, level)).FirstOrDefault(error => error is not null)
-        ?? update.Deny.Except(known.Permits).Select(p => $"stack {known.Stack} has no permit '{p}'").FirstOrDefault()
+        ?? update.Deny.Except(known.Permits).Where(p => !IsReplaced(p, known, level))
+            .Select(p => $"stack {known.Stack} has no permit '{p}'").FirstOrDefault()
         ?? (update is { Replicas: < 0 } or { NanoCpus: < 0 } or { MemoryBytes: < 0 }
             ? "a quota must be 0 (no limit) or more"
             : known.Permits.Count + update.Allow.Count > Permits.Most ? $"a stack may have {Permits.Most} permits"

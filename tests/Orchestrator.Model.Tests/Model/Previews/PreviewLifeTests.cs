@@ -197,6 +197,17 @@ public sealed class PreviewLifeTests
     }
 
     [Fact]
+    public void A_lower_number_of_previews_replaces_the_earlier_one()
+    {
+        RaiseLevel();
+        SetPolicy(new UpdatePolicyRequest { Stack = "shop", Allow = { "previews:50" } });
+        SetPolicy(new UpdatePolicyRequest { Stack = "shop", Allow = { "previews:0" } });
+
+        Refused("may have 0 previews", Put(Web()));
+        SetPolicy(new UpdatePolicyRequest { Stack = "shop", Deny = { "previews:50" } });
+    }
+
+    [Fact]
     public void A_preview_takes_the_wildcard_certificate_of_its_domain_and_leaves_it()
     {
         Apply(Put(Web().With(web => web.Http[0].Ordered = true)));
