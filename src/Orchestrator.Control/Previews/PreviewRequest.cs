@@ -43,7 +43,8 @@ internal sealed class PreviewRequest(ClusterState state, string stack, Caller ca
         if (caller.Login?.Run?.Pull?.IsFork == true)
             sent = ForkSettings.FindError(sent, parent) is { } foreign ? throw Refusals.Invalid(foreign)
                 : ForkSettings.Replace(sent, parent);
-        var preview = PreviewSpec.Of(sent, state.Stacks.GetValueOrDefault(stack)?.Spec, parent, offer);
+        var present = state.Stacks.GetValueOrDefault(stack);
+        var preview = PreviewSpec.Of(sent, present?.Spec, parent, offer, present?.PreviewData);
         _rewrites = preview.Rewrites;
         foreach (var service in preview.Spec.Services)
             LimitDigest(service, built);

@@ -6,6 +6,7 @@ using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.PreviewCopies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Risks;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Previews;
@@ -47,6 +48,8 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
         foreach (var secret in spec.Secrets.Where(s => s.Kind == SecretKind.Secret && !isKept(s)).ToList())
             if (secret.Name == PreviewRoutes.Secret)
                 Set(secret, Open(Find(stack, secret.Name)) ?? CreateUsers());
+            else if (KeepsRandom(spec, secret))
+                Replace(spec, secret);
             else if (PreviewRules.IsMounted(spec, secret) && !TryShare(secret) && IsOfProduction(secret))
                 replaced.Add(Replace(spec, secret));
         return replaced.ConvertAll(name => $"secret {name}: the preview gets a random value in place of that of "
@@ -79,6 +82,12 @@ internal sealed class PreviewSecrets(ClusterState state, string stack, bool isTr
 
     private bool IsShared(string name) =>
         isTrusted && NeedsToShare(name).All(need => Permits.Allow(state.Accounts.PolicyOf(_parent).Permits, need));
+
+    // A database that has begun empty knows only the random password, also after the parent's has been shared.
+    private bool KeepsRandom(StackSpec spec, SecretSpec secret) => !HasData && IsShared(secret.Name)
+        && Find(stack, secret.Name)?.Labels.ContainsKey(RandomLabel) == true
+        && spec.Services.Where(DatabaseFiles.MayBeServer)
+            .Any(service => service.Container.Secrets.Any(mount => mount.Source == secret.Name));
 
     private bool TryShare(SecretSpec secret)
     {

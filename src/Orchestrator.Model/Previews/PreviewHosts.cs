@@ -12,11 +12,14 @@ internal static class PreviewHosts
 
     /// <summary>Returns the new host for each old one. "*" has none without a domain.</summary>
     /// <param name="hosts">The first one gets the shortest name.</param>
-    public static Dictionary<string, string> Of(string stack, string domain, IReadOnlyList<string> hosts)
+    /// <param name="known">The old hosts by the new ones of the last apply. The shortest name keeps its host.</param>
+    public static Dictionary<string, string> Of(
+        string stack, string domain, IReadOnlyList<string> hosts, IReadOnlyDictionary<string, string>? known = null)
     {
         var parent = PreviewNames.Slug(PreviewNames.RootOf(stack), PartMost);
         var (main, names) = (PreviewNames.LabelOf(stack) + Joint + parent, new Dictionary<string, string>());
-        foreach (var host in hosts.Where(host => domain.Length > 0 || host != "*"))
+        var first = known?.GetValueOrDefault(Fit(main, domain));
+        foreach (var host in hosts.Where(host => domain.Length > 0 || host != "*").OrderBy(host => host != first))
         {
             var below = domain.Length > 0 ? domain : host.Replace("*.", "", StringComparison.Ordinal);
             var name = Fit(main, below);

@@ -15,12 +15,12 @@ public sealed class PreviewRoutes(StackSpec spec, StackSpec? present)
     public const string User = "preview", NameVariable = "ORC_PREVIEW";
 
     /// <returns>The preview's hosts by those of the file.</returns>
-    internal Dictionary<string, string> Rewrite(List<string> notes)
+    internal Dictionary<string, string> Rewrite(List<string> notes, PreviewData? data)
     {
         var routes = spec.Services.SelectMany(service => service.Http).ToList();
         var own = (present?.Services ?? []).SelectMany(service => service.Http).Select(route => route.Host);
         var hosts = PreviewHosts.Of(
-            spec.Name, spec.Preview?.Domain ?? "", [.. routes.Select(r => r.Host).Except(own)]);
+            spec.Name, spec.Preview?.Domain ?? "", [.. routes.Select(r => r.Host).Except(own)], data?.ParentHosts);
         var trusted = spec.Services.Select(service => service.Http.SelectMany(UserHeadersOf).ToList()).ToList();
         foreach (var route in routes)
         {

@@ -23,8 +23,10 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
     /// <param name="present">The spec that the preview has now, or null.</param>
     /// <param name="parent">The spec that the parent has now. It also has the hosts that the preview lacks.</param>
     /// <param name="offer">The files of the project, which may name hosts of production.</param>
+    /// <param name="data">The record of the last apply, which has the hosts that visitors know.</param>
     public static PreviewSpec Of(
-        StackSpec sent, StackSpec? present = null, StackSpec? parent = null, ProjectOffer? offer = null)
+        StackSpec sent, StackSpec? present = null, StackSpec? parent = null, ProjectOffer? offer = null,
+        PreviewData? data = null)
     {
         var (spec, notes) = (sent.Clone(), new List<string>());
         LeaveOutServices(spec);
@@ -39,7 +41,7 @@ public sealed partial record PreviewSpec(StackSpec Spec, IReadOnlyList<string> N
             GiveWay(service);
             Simplify(service);
         }
-        var hosts = new PreviewRoutes(spec, present).Rewrite(notes);
+        var hosts = new PreviewRoutes(spec, present).Rewrite(notes, data);
         var texts = new PreviewTexts(HostsOf(sent).Concat(HostsOf(parent)).Except(HostsOf(spec)).ToHashSet(), hosts);
         texts.Rewrite(spec, offer);
         SleepDefaults.AddTo(spec, new SleepSpec());

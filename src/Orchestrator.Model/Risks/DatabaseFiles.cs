@@ -40,7 +40,7 @@ public static class DatabaseFiles
     internal static bool IsSecondServer(ServiceSpec spec, Service other, string data) => AreOneServer(spec, other.Spec)
         && MountedData.Of(other.Stack, other.Spec, 1).Exists(mount => mount.Volume == data && IsDatabase(mount));
 
-    internal static bool MayBeServer(ServiceSpec spec) => spec is { VolumeOverlap: false, Job: null }
+    public static bool MayBeServer(ServiceSpec spec) => spec is { VolumeOverlap: false, Job: null }
         && (spec.Mode == ServiceMode.Global || MaxReplicas(spec) > 0)
         && spec.Container.Mounts.Any(mount => IsUsual(DataPaths.Normalize(mount.Target)));
 

@@ -178,6 +178,40 @@ public sealed class PreviewApplyTests
     }
 
     [Fact]
+    public async Task A_new_first_route_does_not_take_the_link_of_a_preview()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        const string domain = "x-orc-preview: {domain: try.test}";
+        var both = Route.Replace("[", "[{host: api.test, port: 81}, ", StringComparison.Ordinal);
+
+        foreach (var (keys, stack) in new[] { (Route, "shop"), (Route, Name), (both, Name), (both, Name) })
+            await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, keys, domain, stack));
+
+        var routes = cluster.State.Services[$"{Name}/web"].Spec.Http;
+        Assert.Equal(80, routes.Single(route => route.Host == "pr-1--shop.try.test").Port);
+    }
+
+    [Fact]
+    public async Task A_database_keeps_its_random_password_after_that_of_production_is_shared()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        Task ApplyAsync(string stack) => cluster.Owner.AskAsync("Api/ApplyCompose", new ComposeProject(Preview(
+            cluster, "secrets: [key], volumes: [data:/var/lib/mysql]",
+            "secrets: {key: {file: key}}\nvolumes: {data: }", stack))
+        {
+            Files = { ["key"] = "production" },
+        });
+        await ApplyAsync("shop");
+        await ApplyAsync(Name);
+        var secrets = cluster.State.Stacks[Name].Spec.Secrets;
+
+        await cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','allow':['preview-secret:key']");
+        await ApplyAsync(Name);
+
+        Assert.Equal(secrets, cluster.State.Stacks[Name].Spec.Secrets);
+    }
+
+    [Fact]
     public async Task The_leader_stops_a_preview_whose_node_reports_a_low_disk()
     {
         await using var cluster = await TeamCluster.StartAsync();
