@@ -15,14 +15,20 @@ public static class SleepDefaults
             return;
         var needs = new ServiceNeeds(stack.Services);
         var reached = entries.SelectMany(needs.Of).ToHashSet();
+        IEnumerable<string> WakersOf(string name) => !reached.Contains(name) ? entries
+            : entries.Where(entry => !entries.Contains(name) && MayShareQueue(needs, entry, name));
         foreach (var service in stack.Services.Where(each => each is { Sleep: null, StaysAwake: false }))
             if (SleepRules.FindObstacle(stack, service) is null)
                 service.Sleep = new SleepSpec(settings)
                 {
                     // No client may ever call such a service. For example, a worker fetches its jobs by itself.
-                    With = { reached.Contains(service.Name) ? [] : entries.Take(SleepSpecs.ListMax) },
+                    With = { WakersOf(service.Name).Take(SleepSpecs.ListMax) },
                 };
     }
+
+    // Only a monitor may depend on a worker, while its jobs come from another service.
+    private static bool MayShareQueue(ServiceNeeds needs, string entry, string worker) =>
+        !needs.Of(entry).Contains(worker) && needs.Of(entry).Intersect(needs.Of(worker)).Any();
 
     // A preview may leave out services of its parent.
     private static void ForgetMissing(StackSpec stack)

@@ -131,6 +131,18 @@ public sealed class SleepOrderTests
     }
 
     [Fact]
+    public void A_worker_wakes_with_the_other_users_of_its_queue_although_a_monitor_depends_on_it()
+    {
+        var stack = Specs.Stack(
+            "shop", Needing(Specs.Service("web").Route("shop.test"), "queue"), Specs.Service("queue"),
+            Needing(Specs.Service("worker"), "queue"), Needing(Specs.Service("monitor").Route("m.test"), "worker"));
+
+        SleepDefaults.AddTo(stack, new SleepSpec());
+
+        Assert.Equal(["", "", "web", ""], stack.Services.Select(service => string.Concat(service.Sleep.With)));
+    }
+
+    [Fact]
     public void The_server_refuses_what_the_compose_reader_refuses()
     {
         var web = Sleeper("web").With(spec => spec.DnsRoundRobin = true);
