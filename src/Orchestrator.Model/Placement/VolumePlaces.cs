@@ -26,6 +26,8 @@ internal sealed class VolumePlaces(ClusterState state)
     /// scheduler tries again to place replicas that found no node because of their volumes.</summary>
     public int CopiesMade { get; private set; }
 
+    private SleeperRoom Sleepers => field ??= new SleeperRoom(state);
+
     /// <summary>Returns whether volumes or bind mounts restrict the nodes of the slot's replica.</summary>
     public bool Concern(Service service, ServiceSpec spec, int slot) =>
         VolumeNames.Pinning(service.Stack, spec, slot).Count > 0 || Joined(service, spec, slot).Count > 0
@@ -181,6 +183,8 @@ internal sealed class VolumePlaces(ClusterState state)
         var wishes = NewGroup(wanted.Service, spec, wanted.Replica.Slot)?.Wishes(spec, NodesOf).ToList() ?? [];
         if (spec.HasStandby())
             wishes.Add(new("without btrfs", c => c.Node.Description.KeepsStandbys));
+        if (homeId is null)
+            wishes.AddRange(Sleepers.WishesFor(spec));
         for (var count = wishes.Count; ; count--)
         {
             var found = scheduler.PlaceAtHome(wanted.Service.Id, spec, homeId, [.. avoided, .. wishes[..count]]);

@@ -143,6 +143,18 @@ public sealed class SleepOrderTests
     }
 
     [Fact]
+    public void A_new_volume_leaves_a_sleeper_the_room_to_wake()
+    {
+        static ServiceSpec Large(string name) => Sleeper(name).Reserve(3, 1)
+            .With(spec => spec.Container.Mounts.Add(new MountSpec { Source = name, Target = "/data" }));
+        _story.ApplyAndSleep(Large("first"));
+
+        _story.ApplyAndSleep(Large("first"), Large("second"));
+
+        Assert.Distinct(_story.State.Volumes.Values.Select(volume => volume.Copies.Single().NodeId));
+    }
+
+    [Fact]
     public void The_server_refuses_what_the_compose_reader_refuses()
     {
         var web = Sleeper("web").With(spec => spec.DnsRoundRobin = true);
