@@ -57,6 +57,8 @@ internal sealed class AlertSettings(ReplicatedStore store, Proposals proposals, 
         proposals.NeedLevel(FormatLevel.Third, "alerts");
         var asked = request.Silence ?? new();
         var silence = new AlertSilence { Stack = asked.Stack, Service = asked.Service, Machine = asked.Machine };
+        if (silence is { Machine.Length: > 0, Stack.Length: > 0 } && request.LastsMs > 0)
+            throw Refusals.NotFound("there is no silence for a stack on one machine; name only one of them");
         if (request.LastsMs is < 0 or > SilenceMostMs)
             throw Refusals.Invalid($"the silence would last {Amount.Time(request.LastsMs)}; at most 30 days fit");
         var known = store.State.Alerts.Silences

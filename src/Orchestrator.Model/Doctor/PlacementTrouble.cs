@@ -21,8 +21,18 @@ internal static class PlacementTrouble
             .FirstOrDefault(node => SlotCheck.IsLost(node) && AskedSlots.Suits(service, node!, state.Cluster));
         if (lost is not null)
             return new SlotTrouble(waiting.Message, $"start {lost.Hostname} again") { Lost = lost };
-        return new SlotTrouble(waiting.Message, RemedyFor(state, waiting, homes)) { Kind = RemedyKind.FindPlace };
+        var drained = FindDrained(state, service, homes);
+        var remedy = drained is { Status: NodeStatus.NodeReady } && homes.Count == 0
+            ? $"run `orc node activate {drained.Hostname}`, or add a worker that suits the service"
+            : RemedyFor(state, waiting, homes);
+        return new SlotTrouble(waiting.Message, remedy) { Kind = RemedyKind.FindPlace, Drained = drained };
     }
+
+    // A drain explains the trouble only if the replica could run nowhere else.
+    private static Node? FindDrained(ClusterState state, Service service, List<string> homes) =>
+        state.Nodes.Values.Where(node => homes.Count == 0 || homes.Contains(node.Id))
+            .Where(node => AskedSlots.Suits(service, node, state.Cluster)).Take(2).ToList()
+            is [{ Availability: Availability.Drain } only] ? only : null;
 
     private static string RemedyFor(ClusterState state, Replica waiting, List<string> homes)
     {

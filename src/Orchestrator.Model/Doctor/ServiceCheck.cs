@@ -112,7 +112,8 @@ internal sealed class ServiceCheck(ClusterState state, Service service, long now
         Outage = IsDown && !IsFirstStart(trouble),
         Problem = (IsFirstStart(trouble) ? $"{service.Id} is still starting" : Headline())
             + $"{(trouble.Restarts > 1 ? $" after {trouble.Restarts} restarts" : "")}: {trouble.Cause}",
-        Remedy = trouble.Remedy, Cause = trouble.Lost?.Hostname ?? "", ReplicaId = trouble.ReplicaId,
+        Remedy = trouble.Remedy, Cause = (trouble.Lost ?? trouble.Drained)?.Hostname ?? "",
+        ReplicaId = trouble.ReplicaId,
         RemedyKind = trouble.Lost is null ? trouble.Kind : RemedyKind.CheckMachine,
     };
 

@@ -14,4 +14,7 @@ internal sealed record SlotTrouble(string Cause, string Remedy)
 
     /// <summary>The node whose loss explains the trouble.</summary>
     public Node? Lost { get; init; }
+
+    /// <summary>The node whose drain explains the trouble.</summary>
+    public Node? Drained { get; init; }
 }

@@ -92,7 +92,7 @@ export function DrainAction({ node }: { node: Machine }) {
       <p>
         {isDrained
           ? "The machine gets new replicas again."
-          : "The replicas move to other machines, and this one gets no new ones."}
+          : "The replicas move to other machines, and this one gets no new ones. Those that fit nowhere else stop."}
       </p>
       {!isDrained && (
         <p>

@@ -147,6 +147,21 @@ public sealed class AlertStoryTests
     }
 
     [Fact]
+    public void The_silence_of_a_machine_covers_the_outage_that_its_drain_causes()
+    {
+        _cluster.Apply(Specs.Service("web").With(web => web.Constraints.Add("node.hostname==a")));
+        var silence = new AlertSilence { Machine = "a", UntilMs = _cluster.NowMs + 150_000 };
+        _cluster.Do(new Operation { ChangeAlerts = new ChangeAlerts { PutSilence = silence } });
+
+        _cluster.Do(new Operation { UpdateNode = new UpdateNode { NodeId = "a", Availability = Availability.Drain } });
+        Pass(120);
+        Assert.Empty(Titles);
+        Pass(60);
+
+        Assert.Contains("orc node activate a", Assert.Single(_sent).Text);
+    }
+
+    [Fact]
     public void A_crash_loop_names_its_cause_and_links_to_its_page()
     {
         _cluster.Do(new Operation { SetWeb = new WebListener { Port = 4603, Hosts = { "orc.example.com" } } });
