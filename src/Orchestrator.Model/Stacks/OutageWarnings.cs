@@ -1,4 +1,5 @@
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.Specs;
 using Orchestrator.Model.State;
 
 namespace Orchestrator.Model.Stacks;
@@ -10,13 +11,19 @@ public static class OutageWarnings
         from spec in stack.Services
         let known = state.Services.GetValueOrDefault(ServiceIds.Of(stack.Name, spec.Name))
         where known is not null && state.ReplicasOf(known.Id).All.Any(replica => replica.IsServing())
-        let warning = OfConstraints(state, spec) ?? OfTraffic(known.Spec, spec)
+        let warning = OfConstraints(state, spec) ?? OfTraffic(known.Spec, spec) ?? OfSharedNetwork(state, known, spec)
         where warning is not null
         select $"service {spec.Name} {warning}";
 
     private static string? OfConstraints(ClusterState state, ServiceSpec spec) =>
         state.Nodes.Values.Any(node => NodeRules.Allows(new Service { Spec = spec }, node, state.Cluster)) ? null
             : $"stops everywhere, because no worker meets its constraints [{string.Join(", ", spec.Constraints)}]";
+
+    private static string? OfSharedNetwork(ClusterState state, Service known, ServiceSpec next) =>
+        (from id in NetworkNames.IdsOf(known.Stack, known.Spec).Except(NetworkNames.IdsOf(known.Stack, next))
+         where state.Services.Values.Any(
+             other => other.Stack != known.Stack && NetworkNames.IdsOf(other.Stack, other.Spec).Contains(id))
+         select $"leaves the network {id}, on which services of other stacks may call it").FirstOrDefault();
 
     private static string? OfTraffic(ServiceSpec before, ServiceSpec after)
     {
