@@ -40,8 +40,12 @@ internal sealed record StackReview(
 
     // A difference that both have is a limit of the cluster. Any other is an edit, or a variable from a shell.
     private string? FindDrawback(StackReview other) => Error ?? Differences.Except(other.Differences)
-        .Where(each => !each.IsIntended)
+        .Where(each => !each.IsIntended && !IsAddedVariable(each))
         .Select(each => $"service {each.Service} runs with another value of {each.Field}").FirstOrDefault();
+
+    // A service with `env_file: .env` also gets the variables that name the written files.
+    private static bool IsAddedVariable(Difference difference) =>
+        difference.InDocker is null && difference.Field.StartsWith("the variable COMPOSE_", StringComparison.Ordinal);
 
     private static StackReview Generate(StackDraft draft)
     {

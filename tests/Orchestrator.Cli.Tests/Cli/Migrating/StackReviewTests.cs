@@ -159,6 +159,16 @@ public sealed class StackReviewTests
     }
 
     [Fact]
+    public void A_project_keeps_its_files_if_a_service_reads_all_of_its_variables()
+    {
+        var scene = new DockerScene { Paths = { ["/srv/shop/.env"] = "KEY=hunter2" } };
+        var container = scene.AddProject("services: {web: {image: app:1, env_file: .env}}");
+        container["Config"]!["Env"]!.AsArray().Add("KEY=hunter2");
+
+        Assert.Contains(StackReview.ChangesFile, scene.Review().Review.Files.Keys);
+    }
+
+    [Fact]
     public void A_name_from_a_Docker_host_cannot_leave_the_directory()
     {
         var root = Directory.CreateTempSubdirectory();
