@@ -150,6 +150,9 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
         if ((file.Mode & OthersRead) == 0 || !LinuxPaths.Here.CanStore(NameFile(mount), file.Mode))
             return true;
         var writers = Host.FindSharers(mount).Where(use => use.Mount.Source == mount.Source && use.Mount.IsWritable);
+        // A writable file that is no text is probably a database, which an apply must not replace.
+        if (writers.Any() && file.Content.AsSpan().Contains((byte)0))
+            return true;
         return writers.Any(use => file.Uid != 0 || (file.Mode & GroupWrite) != 0 || Host.IsOfSeveral(mount)
             || use.Workload.Present.Any(container => container.Host.HasValue("CapDrop")));
     }

@@ -169,6 +169,15 @@ public sealed class StackReviewTests
     }
 
     [Fact]
+    public void A_database_in_a_single_file_goes_into_a_volume()
+    {
+        var scene = new DockerScene { Paths = { ["/srv/rows"] = "SQLite format 3\0" } };
+        scene.AddContainer("one", "web", "/srv/rows:/rows");
+
+        Assert.Equal(MountType.Volume, scene.Review("containers-one").Spec.Services[0].Container.Mounts[0].Type);
+    }
+
+    [Fact]
     public void A_name_from_a_Docker_host_cannot_leave_the_directory()
     {
         var root = Directory.CreateTempSubdirectory();
