@@ -7,6 +7,7 @@ namespace Orchestrator.Cli.Migrating.Move;
 internal sealed class StackStops(
     Session session, DockerFleet fleet, MigrationDirectory directory, MoveProgress progress)
 {
+    private const string Start = " docker start ";
     private const string WayBackFile = "way-back.txt";
     private const int KilledExitCode = 137;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500), s_limit = TimeSpan.FromMinutes(15);
@@ -105,6 +106,10 @@ internal sealed class StackStops(
                 select $"the task {task["ID"].Text}").FirstOrDefault();
     }
 
+    // A prune on the old host removes the stopped containers. The way back must then fail before it removes the stack.
+    private static string CheckFor(string start) =>
+        start.Replace(Start, " docker container inspect ", StringComparison.Ordinal) + " >/dev/null";
+
     private string DescribeWayBack(string stack)
     {
         var lines = progress.WayBack.GetValueOrDefault(stack, []).Values.Reverse().ToList();
@@ -114,6 +119,7 @@ internal sealed class StackStops(
         if (progress.Applied.Contains(stack))
             lines.InsertRange(0,
             [
+                .. lines.Where(line => line.Contains(Start, StringComparison.Ordinal)).Select(CheckFor),
                 "# Docker's volumes lack what the stack has written in the cluster.",
                 $"orc stack rm --wait {stack}{context}",
             ]);
