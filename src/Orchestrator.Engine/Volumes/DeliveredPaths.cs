@@ -125,7 +125,7 @@ public sealed class DeliveredPaths
             .Any(entry => new FileInfo(entry).LinkTarget is not null || HasFiles(entry, ofContainers));
 
     // Other users of the machine must not read the files, which keep the modes that they had on the client.
-    private static string MakeParent(string path) =>
+    internal static string MakeParent(string path) =>
         Directory.CreateDirectory(Path.GetDirectoryName(path)!, Private).FullName;
 
     // The time of the last change of the owner is left out, because many images run chown at their start.

@@ -60,6 +60,8 @@ public sealed class PathArrival(string path, string id)
 
     internal async Task<T> FillAsync<T>(Func<string, Task<T>> fill)
     {
+        // The files keep their modes, but on their former machine a parent may have kept other users out.
+        DeliveredPaths.MakeParent(path);
         Directory.CreateDirectory(path);
         RefuseInnerMounts(path);
         var unfinished = Path.Combine(path, Prefix + id + s_process + Unfinished);

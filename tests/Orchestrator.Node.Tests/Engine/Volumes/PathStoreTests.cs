@@ -105,6 +105,17 @@ public sealed class PathStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_parent_keeps_other_users_out()
+    {
+        var before = File.GetUnixFileMode(_data);
+
+        await _store.TakeAsync(Path.Combine(_data, "client/rows"), "first", _ => Task.FromResult(0));
+
+        Assert.False(File.GetUnixFileMode(Path.Combine(_data, "client")).HasFlag(UnixFileMode.OtherExecute));
+        Assert.Equal(before, File.GetUnixFileMode(_data));
+    }
+
+    [Fact]
     public void Empty_directories_below_a_mount_point_do_not_pass_for_the_disk()
     {
         _store.Note(_data);
