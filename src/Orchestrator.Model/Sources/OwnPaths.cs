@@ -30,8 +30,21 @@ public static class OwnPaths
         var shared = siblings.SelectMany(stack => ValuesOf(accounts.PolicyOf(stack.Name), "path:")).ToHashSet();
         var read = NeedsOf(spec, "read-path").Where(need =>
             shared.Contains(need.Value) && IsInCheckout(roots, need.Value) && !Permits.Allow(policy.Permits, need));
-        return [.. FindWritable(policy, all, spec, roots), .. read.Select(need => need.Permit)];
+        var handedOver = HandedOver(stacks, accounts, spec.Name).ToList();
+        return
+        [
+            .. FindWritable(policy, all, spec, roots).Concat(read.Select(need => need.Permit))
+                .Where(permit => !handedOver.Exists(path => DataPaths.Overlap(path, permit.Split(':', 2)[1]))),
+        ];
     }
+
+    // A renamed stack keeps its data below its former name, where a later stack of that name must not reach it.
+    private static IEnumerable<string> HandedOver(Func<string, Stack?> stacks, AccountRecords accounts, string name) =>
+        from policy in accounts.Policies.Values
+        where policy.Stack != name && stacks(policy.Stack)?.FormerNames.Contains(name) == true
+        from path in ValuesOf(policy, "path:")
+        where DataPaths.IsWithin(path, SourceLayout.RootOf(name))
+        select path;
 
     /// <summary>Returns the directories that count as the stack's checkout. A renamed stack keeps its data below its
     /// former name, and an adopted one where it has been.</summary>

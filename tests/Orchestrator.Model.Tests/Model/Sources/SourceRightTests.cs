@@ -1,4 +1,5 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Xunit;
@@ -175,6 +176,23 @@ public sealed class SourceRightTests
         var owner = new SourceOwner(kim, accounts, ClusterState.Empty.Access, 0);
 
         Assert.Equal(manages, new SourceAccess(new GitSource(), owner, new Rights(support.Grants), kim).Manages);
+    }
+
+    [Fact]
+    public void The_old_name_gets_no_permit_for_the_data_of_a_renamed_stack()
+    {
+        var (cluster, web) = (Following(), Specs.Service("web").Bind($"{Root}/data"));
+        cluster.Push("shop=1");
+        cluster.Deploy(Specs.Stack("shop", web));
+        cluster.Push("shop=2");
+        var run = cluster.Begin();
+        var rename = new Operation { RenameStack = new RenameStack { Name = "shop", To = "store" } };
+        var change = new Change { Operations = { rename, Specs.Put(Specs.Stack("store", web)) } };
+
+        var (state, result) = cluster.State.Apply(change, cluster.State.Revision + 1, cluster.State.Term);
+
+        Assert.Null(result.Refusal);
+        Assert.Empty(OwnPaths.Find(state, run, Specs.Stack("shop", web)));
     }
 
     [Fact]
