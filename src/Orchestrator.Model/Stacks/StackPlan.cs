@@ -27,7 +27,10 @@ public static class StackPlan
         planned = planned.Select(action => followers.TryGetValue(action.Name, out var reason)
             && action.Verb is PlannedVerb.Unchanged or PlannedVerb.Update
                 ? new PlannedAction(action) { Verb = PlannedVerb.Replace, Fields = { reason } } : action);
-        return InOrder(planned.Concat(Removed("service", known.Keys, spec.Services.Select(s => s.Name))));
+        var former = state.Stacks.ContainsKey(spec.Name) ? null
+            : StackRenames.FindFormer(state.Stacks.Values, spec.Name);
+        var present = known.Keys.Concat(former?.Spec.Services.Select(service => service.Name) ?? []);
+        return InOrder(planned.Concat(Removed("service", present, spec.Services.Select(s => s.Name))));
     }
 
     /// <summary>Returns the services whose replicas are replaced because those of another one are, with the reason.

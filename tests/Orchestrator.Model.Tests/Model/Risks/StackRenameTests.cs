@@ -1,6 +1,7 @@
 using Orchestrator.Model;
 using Orchestrator.Model.Policies;
 using Orchestrator.Model.Previews;
+using Orchestrator.Model.Stacks;
 using Orchestrator.Model.State;
 using Orchestrator.Model.Users;
 using Xunit;
@@ -142,6 +143,16 @@ public sealed class StackRenameTests
 
         Assert.Empty(_shop.Do(_shop.Put("store", Web, late)));
         Assert.Equal(["shop_data", "shop_late"], State.Volumes.Keys);
+    }
+
+    [Fact]
+    public void The_first_plan_names_the_services_that_the_new_file_lacks()
+    {
+        Rename("store");
+
+        var plan = StackPlan.Compute(State, Specs.Stack("store", Specs.Service("hello")));
+
+        Assert.Contains(plan, action => action is { Verb: PlannedVerb.Remove, Name: "db" });
     }
 
     [Fact]
