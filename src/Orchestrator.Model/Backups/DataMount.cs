@@ -10,6 +10,18 @@ internal sealed record DataMount(Service Service, int Slot, bool Writes, bool Is
     /// <summary>Returns the present mounts of a volume by the slots that have used this copy. The data of a run
     /// belongs to its job.</summary>
     public static IEnumerable<DataMount> Of(ClusterState state, string volume, VolumeCopy copy) =>
+        copy.Users.Count == 0 && DataPaths.IsPath(volume) ? OfReaders(state, volume) : OfUsers(state, volume, copy);
+
+    // Only writers are recorded, but a node may have the only copy of a directory that was brought there for reading.
+    private static IEnumerable<DataMount> OfReaders(ClusterState state, string path) =>
+        from service in state.Services.Values
+        where service is { Removing: false, Run: null }
+        from mount in service.Spec.Container.Mounts
+        where mount is { Type: MountType.Bind, ReadOnly: true }
+            && DataPaths.IsWithin(DataPaths.Normalize(mount.Source), path)
+        select new DataMount(service, 1, false, mount.NoBackup);
+
+    private static IEnumerable<DataMount> OfUsers(ClusterState state, string volume, VolumeCopy copy) =>
         from user in copy.Users
         let service = state.Services.GetValueOrDefault(user.ServiceId.Split('@')[0])
         where service is { Removing: false }

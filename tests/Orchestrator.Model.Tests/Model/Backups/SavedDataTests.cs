@@ -114,6 +114,16 @@ public sealed class SavedDataTests
     }
 
     [Fact]
+    public void A_directory_that_was_moved_in_is_saved_although_services_only_read_it()
+    {
+        _cluster.Cluster.Do(new Operation { PutVolume = new PutVolume { Name = "/srv/site", NodeId = "a" } });
+
+        _cluster.Apply("shop", Service("web", new MountSpec(RiskyCluster.Path("/srv/site")) { ReadOnly = true }));
+
+        Assert.Equal(["/srv/site@a"], _cluster.Schedules);
+    }
+
+    [Fact]
     public void The_backups_of_data_that_is_left_out_can_still_be_restored()
     {
         _cluster.Apply("shop", Service("db", RiskyCluster.Path("/srv/db")));
