@@ -32,5 +32,9 @@ internal sealed record DockerContainer(DockerMachine Machine, RequestJson Json)
         Host["Mounts"].Items.FirstOrDefault(mount => LinuxPaths.Resolve(mount["Target"].Text, "/") == target)
         ?? RequestJson.Parse([]);
 
+    public bool Needs(DockerContainer other) => Host["NetworkMode"].Text == $"container:{other.Id}"
+        || Label("com.docker.compose.depends_on").Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Any(entry => entry.Split(':')[0] == other.Label("com.docker.compose.service"));
+
     public string Label(string name) => Config["Labels"].Map.GetValueOrDefault(name, "");
 }

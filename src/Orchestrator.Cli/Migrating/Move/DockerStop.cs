@@ -17,8 +17,9 @@ internal sealed partial record DockerStop(string Machine, string Path, JsonNode?
     /// <param name="manager">The machine that changes services.</param>
     public static IEnumerable<DockerStop> Of(DockerStack stack, string manager) => stack.IsSwarm
         ? stack.Workloads.Select(workload => OfService(workload, manager)).OfType<DockerStop>()
-        // Compose starts a dependency first, so the opposite order lets its clients end before it.
-        : stack.Containers.OrderByDescending(each => each.Json["State"]["StartedAt"].Text, StringComparer.Ordinal)
+        // Clients end before their dependencies. For containers without labels, only the start times tell the order.
+        : stack.Containers.OrderByDescending(each => CountNeeded(stack, each))
+            .ThenByDescending(each => each.Json["State"]["StartedAt"].Text, StringComparer.Ordinal)
             .SelectMany(OfContainer);
 
     /// <summary>Returns the command that takes the call back. Two shells read it, one after the other.</summary>
@@ -28,6 +29,16 @@ internal sealed partial record DockerStop(string Machine, string Path, JsonNode?
 
     public static string Quote(string word) =>
         Plain().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    // A client needs all that its dependency needs, so it has the higher count.
+    private static int CountNeeded(DockerStack stack, DockerContainer container)
+    {
+        var needed = new List<DockerContainer> { container };
+        for (var index = 0; index < needed.Count; index++)
+            needed.AddRange(
+                [.. stack.Containers.Where(needed[index].Needs).ExceptBy(needed.Select(c => c.Id), c => c.Id)]);
+        return needed.Count;
+    }
 
     private static DockerStop? OfService(Workload workload, string manager)
     {

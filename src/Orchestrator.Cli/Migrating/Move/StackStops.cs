@@ -113,6 +113,8 @@ internal sealed class StackStops(
     private string DescribeWayBack(string stack)
     {
         var lines = progress.WayBack.GetValueOrDefault(stack, []).Values.Reverse().ToList();
+        // A container that fails while its database starts needs its policy already.
+        lines = [.. lines.OrderBy(line => line.Contains(Start, StringComparison.Ordinal))];
         // The user may have chosen another cluster by then.
         var context = File.Exists(session.ContextPath)
             ? $" --context {DockerStop.Quote(Path.GetFullPath(session.ContextPath))}" : "";

@@ -120,7 +120,7 @@ public sealed class MoveStepTests : IAsyncLifetime
         Assert.False(_docker.IsRunning);
         Assert.Equal(["all rows", "all rows"], _cluster.Contents.Values);
         Assert.Equal(["app:1"], _images.Names);
-        Assert.Matches("(?s)docker container inspect db.*orc stack rm --wait.*docker start", wayBack);
+        Assert.Matches("(?s)docker container inspect db.*orc stack rm --wait.*docker update.*docker start", wayBack);
     }
 
     private void BeginAnew()
