@@ -56,6 +56,8 @@ secrets: {key: {file: ./key}}
 END
   docker stack deploy -d -c "$dir/stack.yaml" shop
   await "replica" prints 'hidden hidden $sign' orc exec shop/watch.1 sh -c 'echo $(cat /run/secrets/key) $PASSWORD'
+  refused "a second writer" docker create --label=com.docker.compose.{project=shop,service=watch,oneoff=False} \
+    -v shop_data:/data $image
   says "deploys .*apply a part of stack shop" orc audit
   says "nothing changes" orc plan -f "$dir/stack.yaml" --name shop
 }

@@ -36,6 +36,7 @@ internal sealed class ContainerRoutes(MachineUseCases machine, TimeProvider cloc
             && LinkRequest.FindName(owner, machine.Containers) is null)
             throw DockerException.Invalid($"No such container: {owner}");
         LinkRequest.Resolve(spec, machine.Containers);
+        ComposeTwins.Refuse(machine, spec.Container);
         foreach (var volume in MountRequest.ReadVolumes(body).Where(v => v.Labels.Count + v.Options.Count > 0))
             machine.Volumes.Create(volume.Name, volume.Labels, volume.Options);
         var warnings = body.Warnings().Concat(IsolationConflicts.Warnings(spec.Container));
