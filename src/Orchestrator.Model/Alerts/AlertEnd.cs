@@ -43,6 +43,8 @@ public sealed record AlertEnd(string Text, bool Works)
             (_, { Subject: "route" }) => new AlertEnd($"requests for {finding.About} no longer fail", true),
             (_, { Subject: "rollout" }) => new AlertEnd($"the rollback of {finding.About} is over", false),
             (_, { Part: "rollout" }) => new AlertEnd($"the update of {finding.About} is no longer stopped", true),
+            ({ Runs: [.., var id] }, _) when state.Services.GetValueOrDefault(id)?.Run.State == RunState.RunFailed =>
+                new AlertEnd($"the last run of {finding.About} has failed", false),
             _ => new AlertEnd($"{finding.About} {(service.Spec.IsJob() ? "no longer fails" : "runs again")}", true),
         };
 }

@@ -162,6 +162,21 @@ public sealed class AlertStoryTests
     }
 
     [Fact]
+    public void A_run_that_has_failed_for_good_resolves_nothing()
+    {
+        var job = Specs.Service("job", image: "bad");
+        job.Job = new JobSpec { Cron = new CronSpec { Schedule = "0 0 1 1 *" } };
+        job.Restart = new RestartPolicy { Condition = RestartCondition.None };
+        _cluster.Apply(job);
+        _cluster.Do(new Operation { StartRun = new StartRun { ServiceId = "shop/job" } });
+        Pass(10);
+
+        var end = AlertEnd.Of(_cluster.State, new Finding { Subject = "service", About = "shop/job" });
+
+        Assert.Equal(new AlertEnd("the last run of shop/job has failed", false), end);
+    }
+
+    [Fact]
     public void A_crash_loop_names_its_cause_and_links_to_its_page()
     {
         _cluster.Do(new Operation { SetWeb = new WebListener { Port = 4603, Hosts = { "orc.example.com" } } });
