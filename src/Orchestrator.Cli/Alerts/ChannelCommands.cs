@@ -32,6 +32,8 @@ internal static class ChannelCommands
     private static Command List(Shell shell) => shell.On(new("ls", "List the channels"), async (session, _, stop) =>
     {
         var channels = (await session.Alerting.ListAlertsAsync(new(), cancellationToken: stop)).Channels;
+        if (channels.Count == 0)
+            session.Error.WriteLine("note: only the cluster's owner sees channels");
         var table = new Table("NAME", "KIND", "TO", "STACK", "PROBLEM");
         foreach (var channel in channels)
             table.Add(

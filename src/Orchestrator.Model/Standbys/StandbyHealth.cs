@@ -57,6 +57,8 @@ public static class StandbyHealth
             return "see docs/reference/standby.md#problems";
         if (StandbyPlan.FailoverObstacle(group, facts) is null)
             return "wait, because the cluster continues with the standby by itself";
+        if (group.Standby is { Status: NodeStatus.NodeReady, Availability: Availability.Drain } drained)
+            return $"start {group.OwnerName}, or run orc node activate {drained.Hostname}, which has its copy";
         var isSaved = state.Cluster?.VolumeSchedules.Any(each => each.Volume == group.Volumes[0].Name) == true;
         var wayOut = isSaved && group.Standby is not { Status: NodeStatus.NodeReady }
             ? $"run {RestoreAdvice.For(state, group.Volumes[0], group.Copies.First())}"
