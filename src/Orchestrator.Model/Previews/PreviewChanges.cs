@@ -1,6 +1,7 @@
 using Orchestrator.Model.Routes;
 using Orchestrator.Model.Secrets;
 using Orchestrator.Model.State;
+using Orchestrator.Model.Volumes;
 
 namespace Orchestrator.Model.Previews;
 
@@ -47,6 +48,8 @@ internal static class PreviewChanges
     {
         if (stack.Preview is null || draft.Cluster?.Clone() is not { } cluster)
             return;
+        if (draft.Level >= FormatLevel.Fifth)
+            HandOverVolumes(draft, stack.Name);
         var earlier = cluster.EndedPreviews.FirstOrDefault(ended => ended.Stack == stack.Name);
         PreviewSpec.RemoveAll(cluster.EndedPreviews, ended => ended.Stack == stack.Name);
         cluster.EndedPreviews.Add(new EndedPreview
@@ -92,6 +95,20 @@ internal static class PreviewChanges
             });
     }
 
+    // A volume that a real stack writes needs backups, and must outlive the removal of that stack.
+    private static void HandOverVolumes(Draft draft, string preview)
+    {
+        var heirs = from volume in draft.Volumes
+                    where volume.Stack == preview
+                    from service in draft.Services
+                    where !PreviewNames.IsPreview(service.Stack) && service is { Removing: false, Run: null }
+                    where service.Spec.Container.Mounts.Any(
+                        mount => !mount.ReadOnly && VolumeNames.Of(service.Stack, mount) == volume.Name)
+                    select (volume.Name, service.Stack);
+        foreach (var (volume, stack) in heirs.ToList())
+            draft.Edit(volume).Stack = stack;
+    }
+
     private static bool IsOrdered(Draft draft, string host) =>
         draft.Services.Any(service => !service.Removing && HttpRoutes.OrderedHosts(service).Contains(host));
 
@@ -122,6 +139,11 @@ internal static class PreviewChanges
             : Refuse.Conflict($"preview {stack}: a preview with another name has this stack; choose another name");
     }
 
+    // Restored servers find the volumes of a later preview, but do not know whether these have data of production.
+    private static Volume? FindLeftVolume(Draft draft, string stack) => draft.Volumes
+        .Where(volume => volume.Stack.Length > 0 || draft.Cluster is { RestoreId.Length: > 0 })
+        .FirstOrDefault(volume => volume.Name.StartsWith($"{stack}_", StringComparison.Ordinal));
+
     private static Refusal? CheckNew(Draft draft, string stack)
     {
         var parent = PreviewNames.RootOf(stack);
@@ -131,6 +153,9 @@ internal static class PreviewChanges
         if (draft.Services.Any(service => service.Stack == stack) || draft.Volumes.Any(volume => volume.Stack == stack))
             return Refuse.Conflict($"preview {stack}: an earlier one is still being removed, as `orc preview ls` "
                 + "shows; wait for that, or choose another name");
+        if (draft.Level >= FormatLevel.Fifth && FindLeftVolume(draft, stack) is { } left)
+            return Refuse.Conflict($"preview {stack}: an earlier one has left the volume {left.Name}; choose another "
+                + "name, or let the cluster's owner save and remove that volume");
         return PreviewLimits.WhyFull(draft.Stacks, draft.Accounts.PolicyOf(parent)) is { } full
             ? Refuse.Forbidden(full) : null;
     }

@@ -1,6 +1,8 @@
 using Orchestrator.Model;
+using Orchestrator.Model.Changes;
 using Orchestrator.Model.Previews;
 using Orchestrator.Model.Routes;
+using Orchestrator.Model.State;
 using Xunit;
 
 namespace Orchestrator.Tests.Model.Previews;
@@ -205,6 +207,36 @@ public sealed class PreviewLifeTests
 
         Refused("may have 0 previews", Put(Web()));
         SetPolicy(new UpdatePolicyRequest { Stack = "shop", Deny = { "previews:50" } });
+    }
+
+    [Fact]
+    public void A_volume_that_a_real_stack_has_taken_over_outlives_that_stack()
+    {
+        RaiseLevel();
+        Apply(Put(Web()));
+        var mount = new MountSpec { Source = $"{Name}_data", External = true, Target = "/a" };
+        Apply(Specs.Put(Specs.Stack("bank", Specs.Service("api").With(api => api.Container.Mounts.Add(mount)))));
+
+        Apply(Remove(Name));
+        Refused("has left the volume", Put(Web()));
+        Apply(Remove("bank"));
+
+        Assert.Empty(Leftovers.Volumes);
+    }
+
+    [Fact]
+    public void A_new_preview_does_not_get_a_volume_of_unknown_origin()
+    {
+        RaiseLevel();
+        Apply(new Operation { PutVolume = new PutVolume { Name = $"{Name}_data", NodeId = "a" } });
+
+        var backup = _cluster.State.ToSnapshot().Clone();
+        backup.Cluster.RestoreId = "restored";
+        var change = new Change { Operations = { Put(Web(), options: new PreviewOptions { Untrusted = true }) } };
+        Refusal? ApplyTo(ClusterState state) => state.Apply(change, state.Revision + 1, state.Term).Result.Refusal;
+
+        Assert.Null(ApplyTo(_cluster.State));
+        Assert.Contains("has left the volume", ApplyTo(ClusterState.FromSnapshot(backup))?.Message);
     }
 
     [Fact]
