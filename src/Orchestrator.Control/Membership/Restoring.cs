@@ -3,6 +3,7 @@ using Orchestrator.Control.Store.Members;
 using Orchestrator.Execution;
 using Orchestrator.Model;
 using Orchestrator.Model.Changes;
+using Orchestrator.Model.Previews;
 using Orchestrator.Model.Sources;
 using Orchestrator.Model.State;
 using Orchestrator.Transport;
@@ -79,8 +80,16 @@ internal static class Restoring
             snapshot.Replicas.Remove(waiting);
         snapshot.Sources.Clear();
         snapshot.Sources.Add(raised.Sources.Values.Select(SourceChanges.AfterRestore));
+        snapshot.Stacks.Clear();
+        snapshot.Stacks.Add(raised.Stacks.Values.Select(stack => PostponeEnd(stack, nowMs)));
         return ClusterState.FromSnapshot(snapshot);
     }
+
+    // An apply may have moved the end of a preview since the backup, and the end deletes its data.
+    private static Stack PostponeEnd(Stack stack, long nowMs) => stack.Preview is null ? stack : new Stack(stack)
+    {
+        Preview = { EndsMs = Math.Max(stack.Preview.EndsMs, nowMs + PreviewLimits.UsualLifeMs) },
+    };
 
     private static Cluster SuccessorOf(Cluster cluster, long nowMs)
     {

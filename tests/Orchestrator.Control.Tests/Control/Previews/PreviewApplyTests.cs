@@ -212,6 +212,19 @@ public sealed class PreviewApplyTests
     }
 
     [Fact]
+    public async Task Restored_servers_give_a_preview_time_for_another_apply()
+    {
+        await using var cluster = await TeamCluster.StartAsync();
+        foreach (var stack in new[] { "shop", Name })
+            await cluster.Owner.AskAsync("Api/ApplyCompose", Preview(cluster, Route, "", stack));
+        var nowMs = cluster.State.Stacks[Name].Preview.EndsMs + 1;
+
+        var restored = Orchestrator.Control.Membership.Restoring.Begin(cluster.State, nowMs);
+
+        Assert.Equal(7, TimeSpan.FromMilliseconds(restored.Stacks[Name].Preview.EndsMs - nowMs).TotalDays);
+    }
+
+    [Fact]
     public async Task The_leader_stops_a_preview_whose_node_reports_a_low_disk()
     {
         await using var cluster = await TeamCluster.StartAsync();
