@@ -22,7 +22,7 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
     private readonly SemaphoreSlim _writing = new(1, 1);
     private string _said = "";
     private int _interrupts;
-    private bool _hasGap;
+    private bool _hasGap, _isHidden;
 
     public async Task<int> RunAsync()
     {
@@ -121,6 +121,12 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
                 session.MoveOn();
                 lines.Reopen(CallFailures.Describe(e));
             }
+            catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+            {
+                session.Warn([$"{run} has started, but its output is not shown: {Text.OneLine(e.Status.Detail)}"]);
+                _isHidden = true;
+                return;
+            }
             await Task.Delay(s_pause, left);
         }
     }
@@ -162,6 +168,8 @@ internal sealed class RunFollow(Session session, string run, bool removes) : IDi
             RunState.RunSucceeded when _hasGap => throw new RefusedException(
                 $"{run} has succeeded, but its output may be incomplete; write much output into a volume, or use "
                 + "`orc exec`"),
+            RunState.RunSucceeded when _isHidden => throw new RefusedException(
+                $"{run} has succeeded, but its output needs the right logs; --detach starts a run without it"),
             RunState.RunSucceeded => ExitCode.Done,
             RunState.RunStopped => ExitCode.Interrupted,
             _ => code > 0 ? code : _logs.Count > 0 ? ExitCode.Failed : ExitCode.NotMade,

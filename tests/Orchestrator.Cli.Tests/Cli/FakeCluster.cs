@@ -296,13 +296,15 @@ internal sealed class FakeCluster : Api.ApiBase, IAsyncDisposable
 
     public override Task<RemoveServiceResponse> RemoveService(RemoveServiceRequest request, ServerCallContext context) => Answer(request, new RemoveServiceResponse());
 
+    public StatusCode LogFailure { get; set; } = StatusCode.Unavailable;
+
     public override async Task Logs(LogsRequest request, IServerStreamWriter<LogLine> responseStream, ServerCallContext context)
     {
         Requests.Enqueue(request);
         foreach (var line in Lines)
             await responseStream.WriteAsync(line);
         if (Requests.OfType<LogsRequest>().Count() <= LogBreaks)
-            throw new RpcException(new Status(StatusCode.Unavailable, "the server goes away"));
+            throw new RpcException(new Status(LogFailure, "the server goes away"));
     }
 
     /// <summary>Runs "cat" (echoes its input), "sleep" (until interrupted) and "fail".</summary>

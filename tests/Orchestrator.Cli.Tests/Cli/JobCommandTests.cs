@@ -98,6 +98,18 @@ public sealed class JobCommandTests : IAsyncLifetime
         Assert.Equal(1, (await _cluster.OrcAsync(["run", "--cluster", "tool"])).ExitCode);
     }
 
+    [Theory, InlineData(RunState.RunFailed, 7, 7), InlineData(RunState.RunSucceeded, 0, 1)]
+    public async Task A_run_whose_log_is_denied_does_not_count_as_never_started(RunState state, int code, int expected)
+    {
+        Ends(state, "", code);
+        (_cluster.LogBreaks, _cluster.LogFailure) = (1, Grpc.Core.StatusCode.PermissionDenied);
+
+        var (exitCode, _, error) = await _cluster.OrcAsync(["run", "--service", "shop/web", "migrate"]);
+
+        Assert.Equal(expected, exitCode);
+        Assert.Contains("has started", error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_job_of_a_stopped_stack_has_no_next_run()
     {
