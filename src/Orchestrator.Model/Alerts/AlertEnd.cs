@@ -14,6 +14,9 @@ public sealed record AlertEnd(string Text, bool Works)
             return OfService(state, state.Services.GetValueOrDefault(finding.About), finding);
         if (finding.Subject == "alerts")
             return new AlertEnd($"channel {finding.About} has no problem any more", true);
+        if (state.Nodes.Values.Where(node => node.Hostname == finding.Machine).ToList()
+            is [{ Status: NodeStatus.NodeDown }])
+            return new AlertEnd($"{finding.Machine} is down, and may still have its {finding.Subject} problem", false);
         var whose = new[] { finding.About, finding.Part, finding.Machine }.FirstOrDefault(name => name.Length > 0);
         return new AlertEnd($"{whose ?? "the cluster"} no longer has its {finding.Subject} problem", true);
     }

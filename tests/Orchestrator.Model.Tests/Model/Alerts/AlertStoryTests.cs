@@ -177,6 +177,15 @@ public sealed class AlertStoryTests
     }
 
     [Fact]
+    public void The_problem_of_a_machine_is_not_resolved_by_switching_it_off()
+    {
+        _cluster.PowerOff("a");
+        Pass(30);
+
+        Assert.False(AlertEnd.Of(_cluster.State, new Finding { Subject = "standby", Machine = "a" }).Works);
+    }
+
+    [Fact]
     public void A_crash_loop_names_its_cause_and_links_to_its_page()
     {
         _cluster.Do(new Operation { SetWeb = new WebListener { Port = 4603, Hosts = { "orc.example.com" } } });
