@@ -16,7 +16,7 @@ const kinds: Record<string, string> = { unsent: "Writes that a failover left beh
 
 export function Snapshots({ name, stack }: { name: string; stack: string }) {
   const columns: Column<Snapshot>[] = [
-    textColumn("Snapshot from", (snapshot) => formatTime(Number(snapshot.atMs))),
+    textColumn("Snapshot from", describeTime),
     timeColumn("Made", (snapshot) => snapshot.atMs),
     textColumn("Kind", (snapshot) => kinds[snapshot.kind] ?? (snapshot.kind || "Regular")),
     textColumn("On", (snapshot) => snapshot.hostnames.join(", ")),
@@ -39,8 +39,12 @@ export function Snapshots({ name, stack }: { name: string; stack: string }) {
   );
 }
 
-function SnapshotActions({ name, snapshot: { name: snapshot, atMs } }: { name: string; snapshot: Snapshot }) {
-  const time = formatTime(Number(atMs));
+// Such a snapshot is made when its machine returns, which can be days after its last write.
+const describeTime = ({ kind, atMs }: Snapshot) =>
+  kind === "unsent" ? "before the failover" : formatTime(Number(atMs));
+
+function SnapshotActions({ name, snapshot: row }: { name: string; snapshot: Snapshot }) {
+  const [snapshot, time] = [row.name, describeTime(row)];
   return (
     <>
       <Overwrite
