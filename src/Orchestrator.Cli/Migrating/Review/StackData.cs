@@ -174,6 +174,9 @@ internal sealed class StackData(StackDraft draft, string? projectDirectory)
     {
         var known = _planned.Find(data => data.Source == mount.Source && data.FileHash is not null);
         var (name, hash) = (known?.Target ?? NameFile(mount), DockerHost.Hash(file.Content));
+        // The move adds lines to the project's own variables, so the container gets a copy without them.
+        if (name == OwnProject.VariablesFile)
+            name = $"files{mount.Written}";
         service.Mounts[mount.Target] = WriteMount("bind", Escape($"./{name}"), mount);
         if (_planned.Find(data => data.Target == name && data.Machine != mount.Machine.Name) is { } first)
         {

@@ -178,6 +178,18 @@ public sealed class StackReviewTests
     }
 
     [Fact]
+    public void A_mounted_file_of_variables_arrives_unchanged()
+    {
+        var scene = new DockerScene { Paths = { ["/srv/shop/.env"] = "KEY=hunter2" } };
+        scene.AddProject("services: {web: {image: app:1, volumes: [./.env:/app/.env]}}", "/srv/shop/.env:/app/.env");
+
+        var review = scene.Review().Review;
+
+        Assert.Contains(StackReview.ChangesFile, review.Files.Keys);
+        Assert.Equal("KEY=hunter2"u8.ToArray(), review.Files[review.Plan.Data.Single().Target].Content);
+    }
+
+    [Fact]
     public void A_name_from_a_Docker_host_cannot_leave_the_directory()
     {
         var root = Directory.CreateTempSubdirectory();
