@@ -30,8 +30,9 @@ internal sealed class UpgradedShop(Lab lab, GiteaRepository git)
         git.Write("web/index.html", "first");
         var commit = await git.PushAsync("Open the shop");
         await git.AddOverSshAsync("--previews", "--every", "1h");
+        // The first fetch may have begun before the forge had the key.
         await git.OrcAsync("sync");
-        await git.AwaitStatusesAsync(commit, $"orc/{Site} success");
+        await AwaitRunAsync(commit, Site);
         await InDatabaseAsync(Site, "echo saved >/data/table");
         await Wait.UntilAsync("the first copy", async () =>
             (await lab.OrcListAsync("volume", "ls")).Any(volume => volume!["standby"]?["lagMs"] is not null));
@@ -54,7 +55,7 @@ internal sealed class UpgradedShop(Lab lab, GiteaRepository git)
             await git.GitAsync("switch", "-q", branch);
             git.Write("web/index.html", branch);
             await AwaitRunAsync(await git.PushAsync("Change the page"), stack);
-            Assert.Equal(branch, await OrcAsync("exec", $"{stack}/web", "cat", "/www/index.html"));
+            Assert.Equal(branch, await OrcAsync("exec", $"{stack}/web.1", "cat", "/www/index.html"));
         }
     }
 

@@ -24,7 +24,9 @@ export RunAnalyzers=false EnforceCodeStyleInBuild=false CppCompilerAndLinker=gcc
 {
   dotnet publish src/Orchestrator.Runtime -c Release -o "$made/runtime" -v quiet -nologo
   for project in Daemon Cli; do
-    dotnet publish "src/Orchestrator.$project" -c Release -p:PublishAot=false --self-contained false \
+    # The sandbox of a Git source takes a single file for a native program, and gives it no runtime.
+    [[ -n ${2:-} && $project = Cli ]] && contained=true || contained=false
+    dotnet publish "src/Orchestrator.$project" -c Release -p:PublishAot=false --self-contained $contained \
       ${2:+-p:PublishSingleFile=true -p:TreatWarningsAsErrors=false} -o "$made/bin" -v quiet -nologo
   done
 } >&2
