@@ -57,7 +57,7 @@ internal static class PlantedBugs
         Plant<ExtensionNotCounted, StandbyVolumes>("the extension is left out of the loss", LeaseStory.FirstSeed + 144),
         Plant<OwnerNotCompared, KeptData>("an owner is not compared with its standby", DataStory.FirstSeed + 108),
         Plant<StopNotAnnounced, KeptData>("a planned stop is ignored", DataStory.FirstSeed + 1),
-        Plant<VolumesNotAdopted, KeptData>("a restored cluster ignores newer volumes", DataStory.FirstSeed + 49),
+        Plant<VolumesNotAdopted, KeptData>("a restored cluster ignores newer volumes", DataStory.FirstSeed + 295),
         Plant<NeededFilesRemoved, KeptData>("a prune deletes the last copy", DataStory.FirstSeed + 114),
         Plant<ChoiceIgnored, WaitingServices>("the named command does not work", DataStory.FirstSeed + 112),
         Plant<SleepNotConfirmed, SleepingServices>("a drowsy service stops at once", SleepStory.FirstSeed + 7),
