@@ -3,7 +3,7 @@
 # upgrades use these programs. They are built only once. orc and orcd need the .NET runtime, because compiling them
 # ahead of time would take minutes.
 #   scripts/tools/release.sh COMMIT [--single-files]
-# With --single-files, each program is one file, so that `orc upgrade` can replace it.
+# With --single-files, each program is one file, so that `orc upgrade` can replace it. orc then contains the runtime.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 commit=$(git rev-parse --verify --quiet "${1:?usage: release.sh COMMIT}^{commit}") || {
