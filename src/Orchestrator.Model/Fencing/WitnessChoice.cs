@@ -29,15 +29,15 @@ public static class WitnessChoice
             from suspect in suspects.Index()
             from number in Enumerable.Range(0, Math.Min(WitnessesMost, witnesses.Count))
             let place = (((turn + suspect.Index) * WitnessesMost) + number) % witnesses.Count
-            select (witnesses[place], TrialOf(suspect.Item));
+            select (witnesses[place], TrialOf(state, suspect.Item));
     }
 
     private static bool CanBeTried(Node? node) =>
         node is { Status: NodeStatus.NodeReady, Description: { ImagePort: > 0, OutboundOnly: false } };
 
-    private static PeerTrial TrialOf(Node node)
+    private static PeerTrial TrialOf(ClusterState state, Node node)
     {
-        var (host, port) = (node.Description.Address, node.Description.ImagePort);
+        var (host, port) = (WorkerPaths.AddressForCopies(state, node), node.Description.ImagePort);
         var address = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
         return new PeerTrial { NodeId = node.Id, Address = FormattableString.Invariant($"{address}:{port}") };
     }

@@ -18,6 +18,7 @@ public sealed class WitnessesTests
         foreach (var (index, name) in "abcde".Index())
         {
             var description = new NodeDescription { Address = $"10.0.0.{index}", ImagePort = 4602, TriesPeers = true };
+            (description.KnowsWireguard, description.WireguardKey) = (true, $"key of {name}");
             _cluster.AddNode($"{name}");
             var put = new PutNode { Id = $"{name}", Hostname = $"{name}", Description = description };
             _cluster.Do(new Operation { PutNode = put });
@@ -36,6 +37,17 @@ public sealed class WitnessesTests
 
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Contains("e", Ask(silentMs: 2600).Select(question => question.WitnessId));
+    }
+
+    [Fact]
+    public void Witnesses_use_the_tunnel_if_all_traffic_between_workers_does()
+    {
+        _cluster.Do(new Operation { PutCluster = new Cluster { Id = "test", FormatLevel = FormatLevel.Newest } });
+        _cluster.Do(new Operation { UpdateCluster = new UpdateCluster { Wireguard = true } });
+
+        var addresses = Ask(silentMs: 1600).Select(question => question.Trial.Address).Distinct();
+
+        Assert.Equal([$"169.254.79.{_cluster.State.Nodes["a"].Number}:4602"], addresses);
     }
 
     [Fact]
