@@ -52,18 +52,22 @@ public sealed class ShareTests : IAsyncLifetime
         const int layerBytes = 300_000_000, sentMost = 1_000_000;
         var content = Directory.CreateDirectory(Path.Combine(_lab.Directory, "content")).FullName;
         (await TestCommands.RunAsync("tar", ["-xf", Lab.ImageFile("busybox"), "-C", content])).Succeeded();
-        (await TestCommands.RunAsync("sh", ["-c", $"head -c {layerBytes} /dev/urandom > {content}/data"])).Succeeded();
+        var data = new byte[layerBytes];
+        new Random(1).NextBytes(data);
+        await File.WriteAllBytesAsync(Path.Combine(content, "data"), data, Stop);
         await LoadOnAsync("agent1", content, "large:1");
         await DeployAsync("large", "large:1");
         await File.WriteAllTextAsync(Path.Combine(content, "changed"), new string('x', 5000), Stop);
         await LoadOnAsync("agent1", content, "large:2");
         // Nodes list their chunks in the background, and copy the whole layer while a list is missing.
-        await Wait.UntilAsync(() => CountChunkLists("agent1") == 2 && CountChunkLists("agent2") == 1);
-        var before = await ReceivedByAsync("agent2");
+        var others = Enumerable.Range(2, Nodes - 1).Select(number => $"agent{number}").ToList();
+        await Wait.UntilAsync(() => CountChunkLists("agent1") == 2 && others.All(node => CountChunkLists(node) == 1));
+        var before = await Task.WhenAll(others.Select(ReceivedByAsync));
 
         await DeployAsync("large", "large:2");
 
-        Assert.InRange(await ReceivedByAsync("agent2") - before, 1, sentMost);
+        var after = await Task.WhenAll(others.Select(ReceivedByAsync));
+        Assert.All(after.Zip(before, (end, start) => end - start), bytes => Assert.InRange(bytes, 1, sentMost));
     }
 
     [Fact]

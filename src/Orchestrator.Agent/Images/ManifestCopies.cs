@@ -148,6 +148,10 @@ internal sealed class ManifestCopies(
     private static KeptManifestReport ReportOf(KeptManifest manifest, string error = "") =>
         new() { Digest = manifest.Digest, Error = error, Revision = manifest.Revision };
 
+    // The turn is taken here and not in DurableContent, because a pull may ask this node's registry during its turn.
+    private Task CopyBlobAsync(Descriptor blob, CancellationToken stop) =>
+        store.Turns.RunAsync(blob.Digest, () => content.EnsureAsync(blob, stop), stop);
+
     /// <returns>The error; null if the manifest is complete, or the servers have changed their request.</returns>
     private async Task<string?> TryCopyAsync(KeptManifest manifest, CancellationToken stop)
     {
@@ -156,7 +160,7 @@ internal sealed class ManifestCopies(
         {
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = BlobsAtOnce, CancellationToken = stop };
             await Parallel.ForEachAsync(KeptManifests.ContentOf(manifest), parallel, async (blob, c) =>
-                await content.EnsureAsync(new Descriptor { Digest = blob.Digest, Size = blob.Size }, c));
+                await CopyBlobAsync(new Descriptor { Digest = blob.Digest, Size = blob.Size }, c));
             if (manifests.SetComplete(manifest, isComplete: true, time.GetUtcNow()))
                 report(ReportOf(manifest));
             return null;

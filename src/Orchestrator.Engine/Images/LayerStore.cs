@@ -100,13 +100,16 @@ internal sealed class LayerStore : IDisposable
     private async Task MakeAsync(string image, Descriptor blob, Digest diffId, BlobSource source, IProgress<PullProgress> progress, CancellationToken cancellation)
     {
         if (!_layers.Has(diffId))
+            await _content.Turns.RunAsync(blob.Digest, AddAsync, cancellation);
+        progress.Report(new PullProgress(blob.Digest, PullStage.Done, blob.Size, blob.Size));
+
+        async Task AddAsync()
         {
             if (await _content.IsIntactAsync(blob, cancellation)
                 || !await TryFetchAndUnpackAsync(blob, diffId, source, progress, cancellation))
                 await UnpackStoredAsync(image, blob, diffId, progress, cancellation);
             SyncSoon();
         }
-        progress.Report(new PullProgress(blob.Digest, PullStage.Done, blob.Size, blob.Size));
     }
 
     /// <summary>Adds a blob to the store, and unpacks it at the same time.</summary>

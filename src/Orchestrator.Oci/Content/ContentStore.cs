@@ -52,6 +52,8 @@ public sealed class ContentStore : IDisposable
 
     public string Root { get; }
 
+    public BlobTurns Turns { get; } = new BlobTurns();
+
     /// <summary>The directory for unfinished files and directories. The store deletes the files in it when it
     /// opens.</summary>
     public string Temporaries => Path.Combine(Root, "tmp");
