@@ -94,7 +94,7 @@ follow server2 $upgrade 4
 await "upgraded server" server1 "! orc cluster info | grep unreachable"
 follow server1 $doctor 1
 for number in 1 2 3 4 8 9; do follow server1 $access $number; done
-follow agent2 $failures 2
+follow agent2 $failures 3
 await "departure of a worker" server1 'test "$(orc node ls -o json | grep -c NODE_READY)" = 1'
 
 # Follow the guides for lost servers: first one server loses its disk, then two of three, and then all of them.
@@ -112,7 +112,7 @@ on server3 "systemctl enable --now orcd-server"
 await "member" server3 "test ! -e /var/lib/orchestrator/server/joining"
 for number in 1 2; do wipe server$number; done
 leader=server3
-follow server3 $failures 1
+follow server3 $failures 2
 await "single server" server3 "test \"\$(orc cluster info -o json | grep -c '\"raftAddress\"')\" = 1"
 wipe server3
 cp "$LAB/server1/home/cluster.backup" "$LAB/server9/home/"
@@ -132,4 +132,5 @@ rm -f "$LAB"/server1/etc/*
 follow server1 $start 3
 token server1 agent >"$LAB/agent1/etc/token"
 UNTIL="orc node ls -o json | grep NODE_READY" follow agent1 $backup 7
+follow server1 $failures 1
 echo "operate: all examples work"

@@ -141,8 +141,8 @@ worker_is_revoked() {
 
 worker_leaves() {
   orc volume move shop_data machine5 --stop
-  on $server "$(text_of failures 2 | head -n 1)"
-  on 4 "set -e; $(text_of failures 2 | tail -n +2)"
+  on $server "$(text_of failures 3 | head -n 1)"
+  on 4 "set -e; $(text_of failures 3 | tail -n +2)"
   nodes_are 1 || fail "the worker has not left"
 }
 
@@ -191,7 +191,7 @@ one_of_three_servers_gets_another_address() {
 two_of_three_servers_are_lost() {
   lose_server 21
   lose_server 3
-  follow 1 failures 1
+  follow 1 failures 2
   await "single server" servers_are 1
 }
 

@@ -76,7 +76,8 @@ practise() {
   check_data
   refused "is a drill" orc volume backup now ledger_data
   refused "takes no worker" orc node add root@10.99.0.2
-  refused "was not restored" orc cluster init root@10.99.0.4 --restore /mnt/backups --drill --password-file password
+  refused "was not restored" orc cluster init root@10.99.0.4 --restore /mnt/backups --drill \
+    --password-file guestbook/password
   [ "$(list_backups)" = "$files" ] || fail "the drill has written to the place of the backups"
   orc context use 10.99.0.1
   nodes_are 3 || fail "the drill has disturbed the real cluster"
