@@ -32,6 +32,8 @@ public sealed class RolloutTests(Lab lab) : LabTest
     public async Task A_version_that_crashes_is_rolled_back_without_a_health_check()
     {
         var before = await StartGoodVersionAsync();
+        // The end of a container waits until its disk is flushed, so data of earlier tests would hide the crash.
+        (await TestCommands.RunAsync("sync", ["--file-system", lab.Directory])).Succeeded();
         await AssertRolledBackAsync(Web(Name, Port, Crash, ""), "exit code 3", before);
         await Wait.UntilAsync(async () => await lab.GetAsync("agent1", Port) is not null);
     }
