@@ -32,7 +32,8 @@ ORC_LAB_SERVER_FLAGS="--node-down-after 15s" lab up 1 1
 lab run client sh -c 'ip tuntap add guest mode tap && ip link set guest master sw up'
 (umask 077; orc cluster info --tokens -o json | jq -r .agentToken >"$dir/token")
 truncate -s 512 "$dir/token"
-deploy_database bank "{max_loss: ${max_loss}s}" 5432
+# The time in which the guest boots counts as possible loss. The checks allow less real loss.
+deploy_database bank "{max_loss: ${patience}s}" 5432
 client pgbench -iq 2>/dev/null
 boot
 await_copy bank_data
