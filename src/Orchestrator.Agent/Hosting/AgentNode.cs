@@ -136,7 +136,7 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             reports, lease, around.Paths, kept, machine, logger, stop));
         var events = new BackgroundLoop(
             "events", stop => around.Events.RunAsync(local.Around.Events, listed.WithContainers, stop));
-        var ofDisk = LoopsOfDisk(Cleaner(local, replicas, kept, builder), images, logs, logger);
+        var ofDisk = LoopsOfDisk(Cleaner(local, replicas, pulls.Awaited, kept, builder), images, logs, logger);
         var ended = await Task.WhenAny(_loops.RunAsync([events, .. ofDisk, node], cancellationToken));
         await EndAsync(ended, dispatcher, cancellationToken);
     }
@@ -426,13 +426,14 @@ public sealed class AgentNode(AgentOptions options, ILoggerFactory loggers)
             ], options.Time, logger);
     }
 
-    private ImageCleaner Cleaner(LocalTable local, ReplicaTable replicas, RegistryNode registry, ImageBuilder builder)
+    private ImageCleaner Cleaner(
+        LocalTable local, ReplicaTable replicas, AwaitedImages awaited, RegistryNode registry, ImageBuilder builder)
     {
         var directory = Path.Combine(options.DataDirectory, "images");
         IEnumerable<string> Used() =>
         [
             .. local.Around.Engine.Containers.Select(c => c.Record.ImageDigest), .. registry.MadeImages,
-            .. local.All.Select(r => r.Record.ImageDigest), .. _standby.Images,
+            .. local.All.Select(r => r.Record.ImageDigest), .. _standby.Images, .. awaited.Digests,
             .. replicas.All.Where(r => r.Assignment.Desired == DesiredState.DesiredRunning)
                 .Select(r => r.Assignment.Spec.Container.ImageDigest),
         ];

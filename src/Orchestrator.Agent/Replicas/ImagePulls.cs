@@ -23,10 +23,13 @@ internal sealed class ImagePulls(
 
     private readonly Dictionary<ImagePull, Work> _pulls = [];
 
+    public AwaitedImages Awaited { get; } = new(time);
+
     /// <summary>Starts the pulls that the assignments request, and cancels those that they no longer request. This
     /// method is not thread-safe.</summary>
     public void Apply(Assignments assignments)
     {
+        Awaited.Apply(assignments);
         if (!assignments.PullsSet)
             return;
         foreach (var (asked, work) in _pulls.Where(p => !assignments.Pulls.Contains(p.Key)).ToList())
