@@ -39,6 +39,9 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
 
     public bool IsRemote { get; }
 
+    /// <summary>True from the start of the member's removal.</summary>
+    public bool IsLeaving { get; set; }
+
     /// <summary>The time at which the member stopped answering, or null if it answered the last request.</summary>
     public DateTimeOffset? UnreachableSince => _reachability.LostAt;
 
@@ -208,7 +211,10 @@ internal sealed class Peer : IRaftClusterMember, IDisposable
             var answer = await _log.AskAsync(exchange, _group.SilenceTimeout, token).ConfigureAwait(false);
             if (answer.Term <= term)
                 Volatile.Write(ref _confirmedRead, read);
-            return _reachability.Answered(answer);
+            _reachability.Answered(answer);
+            if (IsLeaving)
+                await _group.AwaitStayingMembersAsync(token).ConfigureAwait(false);
+            return answer;
         }
         catch (Exception e) when (IsUnreachable(e))
         {

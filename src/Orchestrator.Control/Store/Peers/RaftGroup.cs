@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
@@ -23,7 +24,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
 {
     // The log category is that of DotNext, so that one filter applies to all its messages.
     private const string LogCategory = "DotNext.Net.Cluster.Consensus.Raft.RaftCluster";
-    private const int CatchUpRounds = 10;
+    private const int CatchUpRounds = 10, PollMs = 10;
 
     private readonly StoreOptions _options;
     private readonly MemberFile _memberFile;
@@ -80,7 +81,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         !LeadershipToken.IsCancellationRequested && Members.Where(p => p.IsRemote).ToList() is { Count: > 0 } others
             ? others.Aggregate((long?)0, (sum, peer) => sum + peer.LogRequests) : null;
 
-    /// <summary>The number of the newest call of <see cref="ReadBarrierAsync"/>.</summary>
+    /// <summary>The number of the newest wait for a majority, such as <see cref="ReadBarrierAsync"/>.</summary>
     public long LastRead => Volatile.Read(ref _lastRead);
 
     protected override ILogger Logger { get; }
@@ -125,8 +126,32 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     }
 
     /// <summary>Removes a voter. Returns false if the server is not a member.</summary>
-    public Task<bool> RemoveMemberAsync(EndPoint address, CancellationToken token) =>
-        RemoveMemberAsync(ClusterMemberId.FromEndPoint(address), _memberFile, p => p.EndPoint, token);
+    public async Task<bool> RemoveMemberAsync(EndPoint address, CancellationToken token)
+    {
+        if (Members.FirstOrDefault(p => p.EndPoint.Equals(address)) is not { } leaving)
+            return false;
+        leaving.IsLeaving = true;
+        try
+        {
+            return await RemoveMemberAsync(ClusterMemberId.FromEndPoint(address), _memberFile, p => p.EndPoint, token)
+                .ConfigureAwait(false);
+        }
+        catch
+        {
+            leaving.IsLeaving = false;
+            throw;
+        }
+    }
+
+    /// <summary>Waits until a majority of the members that stay has answered a new request, so that their queues have
+    /// room for the next round. The wait ends before the leaving member would miss its leader.</summary>
+    public async Task AwaitStayingMembersAsync(CancellationToken token)
+    {
+        var (read, began) = (Interlocked.Increment(ref _lastRead), Stopwatch.GetTimestamp());
+        var staying = Members.Where(p => !p.IsLeaving).ToList();
+        while (!IsConfirmed(read, staying) && Stopwatch.GetElapsedTime(began) < VoteTimeout)
+            await Task.Delay(PollMs, token).ConfigureAwait(false);
+    }
 
     public Ballot BallotFor(FrameKind step, Peer peer)
     {
@@ -153,7 +178,7 @@ internal sealed class RaftGroup : RaftCluster<Peer>
         using var leading = CancellationTokenSource.CreateLinkedTokenSource(token, leadership.Lost);
         do
             await ApplyReadBarrierAsync(ReadBarrierType.Strong, leading.Token).ConfigureAwait(false);
-        while (!IsConfirmed(read) && !leadership.Lost.IsCancellationRequested);
+        while (!IsConfirmed(read, Members) && !leadership.Lost.IsCancellationRequested);
     }
 
     /// <summary>Returns whether a round is held up by a member without which the group could go on.</summary>
@@ -288,11 +313,8 @@ internal sealed class RaftGroup : RaftCluster<Peer>
     // A leader begins a round for a caller that lacks commits. Unlike Hurry, this does not join the queue of readers.
     private void BeginHeartbeat() => SynchronizeAsync(commitIndex: -1, LifecycleToken).AsTask().Detach();
 
-    private bool IsConfirmed(long read)
-    {
-        var members = Members;
-        return members.Count(p => !p.IsRemote || p.ConfirmedRead >= read) > members.Count / 2;
-    }
+    private static bool IsConfirmed(long read, IReadOnlyCollection<Peer> members) =>
+        members.Count(p => !p.IsRemote || p.ConfirmedRead >= read) > members.Count / 2;
 
     private Peer PeerAt(EndPoint address)
     {

@@ -97,6 +97,27 @@ public sealed class MembershipTests
     }
 
     [Fact(Timeout = TimeLimit.Milliseconds)]
+    public async Task A_leader_keeps_its_term_while_a_near_server_is_removed_and_a_distant_one_lags()
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        using var port = new DistantPort();
+        await using var cluster = await StoreCluster.StartAsync(2);
+        var leader = await cluster.LeaderAsync();
+        var near = cluster.Servers.Single(server => server != leader);
+        var distant = await cluster.AddServerAsync(bootstrap: false, o => o with { PublicAddress = port.Address });
+        _ = port.ServeAsync(distant.Address, TimeSpan.FromMilliseconds(80));
+        await leader.Store.AddMemberAsync(port.Address, cancellation);
+        var term = leader.Store.Term;
+
+        for (var i = 0; i < 100; i++)
+            await leader.Store.ProposeAsync(StoreCluster.PutStack("before"), cancellation);
+        await leader.Store.RemoveMemberAsync(near.Address, cancellation);
+        await leader.Store.ProposeAsync(StoreCluster.PutStack("after"), cancellation);
+
+        Assert.Equal(term, leader.Store.Term);
+    }
+
+    [Fact(Timeout = TimeLimit.Milliseconds)]
     public async Task A_joiner_that_dies_while_it_joins_can_come_back_and_join()
     {
         await using var cluster = await StoreCluster.StartAsync(1);
