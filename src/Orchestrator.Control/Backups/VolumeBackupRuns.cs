@@ -6,6 +6,7 @@ using Orchestrator.Control.Store;
 using Orchestrator.Control.Volumes;
 using Orchestrator.Model;
 using Orchestrator.Model.Backups;
+using Orchestrator.Model.State;
 
 namespace Orchestrator.Control.Backups;
 
@@ -36,7 +37,10 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
     public async Task<ClusterBackupReport> MakeAndRecordAsync(
         IReadOnlyList<VolumeSchedule> group, CancellationToken cancellation)
     {
+        var before = work.Store.State;
         var reports = await MakeAsync(group, isFirst: false, cancellation);
+        if (reports[0][0] is { Error.Length: > 0, Bytes: 0 } && WasDisturbed(group, before))
+            reports = await MakeAsync(group, isFirst: false, cancellation);
         await RecordAsync(group.Zip(reports));
         return reports[0][^1];
     }
@@ -81,6 +85,14 @@ internal sealed class VolumeBackupRuns(LeaderWork work)
         {
             owned.Concat(parts).ToList().ForEach(each => each?.Dispose());
         }
+    }
+
+    // A node reads an unused volume without a copy, which fails if a writer starts. That is usual after a restore.
+    // A backup that stops the replicas is not repeated, because each attempt is an outage.
+    private bool WasDisturbed(IReadOnlyList<VolumeSchedule> group, ClusterState before)
+    {
+        var saved = new SavedData(work.Store.State);
+        return !group.Any(each => each.Stop) && group.Any(each => saved.HasNewWriter(each, before));
     }
 
     private VolumeBackup PartOf(VolumeSchedule schedule, DateTimeOffset now, bool isFirst) =>

@@ -72,6 +72,12 @@ public sealed class SavedData
             || Find(schedule) is not { Exemption: BackupGap.None, Copy.RemovedNode: "" });
     }
 
+    /// <summary>Returns whether the data has a writer that did not run yet in an earlier state.</summary>
+    public bool HasNewWriter(VolumeSchedule schedule, ClusterState earlier) => Find(schedule) is { } data
+        && _state.ReplicasOn(data.Copy.NodeId).All.Values
+            .Where(replica => replica.IsLive() && data.Writers.Contains(replica.ServiceId))
+            .Any(writer => earlier.Replicas.GetValueOrDefault(writer.Id)?.State() != ReplicaState.Running);
+
     private bool HasTimesOf(DataCopy other, DataCopy data) =>
         other.Schedule is { } its && its.Record.Plan.Schedule == data.Schedule!.Record.Plan.Schedule && !Rests(its);
 

@@ -124,6 +124,20 @@ public sealed class SavedDataTests
     }
 
     [Fact]
+    public void Only_a_replica_that_starts_and_writes_is_a_new_writer()
+    {
+        var (db, web) = (Service("db", Volume("data")), Service("web", Volume("own")));
+        _cluster.Apply("shop", db, web);
+        var earlier = _cluster.State;
+
+        _cluster.Apply(
+            "shop", db, web, Service("ship", Volume("data"), new MountSpec { Source = "own", ReadOnly = true }));
+
+        Assert.True(_cluster.Saved.HasNewWriter(_cluster.Data("shop_data").Schedule!, earlier));
+        Assert.False(_cluster.Saved.HasNewWriter(_cluster.Data("shop_own").Schedule!, earlier));
+    }
+
+    [Fact]
     public void The_backups_of_data_that_is_left_out_can_still_be_restored()
     {
         _cluster.Apply("shop", Service("db", RiskyCluster.Path("/srv/db")));
