@@ -54,6 +54,8 @@ power_on agent1
 check_loss
 ok "a standby has its confirmed copy after a power cut ($lost_ms ms lost)"
 
+# This time the standby stays up, so the policy needs no room for a boot.
+deploy_database bank "{max_loss: ${max_loss}s}" 5432
 await_copy bank_data
 await_rows
 cut_power
