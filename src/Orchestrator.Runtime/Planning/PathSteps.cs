@@ -42,11 +42,11 @@ internal sealed class PathSteps(Tape tape, RootDirectory root)
         tape.Add(field, Syscall.fsconfig, context, Create, Argument.Null, Argument.Null, 0);
         var empty = tape.Add(field, Syscall.fsmount, context, CloseOnExec1, Argument.Named((long)MountAttributeFlags.ReadOnly, "ReadOnly"));
         var hidden = tape.Add(field, Syscall.move_mount, empty, "", directory, "", MoveByDescriptors);
-        directory.OnError(tape.End, Errno.ENOTDIR);
+        directory.OnError(tape.End, Errno.ENOENT, Errno.ENOTDIR);
         var file = root.Open(field, path, PathOnly);
         var tree = tape.Add(field, Syscall.open_tree, nothing, "", OpenTree(recursive: false, emptyPath: true));
         tape.Add(field, Syscall.move_mount, tree, "", file, "", MoveByDescriptors);
-        directory.OnError(tape.End, Errno.ENOENT);
+        file.OnError(tape.End, Errno.ENOENT);
         hidden.Next = tape.End;
     }
 }

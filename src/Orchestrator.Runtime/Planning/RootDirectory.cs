@@ -13,8 +13,13 @@ internal sealed class RootDirectory(Tape tape, Step root)
 {
     public Step Descriptor { get; } = root;
 
-    public Step Open(string field, string path, OpenFlags flags, uint mode = 0, bool throughLinks = true) =>
-        tape.Add(field, Syscall.openat2, Descriptor, Relative(path), InRoot(flags, mode, throughLinks ? 0 : ResolveFlags.NoSymlinks), OpenHowSize);
+    public Step Open(string field, string path, OpenFlags flags, uint mode = 0, bool throughLinks = true)
+    {
+        var how = InRoot(flags, mode, throughLinks ? 0 : ResolveFlags.NoSymlinks);
+        var open = tape.Add(field, Syscall.openat2, Descriptor, Relative(path), how, OpenHowSize);
+        // A rename or a mount anywhere on the machine makes the kernel give up at "..", so the call is repeated.
+        return open.OnError(open.Index, Errno.EAGAIN);
+    }
 
     /// <summary>
     /// Attaches a new mount to its path in the container. If <paramref name="onLinks"/> is false, the path must not
