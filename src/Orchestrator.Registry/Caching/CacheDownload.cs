@@ -21,6 +21,8 @@ internal sealed class CacheDownload(long size) : IArrivingBlob
     // The download also counts as a user, so that the file stays open until it ends.
     private int _users = 1;
 
+    public long Size => size;
+
     /// <summary>Opens the file for the clients that read the blob. They can still read it after it was moved into the
     /// store.</summary>
     public void Begin(string path) =>

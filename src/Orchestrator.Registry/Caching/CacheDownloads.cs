@@ -32,6 +32,18 @@ internal sealed class CacheDownloads(CacheContent content, RegistryClient upstre
         return download;
     }
 
+    /// <summary>Returns the size of a blob that is cached or arriving; null for any other.</summary>
+    public long? FindKnownSize(Digest blob)
+    {
+        // A blob enters the cache before its download ends, so this order cannot miss it.
+        lock (_running)
+        {
+            if (_running.TryGetValue(blob, out var download))
+                return download.Size;
+        }
+        return content.Use(blob);
+    }
+
     /// <summary>Returns the size of a blob at the other registry; null if it has none.</summary>
     /// <exception cref="RegistryException"/>
     public Task<long?> FindSizeAsync(ImageReference image, Digest blob, CancellationToken cancellation) =>

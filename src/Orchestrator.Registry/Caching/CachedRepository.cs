@@ -56,7 +56,7 @@ internal sealed class CachedRepository(
     }
 
     public async Task<long?> FindBlobAsync(Digest digest, CancellationToken cancellation) =>
-        content.Use(digest) ?? await AskAsync(() => downloads.FindSizeAsync(image, digest, cancellation));
+        downloads.FindKnownSize(digest) ?? await AskAsync(() => downloads.FindSizeAsync(image, digest, cancellation));
 
     public async Task<IArrivingBlob?> FindArrivingAsync(
         Digest digest, long size, CancellationToken cancellation)

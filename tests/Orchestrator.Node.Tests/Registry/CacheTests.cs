@@ -161,6 +161,35 @@ public sealed class CacheTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_layer_that_is_not_stored_yet_needs_no_further_answer_of_the_other_registry()
+    {
+        await using var cache = await StartAsync();
+        var content = s_image.Blobs[s_image.Layers[0]];
+        var layer = new Uri($"/v2/team/app/blobs/{s_image.Layers[0]}", UriKind.Relative);
+        var mayEnd = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _upstream.Fault = async context =>
+        {
+            if (!HttpMethods.IsGet(context.Request.Method))
+                return false;
+            context.Response.ContentLength = content.Length;
+            await context.Response.Body.WriteAsync(content.AsMemory(0, 1000));
+            await mayEnd.Task.WaitAsync(context.RequestAborted);
+            await context.Response.Body.WriteAsync(content.AsMemory(1000));
+            return true;
+        };
+        using var first = await cache.Client.GetAsync(layer, HttpCompletionOption.ResponseHeadersRead, Stop);
+        _upstream.Fault = context =>
+        {
+            context.Response.StatusCode = StatusCodes.Status500InternalServerError;
+            return Task.FromResult(true);
+        };
+        using var second = await cache.Client.GetAsync(layer, HttpCompletionOption.ResponseHeadersRead, Stop);
+        mayEnd.SetResult();
+        Assert.Equal(HttpStatusCode.OK, second.StatusCode);
+        Assert.Equal(content, await second.Content.ReadAsByteArrayAsync(Stop));
+    }
+
+    [Fact]
     public async Task A_client_waits_while_a_download_starts_over()
     {
         await using var cache = await StartAsync();
