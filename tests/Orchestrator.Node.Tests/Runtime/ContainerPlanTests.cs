@@ -48,7 +48,7 @@ public sealed class ContainerPlanTests
     }
 
     [Fact]
-    public void Every_jump_goes_forward_and_every_result_comes_from_before()
+    public void Every_jump_after_a_success_goes_forward_and_every_result_comes_from_before()
     {
         foreach (var step in Compile(DefaultProfile.Config()).Tape.Steps)
         {
