@@ -45,7 +45,7 @@ internal sealed partial class ServiceRound(
         _moves = new(round, service, _asked);
         HideTwins();
         _rollout = new(round, service, _asked, _views);
-        _groups = new(service, _moves);
+        _groups = new SlotGroups(round.State, service, _moves);
         if (_rollout.ReasonToRollBack() is { } reason)
         {
             Reconciler.ReconcileService(round, round.RollBack(service, reason), isRolledBack: true);
@@ -232,7 +232,7 @@ internal sealed partial class ServiceRound(
     // After a move or a start-first update, the old replica stays until its successor has run for some time. It is not
     // enough that the successor runs, because one that crashes at once also runs for a moment.
     private bool CanGo(Replica other, Replica keeper) => keeper.IsServing()
-        && !round.State.Nodes.GetValueOrDefault(keeper.NodeId).IsSilent()
+        && _groups.IsConfirmed(keeper)
         && (!IsKeptForProof(other, keeper) || _rollout.IsProven(keeper));
 
     // Returns whether the other replica must stay until its successor, "keeper", has run long enough to count as

@@ -1,8 +1,10 @@
+using Orchestrator.Model.State;
+
 namespace Orchestrator.Model.Reconciling;
 
 /// <summary>Sorts the slots that a service asks for into groups by the state of their replicas. The group decides what
 /// happens to a slot.</summary>
-internal sealed class SlotGroups(Service service, Moves moves)
+internal sealed class SlotGroups(ClusterState state, Service service, Moves moves)
 {
     public SlotGroup Of(SlotView view)
     {
@@ -24,5 +26,11 @@ internal sealed class SlotGroups(Service service, Moves moves)
     /// <summary>Sorts replicas of the same version. If the slot has more than one, it should keep the first in this
     /// order.</summary>
     public IEnumerable<Replica> InOrder(IEnumerable<Replica> alike) =>
-        alike.OrderByDescending(r => r.IsServing()).ThenBy(moves.MustLeave).ThenByDescending(r => r.State());
+        alike.OrderByDescending(r => r.IsServing()).ThenBy(moves.MustLeave).ThenByDescending(r => r.State())
+            .ThenByDescending(IsConfirmed);
+
+    /// <summary>Returns whether the replica's node confirms its state. A backup can list a replica as running that has
+    /// ended since, so the node must also have returned after a restore.</summary>
+    public bool IsConfirmed(Replica replica) => state.Nodes.GetValueOrDefault(replica.NodeId) is { } node
+        && node.Answers() && node.RestoreId == (state.Cluster?.RestoreId ?? "");
 }
