@@ -38,7 +38,7 @@ tool: ## orc as a .NET tool, in out/packages: dotnet tool install -g Orchestrato
 test: ## The gate for each change, as root: lint, unit tests, fixed seeds, stored data, kills and a real cluster
 	@scripts/test.sh
 
-test-slow: ## Slow parts: PART="shipped cluster store search data peers release", or those for the changes SINCE=COMMIT
+test-slow: ## Slow parts: PART="cluster manual store ...", or those for the changes SINCE=COMMIT
 	@scripts/test.sh slow $(PART)
 
 test-all: ## The gate and all slow parts

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Orchestrator.Integration;
 
-[Slow(Part.Cluster)]
+[Slow(Part.Manual)]
 public sealed class CourseTests(Lab lab) : LabTest
 {
     [Fact]

@@ -3,7 +3,7 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Runs the example stacks in manifests/ for which the tests have images.</summary>
-[Slow(Part.Cluster)]
+[Slow(Part.Manual)]
 public sealed class ExampleTests(Lab lab) : LabTest
 {
     private const int WebPort = 8080;

@@ -6,7 +6,7 @@ namespace Orchestrator.Integration;
 
 /// <summary>Runs each command of the guides against a real cluster. A file in <c>integration/guides/</c>
 /// prepares the things that a guide's reader has.</summary>
-[Slow(Part.Cluster)]
+[Slow(Part.Manual)]
 public sealed partial class GuideTests(Lab lab) : LabTest
 {
     private const string Host = "agent1", Stack = "shop";

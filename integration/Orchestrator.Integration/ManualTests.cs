@@ -4,7 +4,7 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Runs the commands of the README and compares their output.</summary>
-[Slow(Part.Cluster)]
+[Slow(Part.Manual)]
 public sealed partial class ManualTests(Lab lab) : LabTest
 {
     private const string Stack = "hello", Page = "README.md";

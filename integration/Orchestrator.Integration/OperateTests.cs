@@ -3,7 +3,7 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>Installs, loses and restores a cluster as the manual says.</summary>
-[Slow(Part.Cluster)]
+[Slow(Part.Manual)]
 public sealed class OperateTests
 {
     [Fact]

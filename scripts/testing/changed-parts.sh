@@ -11,8 +11,8 @@ parts_of() { # FILE
   case ${1/Orchestrator./} in
     docs/tutorial.md | docs/operating/recovery.md) echo release ;;
     docs/reference/isolation.md | src/Model/Isolating/Level*) echo cluster peers ;;
-    README.md | docs/*) echo cluster ;;
-    manifests/*) echo shipped cluster ;;
+    README.md | docs/*) echo manual ;;
+    manifests/*) echo shipped manual ;;
     *.md | site/* | bench/* | tests/Lint/*) ;;
     src/*.csproj) echo shipped release ;;
     src/*/Standbys/* | src/*/Volumes/*) echo shipped search data cluster peers release ;;
@@ -50,5 +50,8 @@ parts_of() { # FILE
   esac
 }
 
+# The examples of the manual run on a cluster, so what concerns that part concerns them, too.
+with_manual() { sed 's/cluster/& manual/'; }
+
 { git diff --name-only --no-renames "$1" --; git ls-files --others --exclude-standard; } |
-  while read -r file; do parts_of "$file"; done | tr ' ' '\n' | sort -u | xargs
+  while read -r file; do parts_of "$file"; done | with_manual | tr ' ' '\n' | sort -u | xargs

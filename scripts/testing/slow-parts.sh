@@ -1,7 +1,7 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
-parts=(shipped cluster store search data weather peers release arm nftables)
+parts=(shipped cluster manual store search data weather peers release arm nftables)
 declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080
-  [weather]=1320 [arm]=3600 [nftables]=600)
+  [manual]=600 [weather]=1320 [arm]=3600 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
 marked() { # PART
@@ -13,6 +13,7 @@ marked() { # PART
 
 part_shipped() { short integration/Orchestrator.Integration; marked shipped; }
 part_cluster() { marked cluster; }
+part_manual() { marked manual; }
 part_store() { marked store; }
 part_data() { marked data; }
 part_weather() { marked weather; }
@@ -56,7 +57,7 @@ fetch_for_parts() {
   for part in "${chosen[@]}"; do
     case $part in
       shipped) scripts/setup.sh peers ;;
-      cluster) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask ;;
+      cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/tools/arm64-image.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server worker &&

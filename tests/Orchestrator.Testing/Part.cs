@@ -5,6 +5,7 @@ public enum Part
 {
     Shipped,
     Cluster,
+    Manual,
     Store,
     Search,
     Data,
