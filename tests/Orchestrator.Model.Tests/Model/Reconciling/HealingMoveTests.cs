@@ -44,6 +44,31 @@ public sealed class HealingMoveTests
         Assert.Equal(old, _cluster.Live("web").Single().Id);
     }
 
+    [Fact]
+    public void The_old_replica_stays_while_a_partition_hides_its_successor()
+    {
+        string[] hidden = ["b", "c", "d"];
+        _cluster.Apply(Specs.Service("web").With(web => web.Update = new RolloutPolicy { MonitorMs = 10_000 }));
+        var old = _cluster.Live("web").Single().Id;
+        Array.ForEach(hidden, node => _cluster.AddNode(node));
+        _cluster.Drain("a");
+        _cluster.Settle();
+        var successor = _cluster.Live("web").Single(replica => replica.Id != old);
+
+        _cluster.Cut(hidden);
+        _cluster.Step();
+        _cluster.Skip(20_000);
+        _cluster.Step();
+
+        Assert.Equal(NodeStatus.NodeDown, _cluster.State.Nodes[successor.NodeId].Status);
+        Assert.True(_cluster.State.Replicas[successor.Id].IsServing());
+        Assert.Equal(DesiredState.DesiredRunning, _cluster.State.Replicas[old].Desired);
+
+        _cluster.Return(hidden);
+        _cluster.Settle(patienceMs: 60_000);
+        Assert.Equal(successor.Id, _cluster.Live("web").Single().Id);
+    }
+
     [Theory]
     [InlineData("a volume")]
     [InlineData("a stable identity")]
