@@ -10,7 +10,9 @@ public sealed class PullsFirstTests(Lab lab) : LabTest
     public async Task Without_the_new_image_the_old_replica_serves_on_and_the_update_follows_when_the_registry_is_back()
     {
         (await lab.PushAsync("fresh:1", "--cmd", "true")).Succeeded();
-        (await lab.ApplyAsync(Web("busybox:1"))).Succeeded();
+        // No node has the first image either, so each run begins the update with an open connection to the registry.
+        (await lab.PushAsync("earlier:1", "--cmd", "false")).Succeeded();
+        (await lab.ApplyAsync(Web("earlier:1"))).Succeeded();
         await ReachRegistryAsync(may: false);
         try
         {
@@ -32,10 +34,13 @@ public sealed class PullsFirstTests(Lab lab) : LabTest
     }
 
     // Allows or blocks access to the registry for agents. Servers can always reach it.
+    // Open connections get a reset, because a pull waits for minutes on one that only falls silent.
     private async Task ReachRegistryAsync(bool may)
     {
+        const string Block = "add table ip cut; add chain ip cut out { type filter hook output priority -200; }; "
+            + "add rule ip cut out ip daddr 10.99.0.254 tcp dport 5000 reject with tcp reset";
         foreach (var agent in Lab.Agents)
-            (await lab.ScriptAsync("run", agent, "ip", "rule", may ? "del" : "add", "pref", "50", "to", "10.99.0.254", "ipproto", "tcp", "dport", "5000", "prohibit")).Succeeded();
+            (await lab.ScriptAsync("run", agent, "nft", may ? "delete table ip cut" : Block)).Succeeded();
     }
 
     private string Web(string image) => $"""
