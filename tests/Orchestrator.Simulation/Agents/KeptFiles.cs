@@ -26,6 +26,13 @@ internal sealed class KeptFiles(SimulatedAgent agent)
         },
     };
 
+    /// <summary>Forgets the orders of an earlier session, as the agent does.</summary>
+    public void BeginSession()
+    {
+        if (_orders is not null)
+            _orders = new DataOrders();
+    }
+
     public void Apply(DataOrders orders)
     {
         if (_orders is null)

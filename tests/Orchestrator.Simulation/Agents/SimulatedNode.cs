@@ -14,15 +14,19 @@ internal sealed class SimulatedNode(SimulatedAgent agent, SimulatedDispatcher se
 
     public string TunnelKey => "";
 
-    public Register Introduce() => new()
+    public Register Introduce()
     {
-        NodeId = agent.NodeId,
-        Hostname = agent.NodeId,
-        Description = agent.Machine.Description,
-        Labels = { agent.Machine.Labels },
-        Process = agent.Cluster.ExtendsLeases ? agent.Process : "",
-        Stop = agent.Stop ?? PlannedStop.StopNone,
-    };
+        agent.Files.BeginSession();
+        return new Register
+        {
+            NodeId = agent.NodeId,
+            Hostname = agent.NodeId,
+            Description = agent.Machine.Description,
+            Labels = { agent.Machine.Labels },
+            Process = agent.Cluster.ExtendsLeases ? agent.Process : "",
+            Stop = agent.Stop ?? PlannedStop.StopNone,
+        };
+    }
 
     public void Accept(Registered registered)
     {
