@@ -3,7 +3,7 @@ using Xunit;
 namespace Orchestrator.Integration;
 
 /// <summary>These tests have a lab of their own, because they leave its agents with other flags.</summary>
-[Slow(Part.Cluster)]
+[Slow(Part.Data)]
 public sealed class StandbyFailureTests : IAsyncLifetime
 {
     private readonly Lab _lab = new() { ServerCount = 1 };

@@ -30,7 +30,7 @@ parts_of() { # FILE
     src/Http/* | src/Passwords/*) echo cluster peers ;;
     src/Model/Changes/* | src/Model/State/* | src/Model/*Changes.cs) echo search cluster release ;;
     src/Transport/* | src/Model/Fencing/* | src/Control/Dispatching/* | src/Control/Nodes/* | src/Agent/Session/*)
-      echo shipped search cluster weather ;;
+      echo shipped search data cluster weather ;;
     integration/Link/*) echo weather ;;
     integration/LoopFaults/*) ;;
     src/Model/* | src/Control/*) echo search cluster ;;

@@ -1,6 +1,6 @@
 # Sourced by test.sh: the slow parts, which use the programs as they ship. A failed part does not end the run.
 parts=(shipped cluster manual store search data weather peers release arm nftables)
-declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=780 [peers]=720 [release]=1080
+declare -A budgets=([shipped]=360 [cluster]=1200 [store]=720 [search]=240 [data]=1500 [peers]=720 [release]=1080
   [manual]=600 [weather]=1320 [arm]=3600 [nftables]=600)
 
 # Runs the tests that are marked for a part, in whichever project they are.
@@ -58,6 +58,7 @@ fetch_for_parts() {
     case $part in
       shipped) scripts/setup.sh peers ;;
       cluster | manual) scripts/setup.sh peers && scripts/images.sh debian postgres nginx flask ;;
+      data) scripts/setup.sh peers && scripts/images.sh postgres ;;
       peers) scripts/setup.sh peers && scripts/conda.sh && scripts/docker-peer.sh >/dev/null ;;
       arm) scripts/setup.sh arm64 machines && scripts/images.sh server && scripts/tools/arm64-image.sh >/dev/null ;;
       release) scripts/setup.sh v2 machines peers && scripts/images.sh guest storage server worker &&
