@@ -1,9 +1,13 @@
 #!/usr/bin/env bash
 # Makes the three programs as they ship, in out/bin. A program that is newer than all of its sources is skipped.
-#   publish.sh [--quick | --for amd64|arm64] [PROGRAM...]
+#   publish.sh [--for amd64|arm64] [PROGRAM...]
+#   publish.sh --plain|--quick [--no-build]
 # With --for, the last line names the directory of the programs. Those for another architecture are in out/bin-ARCH.
-# With --quick, out/quick gets programs that take less time to compile. That orcd is a ReadyToRun program, which needs
-# the SDK's runtime. That orc is not optimized. The container runtime is always the one that ships.
+# The second form takes less time. Its programs come from one build, and need the SDK's runtime:
+#   --plain     out/plain has orc and orcd as the C# compiler has left them
+#   --quick     out/quick has programs that start sooner, for tests that start them often
+#   --no-build  the solution has just been built
+# The container runtime is always the one that ships, because it cannot run on the JIT compiler.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_TieredPGO=0
@@ -44,44 +48,76 @@ compile_for() { # ARCHITECTURE
   SqliteLibrary=$(unpacked bookworm "$1" libsqlite3-dev)/usr/lib/$triplet/libsqlite3.a
 }
 
-# The switches are those of the programs that ship, so that code which needs reflection fails here, too.
-publish_ready_to_run() { # PROGRAM FILE
-  is_new "$2" "$1" && return
-  echo "compiling $1"
-  dotnet publish "${projects[$1]}" -c Release -r "$(runtime_of "$native")" --self-contained false \
-    -o "$(dirname "$2")" -p:PublishAot=false -p:PublishReadyToRun=true -p:DynamicCodeSupport=false \
-    -p:EventSourceSupport=false -p:JsonSerializerIsReflectionEnabledByDefault=false -v quiet -nologo
-  touch "$2"
-}
+built() { echo "${projects[$1]}/bin/Release/net10.0"; } # PROGRAM
 
-# Tests start orc very often, and a ReadyToRun program spends most of such a short life in the JIT compiler.
-publish_unoptimized() { # PROGRAM FILE
+# Without the runtime's name in its paths, the SDK finds the assemblies of the build.
+publish_built() { # PROGRAM FILE [OPTION...]
   is_new "$2" "$1" && return
-  echo "compiling $1"
-  dotnet publish "${projects[$1]}" -c Release -o "out/publish/quick-$1" -p:IsQuick=true -v quiet -nologo
+  echo "compiling $1 ahead of time"
+  dotnet publish "${projects[$1]}" -c Release --no-build -p:AppendRuntimeIdentifierToOutputPath=false \
+    -o "out/publish/quick-$1" "${@:3}" -v quiet -nologo
   install -D -m 755 "out/publish/quick-$1/$1" "$2"
 }
 
-publish_quickly() { # PROGRAM
-  [ ! -L out/quick ] || rm out/quick
-  case $1 in
-    orc-runtime) publish "$1"; install -CD -m 755 "out/bin/$1" "out/quick/$1" ;;
-    orc) publish_unoptimized "$1" out/quick/orc ;;
-    orcd) publish_ready_to_run "$1" "out/quick/$1" ;;
-  esac
+# Copies the files of a build whose time differs from that of their copy, and prints the new copies.
+copy_built() { # PROGRAM DIRECTORY
+  local file from
+  from=$(built "$1")
+  while read -r file; do
+    [[ $from/$file -nt $2/$file || $from/$file -ot $2/$file ]] || continue
+    install -Dp -m 755 "$from/$file" "$2/$file"
+    echo "$2/$file"
+  done < <(find "$from" \( -name native -o -name 'linux-*' -o -name '*.xml' \) -prune -o -type f -printf '%P\n')
 }
 
-action=publish target=
+# The tests use little of the large packages, so compiling all of them would waste time.
+make_ready_to_run() { # The input names the files.
+  local assemblies assembly packages version skipped='BouncyCastle|MailKit|MimeKit|SharpCompress|Drawing|Zstd|runtimes/'
+  mapfile -t assemblies < <(grep '\.dll$' | grep -vE "$skipped")
+  [ ${#assemblies[@]} -gt 0 ] || return 0
+  echo "compiling orcd for a quick start"
+  packages=$(dotnet msbuild "${projects[orcd]}" -getProperty:NuGetPackageRoot)
+  version=$(dotnet msbuild "${projects[orcd]}" -getProperty:BundledNETCoreAppPackageVersion)
+  "$packages/microsoft.netcore.app.crossgen2.$(runtime_of "$native")/$version/tools/crossgen2" "${assemblies[@]}" \
+    -O --single-file-compilation --out-near-input -r "$(built orcd)/*.dll" \
+    -r "$DOTNET_ROOT/shared/Microsoft.NETCore.App/$version/*.dll" \
+    -r "$DOTNET_ROOT/shared/Microsoft.AspNetCore.App/$version/*.dll" >/dev/null
+  for assembly in "${assemblies[@]}"; do
+    touch -r "$assembly" "${assembly%.dll}.ni.dll"
+    mv "${assembly%.dll}.ni.dll" "$assembly"
+  done
+}
+
+publish_plain() {
+  copy_built orc out/plain >/dev/null
+  copy_built orcd out/plain >/dev/null
+}
+
+# A ReadyToRun orc would spend most of its short life in the JIT compiler, so it is native, but not optimized.
+publish_quick() {
+  copy_built orcd out/quick | make_ready_to_run
+  publish_built orc out/quick/orc -p:IsQuick=true
+}
+
+publish_from_one_build() { # plain|quick [--no-build]
+  [ "${2:-}" = --no-build ] ||
+    dotnet msbuild scripts/programs.slnf -restore -maxCpuCount -p:Configuration=Release -v:quiet -nologo
+  publish_built orc-runtime out/bin/orc-runtime
+  install -CD -m 755 out/bin/orc-runtime "out/$1/orc-runtime"
+  "publish_$1"
+}
+
+target=
 SqliteLibrary=/usr/lib/$(triplet_of "$native")/libsqlite3.a
 export SqliteLibrary
 case ${1:-} in
-  --quick) action=publish_quickly; shift ;;
+  --plain | --quick) compiler publish_from_one_build "${1#--}" "${2:-}"; exit ;;
   --for) target=${2:?publish: --for needs amd64 or arm64}; shift 2 ;;
 esac
 [ "${target:-$native}" = "$native" ] || compile_for "$target"
 [ $# -gt 0 ] || set -- orcd orc-runtime orc
 for program in "$@"; do
   : "${projects[$program]:?publish: unknown program $program; one of: ${!projects[*]}}"
-  compiler $action "$program"
+  compiler publish "$program"
 done
 [ -z "$target" ] || echo "$bin"

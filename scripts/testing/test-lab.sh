@@ -9,11 +9,11 @@ cd "$(dirname "$0")/../.."
 . scripts/testing/suites.sh
 unset ORC_TEST_LABS
 shown=without_routine
-export ORC_LAB=${ORC_LAB:-/tmp/orc-test-lab} ORC_BIN=$PWD/out/quick
+export ORC_LAB=${ORC_LAB:-/tmp/orc-test-lab} ORC_BIN=$PWD/out/plain
 tests=integration/Orchestrator.Integration
 
 scripts/setup.sh build test && scripts/images.sh busybox && scripts/runsc.sh >/dev/null &&
-  scripts/publish.sh --quick || exit 1
+  scripts/publish.sh --plain || exit 1
 dotnet build $tests -c Release -v quiet -nologo >"$work/build" 2>&1 || { cat "$work/build"; exit 1; }
 if [ -e "$ORC_LAB/prefix" ] && [ -n "$(find "$ORC_BIN" -newer "$ORC_LAB/prefix" -print -quit)" ]; then
   integration/lab.sh down "$ORC_LAB"
