@@ -202,8 +202,8 @@ start() {
       [ -e "$dir/$host/data/joined" ] || join=(--join "10.99.0.$(first_server):4600" --token "$(token server)")
       ;;
     agent*)
-      join=(--join "$(seq -s, -f '10.99.0.%g:4600' "$(first_server)" "$(last_server)")" --token "$(token agent)"
-        --run-dir "$dir/$host/run" --cgroup-parent "$(prefix)-$host")
+      join=(--join "$(seq -s, -f '10.99.0.%g:4600' "$(first_server)" "$(last_server)")"
+        --token "${agent_token:-$(token agent)}" --run-dir "$dir/$host/run" --cgroup-parent "$(prefix)-$host")
       ;;
   esac
   if [ -d "$dir/$host/bin" ]; then
@@ -245,9 +245,10 @@ new_servers() { # FLAGS...
 }
 
 up() { # SERVERS AGENTS
-  local agents=$2 host
+  local agents=$2 host agent_token
   make_network "$1" "$agents"
   start_servers
+  agent_token=$(token agent)
   for host in $(seq -f 'agent%g' 1 "$agents"); do start "$host"; done
   await "$agents ready nodes" nodes_ready_are "$agents"
 }

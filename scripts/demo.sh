@@ -7,16 +7,17 @@ began=$SECONDS
 [ "$(id -u)" -eq 0 ] || { echo "demo: containers and network namespaces need root: sudo make demo" >&2; exit 1; }
 say() { printf '\n\033[1m[%3d s] %s\033[0m\n' $((SECONDS - began)) "$*"; }
 . scripts/sdk.sh
+short_lived
 . integration/checks.sh
 
-say "Making two images from Debian's packages, and compiling the programs (minutes at first, then cached)"
+say "Compiling the programs, and making two images from this machine's files (minutes at first, then cached)"
 scripts/setup.sh build
-{ scripts/setup.sh demo && scripts/images.sh flask redis; } &
+{ scripts/setup.sh demo && scripts/images.sh python redis; } &
 images=$!
 trap 'kill $images 2>/dev/null || true' EXIT
 # The analyzers are the work of `make test`.
-RunAnalyzers=false scripts/publish.sh --quick
-export ORC_BIN=$PWD/out/quick ORC_LAB_OWN_FILES=1
+RunAnalyzers=false scripts/publish.sh --plain
+export ORC_BIN=$PWD/out/plain ORC_LAB_OWN_FILES=1 ORC_LAB_PAUSE=0.5
 wait $images
 
 dir=${DEMO_DIR:-/tmp/orc-demo}
@@ -28,6 +29,7 @@ on_worker() {
     $lab run "$dir" agent1 env -C "$dir/agent1" "$ORC_BIN/orc" "$@"
 }
 from_outside() { $lab run "$dir" client curl -sS --max-time 5 "$@"; }
+is_healed() { [ "$(orc ps hits | grep ' web\.' | grep -v " $victim " | grep -c ' running ')" -eq 3 ]; }
 clean_up() { [ -n "${KEEP:-}" ] || { say "Cleaning up"; $lab down "$dir"; }; }
 
 $lab down "$dir"
@@ -38,14 +40,14 @@ orc cluster info
 orc node ls
 
 say "The first worker gets two images as files"
-cp -L "$dir/admin.json" .cache/images/{flask,redis}.tar "$dir/agent1/"
-on_worker import flask.tar flask:1
+cp -L "$dir/admin.json" .cache/images/{python,redis}.tar "$dir/agent1/"
+on_worker import python.tar python:3
 on_worker import redis.tar demo/redis:8
 
 say "orc apply on a laptop without root and agent builds the third one there, and the other workers copy them"
 orc node label agent1 orc.build=true
 cp -r manifests "$dir/laptop/"
-BASE=flask:1 REGISTRY=demo orc apply -f manifests/hits/compose.yaml
+BASE=python:3 REGISTRY=demo orc apply -f manifests/hits/compose.yaml
 orc ps
 
 say "Every node answers on the published port"
@@ -56,17 +58,15 @@ before=$(from_outside http://10.99.0.11:8080/hits)
 keeps_redis=$(orc ps hits -o json | tr -d '\n' | sed 's/{ *"id"/\n&/g' | grep '"service": *"redis"' | sed -n 's/.*"node": *"\([^"]*\)".*/\1/p' | head -1)
 victim=$(printf 'agent1\nagent2\nagent3\n' | grep -vx "$keeps_redis" | head -1)
 say "The machine $victim loses power (redis and its volume are on $keeps_redis)"
-lost=$(date +%s%N)
+lost=$SECONDS
 $lab power-off "$dir" "$victim"
-# Of what lasts: the replacement may run before the next look.
-until orc node ls | grep " $victim " | grep -qE ' (silent|down) '; do sleep 0.05; done
-noticed=$(date +%s%N)
-until [ "$(orc ps hits | grep ' web\.' | grep -v " $victim " | grep -c ' running ')" -eq 3 ]; do sleep 0.05; done
-healed=$(date +%s%N)
+await "silence of $victim" eval "orc node ls | grep ' $victim ' | grep -E ' (silent|down) '"
+noticed=$SECONDS
+await "replacement" is_healed
+healed=$SECONDS
 orc ps
 after=$(from_outside "http://10.99.0.$((10 + ${keeps_redis#agent})):8080/hits")
-say "Traffic avoids it after $(((noticed - lost) / 1000000)) ms," \
-  "all replicas run again after $(((healed - lost) / 1000000)) ms;" \
+say "Traffic avoids it after $((noticed - lost)) s, all replicas run again after $((healed - lost)) s;" \
   "$before hits before, $after after: none forgotten"
 [ "$after" -ge "$before" ] || { echo "hits were forgotten" >&2; exit 1; }
 

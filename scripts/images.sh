@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the root file systems of the demo's and the tests' images from Debian itself, once: .cache/images/NAME.tar.
 #   scripts/images.sh NAME...
-# Names: busybox debian flask nginx redis postgres tutorial guest storage server worker dnf guarded trixie
+# Names: busybox debian flask nginx redis python postgres tutorial guest storage server worker dnf guarded trixie
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 cache=$root/.cache/images
@@ -20,25 +20,46 @@ make_busybox() {
   done
   printf 'root:x:0:0:root:/root:/bin/sh\nwww:x:33:33:www:/:/bin/sh\n' >"$tree/etc/passwd"
   printf 'root:x:0:\nwww:x:33:\n' >"$tree/etc/group"
-  tar -C "$tree" -cf "$1" .
-  rm -rf "$tree"
+  pack "$tree" "$1"
 }
 
-# Debian's PostgreSQL as it is installed here, with the libraries that it needs, on top of busybox.
-make_postgres() {
-  local tree file programs=/usr/lib/postgresql/15
-  "$0" busybox
+# Prints a new directory with busybox, with files of this machine, and with the libraries that these need.
+borrow() { # PATH...
+  local tree library
+  "$0" busybox >&2
   tree=$(mktemp -d)
   tar -C "$tree" -xf "$cache/busybox.tar"
-  tar -C / --exclude='*/bitcode' --exclude='llvmjit*' -cf - ".$programs" ./usr/bin/{flock,setpriv} ./usr/share/postgresql/15 ./usr/share/zoneinfo/Etc | tar -C "$tree" -xf -
-  while read -r file; do
-    mkdir -p "$tree$(dirname "$file")"
-    cp -L "$file" "$tree$file"
-  done < <(ldd /usr/bin/{flock,setpriv} $programs/bin/* $programs/lib/{dict_snowball,libpqwalreceiver,plpgsql}.so | grep -oE '/[^ ]+ \(0x' | cut -d' ' -f1 | sort -u)
+  tar -C / --exclude={'*/bitcode','llvmjit*','python3*/config-*'} -cf - "${@/#/.}" | tar -C "$tree" -xf -
+  while read -r library; do
+    mkdir -p "$tree$(dirname "$library")"
+    cp -L "$library" "$tree$library"
+  done < <(find "$tree/usr" -type f \( -executable -o -name '*.so' \) -exec ldd {} + 2>/dev/null |
+    grep -oP '/[^ ]+(?= \(0x)' | sort -u)
+  echo "$tree"
+}
+pack() { tar -C "$1" -cf "$2" . && rm -rf "$1"; } # DIRECTORY FILE
+
+make_postgres() {
+  local tree
+  tree=$(borrow /usr/{lib,share}/postgresql/15 /usr/bin/{flock,setpriv} /usr/share/zoneinfo/Etc)
   echo 'postgres:x:70:70:postgres:/var/lib/postgresql:/bin/sh' >>"$tree/etc/passwd"
   echo 'postgres:x:70:' >>"$tree/etc/group"
-  tar -C "$tree" -cf "$1" .
-  rm -rf "$tree"
+  pack "$tree" "$1"
+}
+
+# The server is another name of a program of redis-tools. That package installs no service on this machine.
+make_redis() {
+  local tree
+  tree=$(borrow /usr/bin/redis-{check-rdb,cli})
+  ln -s redis-check-rdb "$tree/usr/bin/redis-server"
+  pack "$tree" "$1"
+}
+
+make_python() {
+  local tree python modules=(flask werkzeug jinja2 markupsafe itsdangerous click redis packaging)
+  python=$(readlink -f /usr/bin/python3)
+  tree=$(borrow /usr/bin/python3 "$python" "${python/bin/lib}" "${modules[@]/#//usr/lib/python3/dist-packages/}")
+  pack "$tree" "$1"
 }
 
 debian() { # FILE PACKAGES [HOOK...]
@@ -100,7 +121,6 @@ make_guarded() {
 }
 make_storage() { debian "$1" "$machine,nfs-kernel-server,samba,apparmor"; }
 make_trixie() { release=trixie debian "$1" "$machine"; }
-make_redis() { debian "$1" redis-server; }
 
 for name in "$@"; do
   [ -s "$cache/$name.tar" ] && [ "$cache/$name.tar" -nt "$0" ] && continue

@@ -5,8 +5,8 @@ set -euo pipefail
 
 declare -A packages=(
   [build]="gcc libc6-dev zlib1g-dev libsqlite3-dev"
-  [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 mmdebstrap docker-registry curl util-linux procps socat
-    btrfs-progs"
+  [demo]="gcc libc6-dev zlib1g-dev iproute2 libnftables1 docker-registry curl util-linux procps socat
+    btrfs-progs busybox-static python3-flask python3-redis redis-tools"
   [test]="faketime runc strace gcc libc6-dev zlib1g-dev iproute2 nftables libnftables1 docker-registry busybox-static
     curl util-linux bsdutils git procps iputils-ping bzip2 xz-utils zstd openssl tini pebble prometheus systemd
     chromium-headless-shell fonts-dejavu-core python3-aiosmtpd oathtool btrfs-progs e2fsprogs jq mmdebstrap
