@@ -10,6 +10,7 @@ verb=$1 version=$2 dir=$3
 archive=$root/integration/stored/$version.tar.gz
 disk=$dir/disks/server1/root
 registry=10.99.0.254:5000
+kept_comment='Only the kept text has this comment.'
 
 # From 0.3.0 on, the data is that of a server and two workers: agent1 owns a volume whose standby is agent2.
 case $version in
@@ -21,6 +22,7 @@ esac
 case $version in
   0.[123].0) first_day=2025-05-30 ;;
   0.4.0) first_day=2026-12-29 ;;
+  0.5.0) first_day=2026-12-31 ;;
 esac
 day() { date -ud "$first_day + $1 days" +%F; } # NUMBER
 
@@ -187,6 +189,60 @@ record_incremental() {
   orc volume backup now shop_data
 }
 
+apply_depot() { # STACK VOLUME EDITION
+  cat >"$disk/srv/depot.yaml" <<END
+name: $1
+services:
+  db:
+    image: $registry/text:1
+    command: [/busybox, sleep, "100000"]
+    stop_signal: SIGKILL
+    environment: {EDITION: $3}
+    volumes: ["$2:/data", "/bin/busybox:/busybox:ro"]
+volumes: {$2: }
+END
+  orc apply -f depot.yaml
+}
+expect_depot() { expect "^$1\$" exec archive/db.1 /busybox cat /data/file; } # TEXT
+
+record_renames() {
+  apply_depot depot files first
+  orc exec depot/db.1 /busybox sh -c 'printf renamed >/data/file'
+  orc volume rename depot_files depot_papers
+  apply_depot depot papers first
+  orc stack rename depot archive
+  apply_depot archive papers first
+  expect_depot renamed
+}
+
+# The certificate has the date of the programs, which curl does not share.
+call() { # METHOD BODY
+  local header=$dir/header
+  echo "authorization: Bearer $(orc token create "script-$verb" --role notes=deployer --ttl 1h)" >"$header"
+  lab run client curl -fsS --insecure --retry 30 --retry-delay 1 --retry-all-errors -H "@$header" \
+    "https://10.99.0.1:4603/v1/Api/$1" -d "$2"
+}
+
+record_text() {
+  local compose="# $kept_comment
+services: {web: {image: '$registry/pause:1', command: [/pause], stop_signal: SIGKILL, env_file: web.env}}"
+  orc api enable
+  call ApplyCompose "$(jq -n --arg compose "$compose" \
+    '{stack: "notes", compose: $compose, files: {"web.env": "MODE=kept"}, wait: true, mustBeKept: true}')" |
+    grep -q VERDICT_STATE_UP || fail "the text is not applied"
+}
+
+record_variables() {
+  echo GREETING=hello >"$disk/srv/site.env"
+  orc git variables set site site.env
+  orc git sync site
+}
+
+record_everything() {
+  mkdir "$disk/srv/everything"
+  orc cluster backup schedule /srv/everything --all --at yearly --password-file password
+}
+
 record() {
   local host places=(server1/root/{srv,var/lib/orchestrator} agent{1,2}/root/var/lib/orchestrator)
   printf 'image ' >"$dir/text"
@@ -199,6 +255,7 @@ record() {
   apply second
   orc exec shop/db.1 /busybox sh -c 'printf "volume " >/data/file'
   if is_from 0.4.0; then record_source; record_preview; record_incremental; record_sleep; fi
+  if is_from 0.5.0; then record_renames; record_text; record_variables; record_everything; fi
   [ "$version" = 0.1.0 ] || orc cluster backup cluster.backup --password-file password
   # Free blocks of a pool would make the archive large.
   for host in $(seq -f 'agent%g' $workers); do lab run "$host" fstrim /var/lib/orchestrator/volumes/.pool; done
@@ -216,7 +273,9 @@ check() {
   orc rollout undo shop/db --to 1
   expect '^first image volume config a test secret$' "${show[@]}"
   if is_from 0.4.0; then check_sleep; check_preview; check_incremental; check_source; fi
-  [ "$version" = 0.1.0 ] || check_backup
+  if is_from 0.5.0; then check_renames; check_text; expect GREETING git variables ls site; check_everything; fi
+  [ "$version" = 0.1.0 ] || check_backup cluster.backup new
+  if is_from 0.5.0; then check_backup /srv/everything newer; fi
   echo "the data is whole"
 }
 
@@ -271,12 +330,29 @@ check_source() {
   expect "${commit:0:8}" git show site
 }
 
-check_backup() {
+# A new replica must find the files, which still have the first names on their node.
+check_renames() {
+  apply_depot archive papers second
+  expect_depot renamed
+}
+
+check_text() {
+  local found
+  found=$(call ExportStack '{"stack": "notes", "withText": true}' | jq -r '.text | .compose, .files["web.env"]')
+  [[ $found = *"$kept_comment"*MODE=kept ]] || fail "the kept text: expected its comment and its file, found: $found"
+}
+
+check_everything() {
+  orc exec archive/db.1 /busybox sh -c 'printf spoiled >/data/file'
+  orc cluster restore archive --replace
+  expect_depot renamed
+}
+
+check_backup() { # BACKUP DATA-DIRECTORY
   lab kill server1
-  start server1 server --data-dir /srv/new --advertise 10.99.0.1 \
-    --restore cluster.backup --restore-password-file password
-  expect 'EDITION.*second' --context new/admin.json service ls -o json
-  expect password --context new/admin.json secret ls
+  start server1 server --data-dir "/srv/$2" --advertise 10.99.0.1 --restore "$1" --restore-password-file password
+  expect 'EDITION.*second' --context "$2/admin.json" service ls -o json
+  expect password --context "$2/admin.json" secret ls
 }
 
 ORC_LAB_OWN_FILES=1 lab net 1 $workers
