@@ -21,7 +21,7 @@ part_peers() { ORC_LAUNCHES=${ORC_LAUNCHES:-300} marked peers; }
 part_release() { marked release; emulated_machines; }
 part_arm() { suite_seconds=9900 marked arm; }
 
-# The gate's tests of networks and of the cluster run again, with the oldest libnftables that we support.
+# CI's tests of networks and of the cluster run again, with the oldest libnftables that we support.
 part_nftables() {
   local around=scripts/tools/old-nftables.sh
   short tests/Orchestrator.Node.Tests -namespace Orchestrator.Tests.Engine.Networks \
@@ -66,7 +66,8 @@ fetch_for_parts() {
         scripts/images.sh nginx postgres tutorial && scripts/tools/release.sh 90d4c25 >/dev/null &&
         scripts/tools/release.sh cd175a1b --single-files >/dev/null &&
         scripts/tools/release.sh 80023c7f --single-files >/dev/null &&
-        scripts/tools/release.sh 1ee0eba8 --single-files >/dev/null ;;
+        scripts/tools/release.sh 1ee0eba8 --single-files >/dev/null &&
+        scripts/tools/release.sh 6e97763e --single-files >/dev/null ;;
     esac || return
   done
 }
