@@ -5,6 +5,7 @@ namespace Orchestrator.Integration;
 public sealed class AccessTests(Lab lab) : LabTest
 {
     [Fact]
+    [AfterGate]
     public async Task A_revoked_context_is_refused_and_other_contexts_work()
     {
         var context = Path.Combine(lab.Laptop, $"{Name}.json");

@@ -20,6 +20,7 @@ public sealed class AgentLoopTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
+    [AfterGate]
     public async Task A_fault_in_each_loop_in_turn_ends_no_session_and_no_other_loop()
     {
         Lab.NeedsRoot();

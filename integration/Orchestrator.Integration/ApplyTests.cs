@@ -6,6 +6,7 @@ namespace Orchestrator.Integration;
 public sealed class ApplyTests(Lab lab) : LabTest
 {
     [Fact]
+    [AfterGate]
     public async Task A_migration_that_fails_stops_the_pipeline()
     {
         var file = $"""

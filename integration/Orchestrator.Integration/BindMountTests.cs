@@ -19,6 +19,7 @@ public sealed class BindMountTests(Lab lab) : LabTest
         """;
 
     [Fact]
+    [AfterGate]
     public async Task A_directory_moves_with_its_services_and_is_restored()
     {
         (await lab.ApplyAsync(Compose().Replace(", \"rows:/rows\"", ""))).Succeeded();

@@ -6,6 +6,7 @@ namespace Orchestrator.Integration;
 public sealed class BuildTests(Lab lab) : LabTest
 {
     [Fact]
+    [AfterGate]
     public async Task An_image_that_one_worker_builds_runs_there_by_hand_and_as_a_service_on_all_nodes()
     {
         var project = Directory.CreateDirectory(Path.Combine(lab.Laptop, Name)).FullName;

@@ -8,6 +8,7 @@ public sealed class BuiltImageTests(Lab lab) : LabTest
     private readonly BuiltProject _project = new(lab);
 
     [Fact]
+    [AfterGate]
     public async Task An_earlier_version_returns_after_a_prune_and_a_drain_of_its_builder()
     {
         await _project.WriteAsync(Name, Port);

@@ -16,6 +16,7 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
         """;
 
     [Fact]
+    [AfterGate]
     public async Task A_step_runs_once_and_peers_that_listen_on_their_names_become_healthy_together()
     {
         (await lab.ApplyAsync($$"""
@@ -43,6 +44,7 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
     }
 
     [Fact]
+    [AfterGate]
     public async Task Hooks_run_in_their_order_with_their_own_user_and_rights()
     {
         string File(int version) => $$"""
@@ -69,6 +71,7 @@ public sealed class ComposeMeaningTests(Lab lab) : LabTest
     }
 
     [Fact]
+    [AfterGate]
     public async Task A_sidecar_shares_all_with_its_owner_and_is_replaced_with_it()
     {
         (await lab.ApplyAsync($$"""

@@ -8,6 +8,7 @@ public sealed class DashboardTests(Lab lab) : LabTest
     private const string Image = "apps/base:1";
 
     [Fact]
+    [AfterGate]
     public async Task A_user_finds_a_crash_rolls_back_applies_a_file_and_opens_a_shell()
     {
         (await lab.PushAsync(Image)).Succeeded();

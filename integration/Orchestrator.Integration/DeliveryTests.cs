@@ -11,6 +11,7 @@ public sealed class DeliveryTests(Lab lab) : LabTest
     private string Project => Directory.CreateDirectory(Path.Combine(lab.Laptop, Name)).FullName;
 
     [Fact]
+    [AfterGate]
     public async Task A_job_builds_and_deploys_and_fails_if_the_rollout_does()
     {
         var token = await CreateTokenAsync(Name);
@@ -40,6 +41,7 @@ public sealed class DeliveryTests(Lab lab) : LabTest
     }
 
     [Fact]
+    [AfterGate]
     public async Task A_generated_client_deploys_through_a_process_without_root()
     {
         var token = await CreateTokenAsync(Name);

@@ -5,6 +5,7 @@ namespace Orchestrator.Integration;
 public sealed class DockerApiTests
 {
     [Fact]
+    [AfterGate]
     public async Task The_Docker_CLI_runs_containers_and_a_stack_whose_socket_survives_the_agent()
     {
         await RunAsync("short");

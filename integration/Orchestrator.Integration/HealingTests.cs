@@ -53,6 +53,7 @@ public sealed class HealingTests(Lab lab) : LabTest
     }
 
     [Fact]
+    [AfterGate]
     public async Task Services_of_a_stack_find_each_other_by_name_across_hosts()
     {
         var compose = Web(Name, Port, 3) + $"""
@@ -94,6 +95,7 @@ public sealed class HealingTests(Lab lab) : LabTest
     }
 
     [Fact, DetectsFailures, Trait(Goal.Bench, Goal.Recovery)]
+    [AfterGate]
     public async Task Replicas_of_a_cut_off_worker_run_elsewhere_and_exactly_the_asked_number_runs_after_it_heals()
     {
         (await lab.ApplyAsync(Web(Name, Port, 6))).Succeeded();
@@ -126,6 +128,7 @@ public sealed class HealingTests(Lab lab) : LabTest
     }
 
     [Fact]
+    [AfterGate]
     public async Task A_killed_agent_leaves_its_containers_running_and_their_logs_go_on()
     {
         (await lab.ApplyAsync(Sleepers(Name, 3))).Succeeded();

@@ -125,6 +125,7 @@ public sealed class HttpTests(Lab lab) : LabTest
     }
 
     [Fact]
+    [AfterGate]
     public async Task A_certificate_is_ordered_from_an_authority_that_asks_a_node_for_the_proof()
     {
         await WriteCertificateAsync("authority", IPAddress.Parse("10.99.0.254"));

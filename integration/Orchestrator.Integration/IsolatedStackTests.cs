@@ -24,6 +24,7 @@ public sealed class IsolatedStackTests(Lab lab) : LabTest
         """;
 
     [Fact]
+    [AfterGate]
     public async Task A_sidecar_shares_the_ids_of_its_owner_and_a_sandbox_reaches_them_by_name()
     {
         await WriteAsync("word", "sesame");

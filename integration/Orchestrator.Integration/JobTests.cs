@@ -28,6 +28,7 @@ public sealed class JobTests(Lab lab) : LabTest
             s!["run"] is not null && Lab.Text(s["run"]!, "state") == "RUN_SUCCEEDED").Select(s => s!["run"]!)];
 
     [Fact]
+    [AfterGate]
     public async Task A_job_keeps_its_time_when_the_leader_is_killed()
     {
         (await lab.ApplyAsync(Stack, "--detach")).Succeeded();

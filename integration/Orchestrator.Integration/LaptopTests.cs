@@ -9,6 +9,7 @@ public sealed class LaptopTests(Lab lab) : LabTest
     private string Project => Path.Combine(lab.Laptop, Name);
 
     [Fact]
+    [AfterGate]
     public async Task A_project_is_built_on_a_node_and_its_replica_is_reached_by_cp_top_stats_and_a_port()
     {
         await WriteProjectAsync("RUN --mount=type=secret,id=word cp /run/secrets/word /www/word");

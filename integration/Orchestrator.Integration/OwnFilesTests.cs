@@ -6,6 +6,7 @@ namespace Orchestrator.Integration;
 public sealed class OwnFilesTests(Lab lab) : LabTest
 {
     [Fact]
+    [AfterGate]
     public async Task No_machine_sees_the_files_of_another_and_the_user_has_neither_root_nor_an_agent()
     {
         string[] machines = ["laptop", "server1", "agent1", "agent2"];

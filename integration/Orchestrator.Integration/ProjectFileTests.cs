@@ -8,6 +8,7 @@ public sealed class ProjectFileTests(Lab lab) : LabTest
     private string Project => Path.Combine(lab.Laptop, Name);
 
     [Fact]
+    [AfterGate]
     public async Task Files_roll_out_and_return_and_a_directory_with_data_stays()
     {
         var large = string.Concat(Enumerable.Repeat($"key of {Name}\n", 100_000));

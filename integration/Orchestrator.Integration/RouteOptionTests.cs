@@ -6,6 +6,7 @@ namespace Orchestrator.Integration;
 public sealed class RouteOptionTests(Lab lab) : LabTest
 {
     [Fact]
+    [AfterGate]
     public async Task Labels_of_Traefik_protect_a_service_on_every_node()
     {
         (await lab.OrcAsync("cluster", "set", "traefik-labels=routes")).Succeeded();

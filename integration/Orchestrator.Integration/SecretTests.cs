@@ -6,6 +6,7 @@ namespace Orchestrator.Integration;
 public sealed class SecretTests(Lab lab) : LabTest
 {
     [Fact]
+    [AfterGate]
     public async Task A_changed_secret_rolls_its_service_and_is_on_no_disk()
     {
         var (first, second) = ($"one-{Guid.NewGuid():N}", $"two-{Guid.NewGuid():N}");

@@ -14,6 +14,7 @@ public sealed class SleepTests(Lab lab) : LabTest
     private int _requests;
 
     [Fact]
+    [AfterGate]
     public async Task A_preview_has_the_files_of_its_parent_sleeps_and_wakes_for_a_request_with_its_password()
     {
         var compose = $$"""

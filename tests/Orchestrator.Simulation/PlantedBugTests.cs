@@ -14,6 +14,7 @@ public sealed class PlantedBugTests
 
     [Theory]
     [MemberData(nameof(Bugs))]
+    [AfterGate]
     public void A_planted_bug_is_found_by_its_invariant(string name)
     {
         var bug = PlantedBugs.Named(name);

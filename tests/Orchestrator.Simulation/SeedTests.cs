@@ -53,6 +53,7 @@ public sealed class SeedTests
     }
 
     [Fact]
+    [AfterGate]
     public void What_failed_before_holds() => Assert.All(s_failedBefore, seed =>
     {
         if (SimulationRun.Of(seed, new Rules(), traces: false) is { Failure: not null } failed)

@@ -11,6 +11,7 @@ using Xunit;
 namespace Orchestrator.Tests.Cli;
 
 /// <summary>Exports a stack from a real server, and applies the file where its project is missing.</summary>
+[AfterGate]
 public sealed class ExportCommandTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-export-");

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Cli;
 
+[AfterGate]
 public sealed class SystemCertificatesTests
 {
     private const string Inner = "Orchestrator.Tests.Cli.SystemCertificatesTests.Checks_a_certificate_without_them";

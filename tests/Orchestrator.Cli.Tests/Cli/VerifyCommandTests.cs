@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Cli;
 
+[AfterGate]
 public sealed class VerifyCommandTests : IAsyncLifetime
 {
     private const string Password = "correct horse";

@@ -7,6 +7,7 @@ namespace Orchestrator.Tests.Deploy;
 /// <summary>Runs the install script of a release for a user without root. integration/from-release.sh runs it as root.
 /// </summary>
 [Collection(nameof(TrialRelease))]
+[AfterGate]
 public sealed class DownloadScriptTests(TrialRelease release) : IDisposable
 {
     private const string V = TrialRelease.Version, Orc = $"/{V}/orc-{V}-linux-amd64", Sums = $"/{V}/SHA256SUMS";

@@ -4,6 +4,7 @@ using Xunit;
 namespace Orchestrator.Tests.Deploy;
 
 /// <summary>Tests scripts/releasing/package.sh, and the install.sh of the archive.</summary>
+[AfterGate]
 public sealed class PackagingTests : IDisposable
 {
     private readonly TestMachine _machine = new();

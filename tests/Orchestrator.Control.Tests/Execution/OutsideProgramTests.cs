@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Execution;
 
 /// <summary>Each program has a time limit, bounded output and a checked exit code.</summary>
+[AfterGate]
 public sealed class OutsideProgramTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-program");

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Transport;
 
+[AfterGate]
 public sealed class ServerChannelTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Xunit;
 namespace Orchestrator.Tests.Upgrading;
 
 /// <summary>Runs the real rpm with its own database, and packages whose files are in the test's directory.</summary>
+[AfterGate]
 public sealed class InstallationTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-installation-");

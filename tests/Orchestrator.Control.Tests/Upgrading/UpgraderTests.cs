@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Upgrading;
 /// Tests an upgrade with shell scripts instead of the programs. Each restart of the daemons appends the installed
 /// version to a file.
 /// </summary>
+[AfterGate]
 public sealed class UpgraderTests : IDisposable
 {
     private static readonly TimeSpan s_long = TimeSpan.FromMinutes(1);

@@ -105,6 +105,7 @@ public sealed class ComposeLimitTests
     }
 
     [Fact]
+    [AfterGate]
     public void Any_text_is_answered_with_a_spec_or_with_errors_and_never_throws()
     {
         string[] pieces =
@@ -160,6 +161,7 @@ public sealed class ComposeLimitTests
     }
 
     [Fact]
+    [AfterGate]
     public void A_long_row_of_extends_is_refused_not_a_stack_overflow() => Assert.Contains(
         Load("services:\n" + string.Concat(Enumerable.Range(0, 20_000).Select(i => $"  s{i}: {{ image: x, extends: s{i + 1} }}\n"))).Errors,
         e => e.Message == "extends more than 32 services in a chain");

@@ -21,6 +21,7 @@ public sealed class InterpolationTests
             Gen.Select(Gen.OneOf("V", "W", "_x1"), Gen.OneOf(":-", "-", ":+", "+"), piece.List[0, 3].Select(Piece.Join), Piece.Conditional)));
 
     [Fact]
+    [AfterGate]
     public void Every_form_means_what_the_specification_says() =>
         Gen.Select(s_piece.List[0, 5].Select(Piece.Join), s_value, s_value).Seeded().Sample((piece, v, w) =>
         {

@@ -14,6 +14,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent;
 
 /// <summary>An owner allows a failover after its stop only if the standby has the last writes.</summary>
+[AfterGate]
 public sealed class OrderlyStopTests
 {
     private readonly ConcurrentQueue<PlannedStop> _announced = [];

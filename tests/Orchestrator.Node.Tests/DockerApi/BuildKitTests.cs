@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.DockerApi;
 
+[AfterGate]
 public sealed class BuildKitTests
 {
     private const string Copying = "FROM scratch\nCOPY data /";

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.DockerApi;
 
+[AfterGate]
 public sealed class DockerServerTests
 {
     [Theory]

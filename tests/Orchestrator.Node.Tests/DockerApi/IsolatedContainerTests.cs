@@ -6,6 +6,7 @@ using static Orchestrator.Tests.Engine.Containers.IsolatedLab;
 namespace Orchestrator.Tests.DockerApi;
 
 /// <summary>Isolated containers of one machine, with its real networks.</summary>
+[AfterGate]
 public sealed class IsolatedContainerTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Orchestrator.Tests.DockerApi;
 
 /// <summary>Tools compare what they have sent with what they read back.</summary>
+[AfterGate]
 public sealed class ReadBackTests
 {
     private const string Host = """

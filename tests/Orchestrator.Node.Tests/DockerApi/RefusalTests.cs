@@ -3,6 +3,7 @@ using Xunit;
 namespace Orchestrator.Tests.DockerApi;
 
 /// <summary>A slow test checks the same tables against the real Docker Engine.</summary>
+[AfterGate]
 public sealed class RefusalTests
 {
     public static TheoryData<string> Tables { get; } = [.. RefusalTable.OfOneMachine];

@@ -15,6 +15,7 @@ using Xunit;
 namespace Orchestrator.Tests.DockerApi;
 
 /// <summary>Translates requests without an agent.</summary>
+[AfterGate]
 public sealed class RequestTests
 {
     private const string Container = """

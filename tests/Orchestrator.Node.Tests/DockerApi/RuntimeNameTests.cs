@@ -2,6 +2,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.DockerApi;
 
+[AfterGate]
 public sealed class RuntimeNameTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.DockerApi;
 
 /// <summary>A copy sees the same files whether its container runs or not.</summary>
+[AfterGate]
 public sealed class StoppedCopyTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -6,6 +6,7 @@ namespace Orchestrator.Tests.Dockerfiles;
 
 /// <summary>Builds each case with real containers, and compares the files of its new layers with the expected ones.
 /// ORC_GOLDEN=rewrite writes them anew; then review the difference.</summary>
+[AfterGate]
 public sealed class BuiltCaseTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Linux;
 
+[AfterGate]
 public sealed class CgroupTests
 {
     private const int Rounds = 300;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Registry;
 
 /// <summary>Pulls through a registry that caches another one.</summary>
+[AfterGate]
 public sealed class CacheTests : IAsyncLifetime
 {
     private static readonly TestImage s_image = Image("first"), s_other = Image("second");

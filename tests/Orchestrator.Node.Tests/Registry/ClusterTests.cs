@@ -8,6 +8,7 @@ using Digest = Orchestrator.Oci.Digest;
 namespace Orchestrator.Tests.Registry;
 
 /// <summary>Checks what only the registry of a cluster does: rights, content of other nodes, and failures.</summary>
+[AfterGate]
 public sealed class ClusterTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

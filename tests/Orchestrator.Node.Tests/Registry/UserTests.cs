@@ -13,6 +13,7 @@ using Xunit;
 namespace Orchestrator.Tests.Registry;
 
 /// <summary>Logs in over TLS, and revokes users.</summary>
+[AfterGate]
 public sealed class UserTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-registry-users-");

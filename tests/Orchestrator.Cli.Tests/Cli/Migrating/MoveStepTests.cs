@@ -16,6 +16,7 @@ using Xunit;
 namespace Orchestrator.Tests.Cli.Migrating;
 
 /// <summary>Runs both steps of `orc migrate` between a Docker and a cluster whose calls can fail.</summary>
+[AfterGate]
 public sealed class MoveStepTests : IAsyncLifetime
 {
     private const int Shares = 6;

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Access;
 
+[AfterGate]
 public sealed class AuthorityRotationTests
 {
     [Fact]

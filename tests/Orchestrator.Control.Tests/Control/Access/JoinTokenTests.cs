@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Access;
 
+[AfterGate]
 public sealed class JoinTokenTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Access;
 
 /// <summary>Tests that all servers refuse a revoked certificate, for each gRPC method.</summary>
+[AfterGate]
 public sealed class RevocationTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Alerts;
 
+[AfterGate]
 public sealed class ChannelTests : IDisposable
 {
     private readonly HttpListener _receiver = new() { Prefixes = { $"http://127.0.0.1:{TestPorts.Next()}/" } };

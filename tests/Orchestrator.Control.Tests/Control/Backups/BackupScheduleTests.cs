@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class BackupScheduleTests : IDisposable
 {
     private static readonly BackupNames s_cluster = BackupNames.OfCluster;

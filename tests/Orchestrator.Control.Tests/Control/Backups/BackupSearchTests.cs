@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class BackupSearchTests : IDisposable
 {
     private readonly SavedPair _pair = new SavedPair();

@@ -12,6 +12,7 @@ using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class ClusterRestoreTests : IDisposable
 {
     private const string Password = "correct horse";

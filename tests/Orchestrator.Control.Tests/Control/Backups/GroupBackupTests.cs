@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class GroupBackupTests : IDisposable
 {
     private readonly SavedPair _pair = new SavedPair();

@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Backups;
 
 /// <summary>Uses the real restic. Each call of it takes half a second, so most cases are not in the gate.</summary>
+[AfterGate]
 public sealed class IncrementalBackupTests : IDisposable
 {
     private static readonly byte[] s_small = VolumeBackupFileTests.Noise(100_000);

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class RestoreTests
 {
     private const string Password = "correct horse";

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class S3FaultTests : IAsyncLifetime
 {
     private const int Part = 16 << 20;

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Backups;
 
+[AfterGate]
 public sealed class VolumeBackupFileTests
 {
     private const string Password = "correct horse";

@@ -6,6 +6,7 @@ using FakeCluster = Orchestrator.Tests.Model.FakeCluster;
 
 namespace Orchestrator.Tests.Control.Calls;
 
+[AfterGate]
 public sealed class LookupTests
 {
     [Fact]

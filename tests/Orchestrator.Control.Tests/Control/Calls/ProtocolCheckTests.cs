@@ -5,6 +5,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Calls;
 
+[AfterGate]
 public sealed class ProtocolCheckTests
 {
     [Theory]

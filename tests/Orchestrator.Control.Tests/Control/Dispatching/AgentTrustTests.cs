@@ -8,6 +8,7 @@ using static Orchestrator.Model.Api;
 namespace Orchestrator.Tests.Control.Dispatching;
 
 /// <summary>An agent cannot affect other nodes.</summary>
+[AfterGate]
 public sealed class AgentTrustTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Dispatching;
 
+[AfterGate]
 public sealed class SessionTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Dispatching;
 
+[AfterGate]
 public sealed class StalledReaderTests
 {
     private const int Readers = 3;

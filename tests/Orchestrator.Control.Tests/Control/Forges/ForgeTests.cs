@@ -12,6 +12,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Forges;
 
 /// <summary>Real servers get webhooks and post statuses. They have no node, so the tests record the commits.</summary>
+[AfterGate]
 public sealed class ForgeTests
 {
     private readonly ConcurrentQueue<string> _statuses = [];

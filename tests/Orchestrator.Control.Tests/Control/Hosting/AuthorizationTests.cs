@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Hosting;
 
+[AfterGate]
 public sealed class AuthorizationTests
 {
     [Theory]

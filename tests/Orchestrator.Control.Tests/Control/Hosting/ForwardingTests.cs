@@ -7,6 +7,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Hosting;
 
+[AfterGate]
 public sealed class ForwardingTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Hosting;
 
+[AfterGate]
 public sealed class GarbageTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Hosting;
 
 /// <summary>A fault in one loop of a real server leaves the others and the sessions alone.</summary>
+[AfterGate]
 public sealed class LoopFaultTests
 {
     private readonly PlantedFaults _faults = new PlantedFaults();

@@ -14,6 +14,7 @@ using ApiClient = Orchestrator.Model.Api.ApiClient;
 namespace Orchestrator.Tests.Control.Images;
 
 /// <summary>Tests the calls by which agents serve the cluster's registry.</summary>
+[AfterGate]
 public sealed class RegistryTests : IAsyncLifetime
 {
     private ServerGroup _group = null!;

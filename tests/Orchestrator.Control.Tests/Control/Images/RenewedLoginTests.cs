@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Images;
 
+[AfterGate]
 public sealed class RenewedLoginTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("orc-helper-").FullName;

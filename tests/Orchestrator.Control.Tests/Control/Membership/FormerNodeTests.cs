@@ -11,6 +11,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Membership;
 
 /// <summary>Tests how a worker returns after it was off for longer than its certificate is valid.</summary>
+[AfterGate]
 public sealed class FormerNodeTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-former-");

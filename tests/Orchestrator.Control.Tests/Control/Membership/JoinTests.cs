@@ -11,6 +11,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Membership;
 
+[AfterGate]
 public sealed class JoinTests
 {
     [Fact]

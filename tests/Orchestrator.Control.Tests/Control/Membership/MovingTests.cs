@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Membership;
 
+[AfterGate]
 public sealed class MovingTests
 {
     [Fact]

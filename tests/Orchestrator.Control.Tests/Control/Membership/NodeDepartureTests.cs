@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Membership;
 
 /// <summary>Tests how a machine leaves its cluster.</summary>
+[AfterGate]
 public sealed class NodeDepartureTests
 {
     [Fact]

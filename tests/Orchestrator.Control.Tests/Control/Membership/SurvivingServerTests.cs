@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Membership;
 
+[AfterGate]
 public sealed class SurvivingServerTests
 {
     [Fact]

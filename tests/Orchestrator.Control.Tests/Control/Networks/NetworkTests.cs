@@ -7,6 +7,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Networks;
 
+[AfterGate]
 public sealed class NetworkTests
 {
     [Fact]

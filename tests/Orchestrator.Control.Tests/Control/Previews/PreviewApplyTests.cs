@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Previews;
 
+[AfterGate]
 public sealed class PreviewApplyTests
 {
     private const string Name = "shop.pr-1", Route = "x-orc-http: [{host: shop.test, port: 80}]";

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Previews;
 
+[AfterGate]
 public sealed class PreviewRemovalTests
 {
     private const string Preview = "shop.pr";

@@ -8,6 +8,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Replicas;
 
+[AfterGate]
 public sealed class SleepLoopTests
 {
     private const string Id = "shop/web";

@@ -19,6 +19,7 @@ using static Orchestrator.Model.Api;
 namespace Orchestrator.Tests.Control.Routes;
 
 /// <summary>Orders certificates from a real ACME authority.</summary>
+[AfterGate]
 public sealed class OrderTests
 {
     [Fact]

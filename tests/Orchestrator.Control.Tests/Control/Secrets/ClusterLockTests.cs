@@ -12,6 +12,7 @@ using static Orchestrator.Model.Api;
 namespace Orchestrator.Tests.Control.Secrets;
 
 /// <summary>Tests the cluster's lock with real servers in this process, which are stopped and started again.</summary>
+[AfterGate]
 public sealed class ClusterLockTests
 {
     private const string Value = "correct horse battery staple";

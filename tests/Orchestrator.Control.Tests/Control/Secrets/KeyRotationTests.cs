@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Secrets;
 
+[AfterGate]
 public sealed class KeyRotationTests
 {
     private const string Rotate = "Api/RotateDataKey";

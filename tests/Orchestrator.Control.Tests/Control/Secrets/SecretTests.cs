@@ -8,6 +8,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Secrets;
 
+[AfterGate]
 public sealed class SecretTests
 {
     private const string Value = "correct horse battery staple";

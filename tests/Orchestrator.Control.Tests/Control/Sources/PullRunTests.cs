@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Sources;
 
 /// <summary>Real servers follow the requests of a scripted forge, with a scripted node.</summary>
+[AfterGate]
 public sealed class PullRunTests : IAsyncLifetime
 {
     private readonly ScriptedForge _forge = new ScriptedForge(Forge.Gitea);

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Sources;
 
+[AfterGate]
 public sealed class RunCheckTests
 {
     [Fact]
@@ -46,6 +47,20 @@ public sealed class RunCheckTests
         Assert.Contains("it lacks the permit cap:NET_ADMIN; `orc git review shop`", (await team.AddAsync()).Message);
 
         await team.Cluster.Owner.AskAsync("Api/UpdatePolicy", "'stack':'shop','allow':['cap:NET_ADMIN']");
+
+        await Wait.UntilAsync(() => team.Source.Runs[^1] is { Number: 2, State: GitRunState.Succeeded });
+    }
+
+    [Fact]
+    public async Task A_later_run_goes_on_without_an_optional_variable()
+    {
+        await using var team = await SourceTeam.StartAsync();
+        await team.AddAsync();
+        var findings = new RunFindings { Needs = { new StackNeed { Name = "SMTP_HOST" } } };
+        var request = new CheckRunRequest { Stack = "shop", Findings = findings, UnsetNames = { "SMTP_HOST" } };
+        CheckBeforeApply(team, request);
+
+        await team.Cluster.Owner.AskAsync("GitSources/DeployFromSource", "'stack':'shop'");
 
         await Wait.UntilAsync(() => team.Source.Runs[^1] is { Number: 2, State: GitRunState.Succeeded });
     }

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Sources;
 
+[AfterGate]
 public sealed class SourceKeyTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-keys-");

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Sources;
 
+[AfterGate]
 public sealed class SourceSetupTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Sources;
 
+[AfterGate]
 public sealed class SourceVariableCallTests
 {
     private const string Method = "GitSources/SetSourceVariables";

@@ -9,6 +9,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Stacks;
 
+[AfterGate]
 public sealed class ApplyTests
 {
     [Fact]

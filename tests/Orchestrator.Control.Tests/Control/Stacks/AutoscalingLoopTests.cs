@@ -7,6 +7,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Stacks;
 
+[AfterGate]
 public sealed class AutoscalingLoopTests
 {
     [Fact]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Stacks;
 
 /// <summary>Exports stacks from a real server, and applies the files again.</summary>
+[AfterGate]
 public sealed class ExportTests : IAsyncLifetime
 {
     private const string Users = "ops:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";

@@ -10,6 +10,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Stacks;
 
+[AfterGate]
 public sealed class ImportWarningTests
 {
     private const string Script = "/p/start.sh";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Stacks;
 
 /// <summary>Applies texts to a real server, and reads them back.</summary>
+[AfterGate]
 public sealed class KeptTextTests : IAsyncLifetime
 {
     private TeamCluster _cluster = null!;

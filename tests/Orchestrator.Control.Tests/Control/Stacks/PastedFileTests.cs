@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Stacks;
 
 /// <summary>Applies texts that need variables, files and a directory.</summary>
+[AfterGate]
 public sealed class PastedFileTests : IAsyncLifetime
 {
     private TeamCluster _cluster = null!;

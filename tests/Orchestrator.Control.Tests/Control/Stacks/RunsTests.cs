@@ -8,6 +8,7 @@ using static Orchestrator.Model.Api;
 
 namespace Orchestrator.Tests.Control.Stacks;
 
+[AfterGate]
 public sealed class RunsTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Stacks;
 
 /// <summary>Changes the stack "shop" one object at a time, with a token that may only deploy it.</summary>
+[AfterGate]
 public sealed class StackPartTests
 {
     private const string Apply = "Api/ApplyStackPart", Remove = "Api/RemoveStackPart";

@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Stacks;
 
 /// <summary>A deployer edits the service "web" beside the service "tool", which the owner has applied.</summary>
+[AfterGate]
 public sealed class StandingNeedTests : IAsyncLifetime
 {
     private TeamCluster _cluster = null!;

@@ -13,6 +13,7 @@ namespace Orchestrator.Tests.Control.Store;
 /// Files of a server are damaged between two starts. Then the server either has everything that it acknowledged, or
 /// names the file and does not use the data.
 /// </summary>
+[AfterGate]
 public sealed class DamagedDataTests
 {
     private const int Stacks = 50;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Store;
 
 /// <summary>A server with a full disk still serves reads, and accepts changes again when there is room.</summary>
+[AfterGate]
 public sealed class FullDiskTests
 {
     private const string Fill = "fill";

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
 
+[AfterGate]
 public sealed class MembershipTests
 {
     [Fact(Timeout = TimeLimit.Milliseconds)]

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
 
+[AfterGate]
 public sealed class ReplicatedStoreTests
 {
     [Fact(Timeout = TimeLimit.Milliseconds)]

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
 
+[AfterGate]
 public sealed class StallWatchTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Store;
 
+[AfterGate]
 public sealed class StalledDiskTests
 {
     [Fact(Timeout = TimeLimit.Milliseconds)]

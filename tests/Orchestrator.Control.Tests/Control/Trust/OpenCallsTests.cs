@@ -14,6 +14,7 @@ namespace Orchestrator.Tests.Control.Trust;
 /// Tests which calls a server aborts after a revocation. The tests call the middleware directly, so that they can
 /// choose the moment at which the server looks for revoked calls.
 /// </summary>
+[AfterGate]
 public sealed class OpenCallsTests : IAsyncLifetime
 {
     private const string Join = "/orchestrator.v1.Joining/Join", Revoke = "/orchestrator.v1.ClusterAccess/Revoke";

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Updates;
 
+[AfterGate]
 public sealed class ImageLookupTests : IDisposable
 {
     private readonly ImageLookups _lookups =

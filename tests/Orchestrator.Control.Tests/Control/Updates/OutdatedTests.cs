@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Updates;
 
+[AfterGate]
 public sealed class OutdatedTests
 {
     [Fact]

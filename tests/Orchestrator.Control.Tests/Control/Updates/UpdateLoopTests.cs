@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Updates;
 
+[AfterGate]
 public sealed class UpdateLoopTests
 {
     private const string AtOnce = "x-orc-update: {min_age: 0s}";

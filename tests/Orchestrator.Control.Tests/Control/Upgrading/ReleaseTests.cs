@@ -8,6 +8,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Upgrading;
 
 /// <summary>Tests the upload of a release, and the calls of `orc upgrade`, with real servers.</summary>
+[AfterGate]
 public sealed class ReleaseTests
 {
     private static readonly byte[] s_release = PackedRelease.Of("2.0");

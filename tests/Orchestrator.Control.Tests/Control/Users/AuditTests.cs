@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class AuditTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Users;
 
 /// <summary>A client learns from the headers how a stream can go on, with a token as with a certificate.</summary>
+[AfterGate]
 public sealed class BrokenStreamTests
 {
     [Theory]

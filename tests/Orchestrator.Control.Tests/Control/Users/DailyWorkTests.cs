@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class DailyWorkTests
 {
     [Fact]

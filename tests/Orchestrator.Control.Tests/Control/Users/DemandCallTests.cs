@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class DemandCallTests
 {
     private const string Apply = "Api/ApplyCompose", Update = "Api/UpdatePolicy";

@@ -11,6 +11,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class HttpApiTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class LoginTests
 {
     private const string Password = "correct horse battery";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Users;
 
 /// <summary>All names and values of a second stack contain a marker, which no user of the first may see.</summary>
+[AfterGate]
 public sealed class MarkerTests
 {
     private const string Marker = "zqx";

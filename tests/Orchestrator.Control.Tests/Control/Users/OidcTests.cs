@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class OidcTests
 {
     private const string Basic = "client_secret_basic";

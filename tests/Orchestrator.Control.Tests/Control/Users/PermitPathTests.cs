@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Control.Users;
 
 /// <summary>Lists the paths on which a user of a stack could get what a withdrawn permit allowed. A new method must be
 /// added to one of the lists. <c>SpecFieldTests</c> lists the settings that need a permit.</summary>
+[AfterGate]
 public sealed class PermitPathTests
 {
     private const string Automatic = "automatic rollback";

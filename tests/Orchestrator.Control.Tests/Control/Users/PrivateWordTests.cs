@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Users;
 
 /// <summary>Services fail with a marker in their commands, labels and output. No viewer may see it.</summary>
+[AfterGate]
 public sealed class PrivateWordTests
 {
     private const string Marker = "zqx";

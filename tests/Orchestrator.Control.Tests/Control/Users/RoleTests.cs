@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class RoleTests
 {
     private static readonly string[] s_ranks = ["viewer", "operator", "deployer", "owner"];

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Users;
 
+[AfterGate]
 public sealed class TokenLimitTests
 {
     private const string Viewer = "'name':'ci','grants':[{'stack':'shop','role':1}]";

@@ -6,6 +6,7 @@ using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 namespace Orchestrator.Tests.Control.Volumes;
 
 /// <summary>No removal of a volume or a node gives up the last good copy unasked.</summary>
+[AfterGate]
 public sealed class LastCopyTests
 {
     [Fact]

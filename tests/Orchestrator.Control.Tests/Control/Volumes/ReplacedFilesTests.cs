@@ -6,6 +6,7 @@ using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 namespace Orchestrator.Tests.Control.Volumes;
 
 /// <summary>Tests how replaced files are listed, removed and brought back.</summary>
+[AfterGate]
 public sealed class ReplacedFilesTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 namespace Orchestrator.Tests.Control.Volumes;
 
 /// <summary>Each call that would hide data changes nothing until it accepts that very risk.</summary>
+[AfterGate]
 public sealed class RiskGateTests : IAsyncLifetime
 {
     private FakeRegistry _registry = null!;

@@ -9,6 +9,7 @@ using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 
 namespace Orchestrator.Tests.Control.Volumes;
 
+[AfterGate]
 public sealed class VolumeFailoverTests
 {
     [Fact]

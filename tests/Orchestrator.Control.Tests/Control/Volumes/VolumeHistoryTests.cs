@@ -5,6 +5,7 @@ using static Orchestrator.Tests.Control.Volumes.StandbyCluster;
 namespace Orchestrator.Tests.Control.Volumes;
 
 /// <summary>Tests how snapshots are listed and removed, and how volumes go back to them.</summary>
+[AfterGate]
 public sealed class VolumeHistoryTests
 {
     [Fact]

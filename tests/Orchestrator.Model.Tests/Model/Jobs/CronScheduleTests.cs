@@ -46,6 +46,7 @@ public sealed class CronScheduleTests
     /// <summary>Compares the result with a search minute by minute. A schedule with certain hours runs when the clocks
     /// first reach or skip its time. Other schedules run whenever the clocks show their time.</summary>
     [Fact]
+    [AfterGate]
     public void The_next_time_is_the_first_that_matches()
     {
         var zones = new[] { null, s_berlin, TimeZones.RulesOf("Australia/Lord_Howe"), TimeZones.RulesOf("Africa/Casablanca"), TimeZones.RulesOf("Asia/Kathmandu") };

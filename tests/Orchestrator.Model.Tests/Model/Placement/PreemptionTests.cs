@@ -13,6 +13,7 @@ public sealed class PreemptionTests
     /// <summary>Only replicas with a clearly lower priority are stopped, and their services keep the required minimum.
     /// Stopped replicas must not stop others in return, so that preemption ends.</summary>
     [Fact]
+    [AfterGate]
     public void Only_clearly_lower_ones_are_stopped_within_their_budgets_and_it_ends() =>
         Gen.Select(Gen.Int[1, 8].Array[1, 5], Gen.Select(Gen.Int[0, 4], Gen.Int[0, 3], Gen.Int[-3, 5], Gen.Bool,
             Gen.Int[0, 2]).Array[1, 6]).Seeded().Sample((nodes, services) =>

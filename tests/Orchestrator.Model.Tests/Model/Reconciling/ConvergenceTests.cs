@@ -22,6 +22,7 @@ public sealed class ConvergenceTests
         Gen.Select(Gen.Int[0, 22].Select(e => e >= 12 ? e >= 21 ? Event.Steer : e >= 19 ? Event.Label : (Event)(e % 4) : (Event)e), Gen.Int[0, 1000], Gen.Int[0, 12]).Array[1, 40];
 
     [Fact]
+    [AfterGate]
     public void In_the_end_exactly_the_asked_number_runs() => s_story.Seeded().Sample(CheckStory, iter: 200);
 
     [Fact]

@@ -12,6 +12,7 @@ public sealed class ClockChangeTests
     /// <summary>Restarts after back-off, deadlines of updates and the end of a drain must come after the same time as
     /// without the change.</summary>
     [Fact]
+    [AfterGate]
     public void Everything_happens_at_the_moments_at_which_it_would_have_happened() =>
         Gen.Select(Gen.Int[0, 900], Gen.Int[-9, 48]).Seeded().Sample((step, hours) =>
         {

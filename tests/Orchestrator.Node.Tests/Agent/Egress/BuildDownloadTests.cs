@@ -11,6 +11,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Egress;
 
 /// <summary>The egress list of a build holds for what the agent downloads. All servers are on loopback.</summary>
+[AfterGate]
 public sealed class BuildDownloadTests
 {
     private const string Refusal = "the egress list of the cluster's owner does not allow ";

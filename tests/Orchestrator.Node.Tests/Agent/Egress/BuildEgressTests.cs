@@ -13,6 +13,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Egress;
 
 [Collection(nameof(DnsServerTests))]
+[AfterGate]
 public sealed class BuildEgressTests
 {
     [Fact]

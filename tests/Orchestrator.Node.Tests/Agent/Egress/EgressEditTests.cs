@@ -10,6 +10,7 @@ namespace Orchestrator.Tests.Agent.Egress;
 
 /// <summary>Changes the lists of a replica that runs.</summary>
 [Collection(nameof(DnsServerTests))]
+[AfterGate]
 public sealed class EgressEditTests : EgressLab
 {
     [Fact]

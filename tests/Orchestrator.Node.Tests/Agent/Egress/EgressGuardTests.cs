@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Egress;
 
 [Collection(nameof(DnsServerTests))]
+[AfterGate]
 public sealed class EgressGuardTests : EgressLab
 {
     [Fact]

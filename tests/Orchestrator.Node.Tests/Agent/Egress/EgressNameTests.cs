@@ -12,6 +12,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Egress;
 
 [Collection(nameof(DnsServerTests))]
+[AfterGate]
 public sealed class EgressNameTests : EgressLab
 {
     private const string Name = "api.shop.test";

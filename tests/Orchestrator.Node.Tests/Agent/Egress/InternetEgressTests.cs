@@ -7,6 +7,7 @@ namespace Orchestrator.Tests.Agent.Egress;
 
 /// <summary>The lab's hosts have addresses for documentation, which count as public ones.</summary>
 [Collection(nameof(DnsServerTests))]
+[AfterGate]
 public sealed class InternetEgressTests : EgressLab
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Agent.Endpoints;
 
+[AfterGate]
 public sealed class BalancingTests
 {
     private static readonly IPNetwork s_prefix = IPNetwork.Parse("fd00:1:2:3::/64");

@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests virtual IPs that users choose with `ipv4_address` from the address ranges of nodes.</summary>
+[AfterGate]
 public sealed class ChosenAddressTests : BalancedPair
 {
     public override async ValueTask InitializeAsync()

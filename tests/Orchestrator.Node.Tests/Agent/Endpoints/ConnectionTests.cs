@@ -12,6 +12,7 @@ namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests load balancing between a client and its backend. Covers the choice of the backend, the client address
 /// that it sees, and connections to a removed backend.</summary>
+[AfterGate]
 public sealed class ConnectionTests : BalancedPair
 {
     private Attachment _client = null!;

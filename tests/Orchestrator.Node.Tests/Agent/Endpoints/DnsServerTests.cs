@@ -14,6 +14,7 @@ namespace Orchestrator.Tests.Agent.Endpoints;
 /// threads for longer than a client waits.</summary>
 [CollectionDefinition(nameof(DnsServerTests), DisableParallelization = true)]
 [Collection(nameof(DnsServerTests))]
+[AfterGate]
 public sealed class DnsServerTests : IAsyncLifetime
 {
     private static readonly ClusterNetwork s_web = new("shop_default", 100, IPNetwork.Parse("10.160.0.0/16"), false);

@@ -8,6 +8,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests which containers answer at virtual IPs and published ports.</summary>
+[AfterGate]
 public sealed class EndpointTableTests : BalancedPair
 {
     public override async ValueTask InitializeAsync()

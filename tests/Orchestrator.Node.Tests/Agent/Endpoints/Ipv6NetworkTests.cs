@@ -11,6 +11,7 @@ namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests networks with IPv4 and IPv6. Two machines run one container each, and a third machine is outside of
 /// the cluster.</summary>
+[AfterGate]
 public sealed class Ipv6NetworkTests() : HostPair(s_dual, s_other, s_back)
 {
     private static readonly ClusterNetwork s_dual = s_web with { Ipv6 = IPNetwork.Parse("fd00:1:2:64::/64") };

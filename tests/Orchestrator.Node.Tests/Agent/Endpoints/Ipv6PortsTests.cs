@@ -9,6 +9,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests that published ports of IPv4 services also answer on the machine's IPv6 addresses.</summary>
+[AfterGate]
 public sealed class Ipv6PortsTests : BalancedPair
 {
     private static readonly IPAddress s_address = IPAddress.Parse("fd00::1");

@@ -11,6 +11,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests that programs on a machine keep their ports when a service publishes the same ones.</summary>
+[AfterGate]
 public sealed class MachinePortTests : BalancedPair
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Two nodes of a large cluster. Only the second one runs containers in the network, so only that one has
 /// addresses there.</summary>
+[AfterGate]
 public sealed class ManyNodesTests() : HostPair()
 {
     private const int First = 300, Second = 8191;

@@ -10,6 +10,7 @@ namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests published SCTP ports with single packets. tests/cgroup-v2/cluster tests them with complete
 /// associations.</summary>
+[AfterGate]
 public sealed class SctpTests : BalancedPair
 {
     private const int Published = 5060, Target = 3868;

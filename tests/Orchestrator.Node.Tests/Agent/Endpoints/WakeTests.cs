@@ -14,6 +14,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Endpoints;
 
 /// <summary>Tests the kernel's part of <c>x-orc-sleep</c>. The clients call node A.</summary>
+[AfterGate]
 public sealed class WakeTests : BalancedPair
 {
     private const string Id = "shop/web";

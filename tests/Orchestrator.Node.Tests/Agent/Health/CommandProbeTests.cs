@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Agent.Health;
 
+[AfterGate]
 public sealed class CommandProbeTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Agent.History;
 
+[AfterGate]
 public sealed class LogArchiveTests : IDisposable
 {
     private static readonly DateTimeOffset s_start = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);

@@ -10,6 +10,7 @@ using Digest = Orchestrator.Oci.Digest;
 namespace Orchestrator.Tests.Agent.Images;
 
 /// <summary>A node that has an earlier version of a layer fetches only the changed chunks.</summary>
+[AfterGate]
 public sealed class ChangedBlobTests : IAsyncDisposable
 {
     private const int Size = 20_000_000;

@@ -9,6 +9,7 @@ using Digest = Orchestrator.Oci.Digest;
 namespace Orchestrator.Tests.Agent.Images;
 
 /// <summary>Copies a blob from several nodes at the same time.</summary>
+[AfterGate]
 public sealed class PeerCopyTests : IAsyncDisposable
 {
     private const int Size = 30_000_000;

@@ -9,6 +9,7 @@ using Digest = Orchestrator.Oci.Digest;
 namespace Orchestrator.Tests.Agent.Images;
 
 /// <summary>Checks what a node keeps for the cluster's registry, also after a crash.</summary>
+[AfterGate]
 public sealed class RegistryNodeTests
 {
     private static readonly Digest s_blob = Digest.Of("content"u8);

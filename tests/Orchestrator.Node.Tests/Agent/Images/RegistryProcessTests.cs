@@ -18,6 +18,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Images;
 
 /// <summary>Uses the registry of a cluster through the real process, which has no privileges.</summary>
+[AfterGate]
 public sealed class RegistryProcessTests
 {
     private int _port;

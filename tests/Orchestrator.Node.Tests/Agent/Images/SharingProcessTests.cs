@@ -18,6 +18,7 @@ using Digest = Orchestrator.Oci.Digest;
 namespace Orchestrator.Tests.Agent.Images;
 
 /// <summary>Reads blobs from the real process, which the agent's part starts.</summary>
+[AfterGate]
 public sealed class SharingProcessTests : IAsyncDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("orc-sharing-");

@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Agent.Routes;
 
 /// <summary>Tests HTTP routes that a separate process serves. The tests start, kill and replace this process as agents
 /// do.</summary>
+[AfterGate]
 public sealed class IngressTests
 {
     public IngressTests() => Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to start a process as another user");

@@ -11,6 +11,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Standbys;
 
 /// <summary>Only the owner can send a copy, and only the standby can get one.</summary>
+[AfterGate]
 public sealed class CopyServerTests
 {
     private readonly CertificateAuthority _authority = CertificateAuthority.Create("c");

@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Agent.Standbys;
 
 /// <summary>An owner never sends older files than those of its standby, and takes extensions only from that node.
 /// </summary>
+[AfterGate]
 public sealed class OwnedGroupTests
 {
     [Theory]

@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Agent.Standbys;
 
 /// <summary>Deletes snapshots in a real pool. The clock of the machine is decades behind that of the cluster.</summary>
+[AfterGate]
 public sealed class PoolCleaningTests : IAsyncLifetime
 {
     private const string Name = "data", Other = "other";

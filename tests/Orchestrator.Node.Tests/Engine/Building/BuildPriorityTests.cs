@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>Tests that builds do not slow down other programs while all processors are busy.</summary>
+[AfterGate]
 public sealed class BuildPriorityTests
 {
     // The copy of orcd beside the tests is always built together with them.

@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>Builds do not fill the disk, and prunes report what they free.</summary>
+[AfterGate]
 public sealed class BuildSpaceTests
 {
     private const int Megabyte = 1 << 20;

@@ -7,6 +7,7 @@ using static Orchestrator.Tests.Oci.TestImage;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>Tests the rules of COPY and ADD. The expected files are those of Docker.</summary>
+[AfterGate]
 public sealed class CopyTests
 {
     private static TestCaller Context => new TestCaller().With("a.txt", "a").With("b.txt", "b", 0x180)

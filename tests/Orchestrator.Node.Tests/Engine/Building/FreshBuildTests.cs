@@ -5,6 +5,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>A build with the cache has the same files as a build without it.</summary>
+[AfterGate]
 public sealed class FreshBuildTests
 {
     private const string Cache = "--mount=type=cache,target=/c";

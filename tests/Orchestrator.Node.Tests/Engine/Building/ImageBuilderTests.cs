@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>Builds images with real containers.</summary>
+[AfterGate]
 public sealed class ImageBuilderTests
 {
     [Fact]

@@ -12,6 +12,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>Tests the timers that interrupt builds for services. A benchmark measures their effect.</summary>
+[AfterGate]
 public sealed class PreemptionTests
 {
     private static readonly string s_program = Path.Combine(AppContext.BaseDirectory, "orcd");

@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Building;
 
 /// <summary>Tests the mounts of RUN with real containers.</summary>
+[AfterGate]
 public sealed class RunMountTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

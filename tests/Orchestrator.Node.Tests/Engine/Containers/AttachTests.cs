@@ -7,6 +7,7 @@ namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>Tests clients of a container's input and output. The real keeper, the process that holds all containers,
 /// serves them.</summary>
+[AfterGate]
 public sealed class AttachTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>Tests the container engine with the real runtime.</summary>
+[AfterGate]
 public sealed class ContainerEngineTests
 {
     private static readonly TimeSpan s_long = TimeSpan.FromSeconds(60);

@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>Tests restarts, freezing, new limits and file copies of containers with the real runtime.</summary>
+[AfterGate]
 public sealed class ContainerRunsTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Engine.Containers;
 
+[AfterGate]
 public sealed class ExecSessionTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Orchestrator.Tests.Engine.Containers.IsolatedLab;
 namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>The files of isolated containers have plain owners wherever they are stored or copied.</summary>
+[AfterGate]
 public sealed class IsolatedFilesTests
 {
     [Theory, InlineData(IsolationLevel.User), InlineData(IsolationLevel.Sandbox)]

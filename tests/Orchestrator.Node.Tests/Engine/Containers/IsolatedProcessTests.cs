@@ -7,6 +7,7 @@ using static Orchestrator.Tests.Engine.Containers.IsolatedLab;
 namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>The engine controls the processes of isolated containers like all others.</summary>
+[AfterGate]
 public sealed class IsolatedProcessTests
 {
     private const string Polite = "trap 'echo bye; exit 7' TERM; echo up; while true; do sleep 0.1; done";

@@ -7,6 +7,7 @@ using static Orchestrator.Tests.Engine.Containers.IsolatedLab;
 namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>What the host sees of an isolated container, and what the container sees of the host.</summary>
+[AfterGate]
 public sealed class IsolatedWallTests
 {
     [Theory, InlineData(IsolationLevel.User), InlineData(IsolationLevel.Sandbox)]

@@ -10,6 +10,7 @@ namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>Tests the keeper, the process that holds all containers. If it or an engine ends or is upgraded, no
 /// container, log line or exit code is lost.</summary>
+[AfterGate]
 public sealed class KeeperTests
 {
     private static readonly TimeSpan s_long = TimeSpan.FromSeconds(60);

@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Containers;
 
 /// <summary>The keeper kills a container whose lease has expired, even if no engine runs.</summary>
+[AfterGate]
 public sealed class LeaseTests
 {
     private const int LeaseMs = 1500, PatienceMs = 30_000;

@@ -15,6 +15,7 @@ namespace Orchestrator.Tests.Engine.Images;
 
 /// <summary>Pulls malformed images from a registry. Each error names the image with its registry, and the layer if one
 /// is the reason. Nothing stays in the store.</summary>
+[AfterGate]
 public sealed class BadImageTests : IAsyncLifetime
 {
     private readonly TemporaryStore _store = new(

@@ -11,6 +11,7 @@ using static Orchestrator.Tests.Oci.TestImage;
 
 namespace Orchestrator.Tests.Engine.Images;
 
+[AfterGate]
 public sealed class ImageStoreTests : IAsyncLifetime
 {
     private static readonly byte[] s_base = Tar(FileEntry("base", new string('b', 100_000)));

@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Engine.Images;
 
 /// <summary>Builds layers from random changes of a directory tree. With overlayfs, the unpacked layers must show the
 /// same tree.</summary>
+[AfterGate]
 public sealed class LayerMergeTests
 {
     private enum Action

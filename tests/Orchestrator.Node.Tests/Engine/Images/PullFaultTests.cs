@@ -9,6 +9,7 @@ using static Orchestrator.Tests.Oci.TestImage;
 namespace Orchestrator.Tests.Engine.Images;
 
 /// <summary>Pulls an image from a registry that sends one of its layers wrongly.</summary>
+[AfterGate]
 public sealed class PullFaultTests : IAsyncLifetime
 {
     private static readonly string s_noise = Convert.ToHexString(Bytes(200_000));

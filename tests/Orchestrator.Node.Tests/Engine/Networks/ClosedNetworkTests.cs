@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Engine.Networks;
 
+[AfterGate]
 public sealed class ClosedNetworkTests() : HostPair(s_web)
 {
     private const int Port = 7777;

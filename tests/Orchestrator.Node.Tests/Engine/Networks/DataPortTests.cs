@@ -6,6 +6,7 @@ namespace Orchestrator.Tests.Engine.Networks;
 
 /// <summary>Tests networks beside another program with VXLAN devices, such as Docker Swarm, whose network ids begin at
 /// 4096.</summary>
+[AfterGate]
 public sealed class DataPortTests() : HostPair(s_web)
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace Orchestrator.Tests.Engine.Networks;
 
 /// <summary>Tests the isolation of networks between two machines. The suite Orchestrator.Machine tests it on a single
 /// machine.</summary>
+[AfterGate]
 public sealed class IsolationTests() : HostPair(s_web, s_back)
 {
     private const int ServerPort = 4600;

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Engine.Networks;
 
+[AfterGate]
 public sealed class NodeNetworksTests() : HostPair(s_web, s_back)
 {
     [Fact]

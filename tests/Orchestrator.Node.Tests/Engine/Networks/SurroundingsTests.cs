@@ -6,6 +6,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Networks;
 
 /// <summary>The networks of containers leave the machine's other traffic as it was.</summary>
+[AfterGate]
 public sealed class SurroundingsTests
 {
     private static readonly ClusterNetwork s_web = new("web", 4097, IPNetwork.Parse("10.160.0.0/16"), Internal: false);

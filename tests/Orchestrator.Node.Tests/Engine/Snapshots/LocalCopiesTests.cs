@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Engine.Snapshots;
 
+[AfterGate]
 public sealed class LocalCopiesTests
 {
     private const string Writer = "echo x >/a/f; echo x >/z/f; echo up; while :; do echo x >>/a/f; echo x >>/z/f; done";

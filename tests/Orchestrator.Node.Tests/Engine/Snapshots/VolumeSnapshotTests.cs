@@ -8,6 +8,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Snapshots;
 
 /// <summary>Tests snapshots of volumes while containers write to them, with the real runtime.</summary>
+[AfterGate]
 public sealed class VolumeSnapshotTests
 {
     // Appends to the first and to the last file in turn, with a large file between them. If a snapshot did not show one

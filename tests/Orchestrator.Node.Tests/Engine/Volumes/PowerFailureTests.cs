@@ -4,6 +4,7 @@ namespace Orchestrator.Tests.Engine.Volumes;
 
 /// <summary>A power failure loses everything that was not flushed. So the order of the system calls decides whether a
 /// volume can be lost.</summary>
+[AfterGate]
 public sealed class PowerFailureTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Volumes;
 
 /// <summary>Files that the cluster replaces stay for a day, and go only if the leader allows it.</summary>
+[AfterGate]
 public sealed class ReplacedStoreTests : IDisposable
 {
     private const long DayMs = 86_400_000, Mebibyte = 1 << 20;

@@ -8,6 +8,7 @@ namespace Orchestrator.Tests.Engine.Volumes;
 
 /// <summary>After the last pass, the copy must equal the original, whatever programs changed between the
 /// passes.</summary>
+[AfterGate]
 public sealed class TreePassesTests : IDisposable
 {
     private readonly string _directory, _from, _to;

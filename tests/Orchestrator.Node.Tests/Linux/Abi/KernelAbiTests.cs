@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Linux.Abi;
 
 /// <summary>Compares our constants with the C headers of both architectures.</summary>
+[AfterGate]
 public sealed partial class KernelAbiTests
 {
     private static readonly string[] s_headers =

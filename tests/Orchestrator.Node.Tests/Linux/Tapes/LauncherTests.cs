@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Linux.Tapes;
 
+[AfterGate]
 public sealed class LauncherTests
 {
     private static readonly Argument s_here = Argument.Named(FileSystem.CurrentDirectory, "AT_FDCWD");

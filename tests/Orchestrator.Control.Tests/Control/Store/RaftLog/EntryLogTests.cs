@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Orchestrator.Tests.Control.Store.RaftLog;
 
+[AfterGate]
 public sealed class EntryLogTests : IAsyncDisposable
 {
     private readonly LogOnDisk _disk = new LogOnDisk();

@@ -4,6 +4,7 @@ using Xunit;
 namespace Orchestrator.Tests.Control.Store.RaftLog;
 
 /// <summary>The log has the same entries as a plain list, whatever comes between its restarts and crashes.</summary>
+[AfterGate]
 public sealed class RandomLogTests : IAsyncDisposable
 {
     private readonly List<(long Term, byte[] Payload)> _expected = [];

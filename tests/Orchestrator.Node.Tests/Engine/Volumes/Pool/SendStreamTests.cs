@@ -7,6 +7,7 @@ using static Orchestrator.Tests.Engine.Volumes.Pool.PoolLab;
 namespace Orchestrator.Tests.Engine.Volumes.Pool;
 
 /// <summary>Sends unusual files between two real pools.</summary>
+[AfterGate]
 public sealed class SendStreamTests
 {
     private const string Name = "data";

@@ -7,6 +7,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Volumes.Pool;
 
 /// <summary>Sends snapshots between two real pools.</summary>
+[AfterGate]
 public sealed class SnapshotStoreTests : IDisposable
 {
     private const string Name = "data";

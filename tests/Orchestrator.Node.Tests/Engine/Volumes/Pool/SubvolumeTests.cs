@@ -10,6 +10,7 @@ using Xunit;
 namespace Orchestrator.Tests.Engine.Volumes.Pool;
 
 /// <summary>No snapshot has the files of a subvolume within a volume.</summary>
+[AfterGate]
 public sealed class SubvolumeTests
 {
     private const string Name = "data", Inner = "deep/store";
