@@ -35,13 +35,20 @@ install: ## Install the programs and their units on this machine: PREFIX=/usr/lo
 tool: ## orc as a .NET tool, in out/packages: dotnet tool install -g Orchestrator.Cli --add-source out/packages
 	@dotnet pack src/Orchestrator.Cli -c $(CONFIGURATION) -p:AsTool=true -o out/packages -v quiet -nologo
 
-test: ## The gate for each change, as root: lint, unit tests, fixed seeds, stored data, kills and a real cluster
+test: ## The gate, as root: lint, unit tests, fixed seeds, and a real case of each main job
 	@scripts/test.sh
+
+.PHONY: test-rest test-changed
+test-rest: ## All that CI runs after the gate: servers, containers, kills and the other cases on a cluster
+	@scripts/test.sh rest
+
+test-changed: ## Lint, and the tests that your changes touch: those since the last commit, or SINCE=COMMIT
+	@scripts/test.sh changed
 
 test-slow: ## Slow parts: PART="cluster manual store ...", or those for the changes SINCE=COMMIT
 	@scripts/test.sh slow $(PART)
 
-test-all: ## The gate and all slow parts
+test-all: ## The gate, the rest and all slow parts
 	@scripts/test.sh all
 
 test-lab: ## Integration tests against a lab that stays up: ARGS="-class *.JobTests"
@@ -67,7 +74,7 @@ requests: ## Two minutes of requests by the hundred thousand while everything is
 	@scripts/testing/requests.sh
 
 .PHONY: coverage
-coverage: ## The files, lines and branches that the gate's unit tests and simulator never enter, as root
+coverage: ## The files, lines and branches that CI's unit tests and simulator never enter, as root
 	@scripts/testing/coverage.sh
 
 lint: ## Formatting, names, the shared ways, function length and shell scripts: new violations fail, in seconds

@@ -6,6 +6,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 . scripts/sdk.sh
+. scripts/releases.sh
 lint=tests/Orchestrator.Lint
 failed=0
 scripts=(scripts/{,*/}*.sh bench/*.sh integration/{,*/}*.sh .ci/run)
@@ -13,9 +14,10 @@ for script in "${scripts[@]}"; do bash -n "$script" || failed=1; done
 printf '%s\n' "${scripts[@]}" | grep -vxFf $lint/known-scripts.txt |
   xargs shellcheck --shell bash --external-sources --severity warning --format gcc || failed=1
 { scripts/npm.sh && node_modules/.bin/biome ci --error-on-warnings --colors=off; } || failed=1
-dotnet format whitespace . --folder --verify-no-changes --include src/ tests/ integration/ bench/ || failed=1
-# The linter has its own output directory, because the gate builds the solution at the same time.
-built=$(dotnet build $lint -c Release --artifacts-path out/lint -v quiet -nologo -p:RunAnalyzers=false) ||
-  { echo "$built"; exit 1; }
-out/lint/bin/Orchestrator.Lint/release/Orchestrator.Lint . "$@" || failed=1
+formatted=(src/ tests/ integration/ bench/)
+if unreleased=$(unreleased_files); then mapfile -t formatted < <(grep '\.cs$' <<<"$unreleased"); fi
+[ ${#formatted[@]} -eq 0 ] ||
+  dotnet format whitespace . --folder --verify-no-changes --include "${formatted[@]}" || failed=1
+built=$(dotnet build $lint -c Release -v quiet -nologo) || { echo "$built"; exit 1; }
+$lint/bin/Release/net10.0/Orchestrator.Lint . "$@" || failed=1
 exit $failed

@@ -2,6 +2,7 @@
 # Prints the slow parts that the changes since a commit concern. Changes that are not committed count, too.
 #   changed-parts.sh COMMIT
 set -euo pipefail
+. "$(dirname "$0")/../releases.sh"
 git rev-parse --verify --quiet "$1^{commit}" >/dev/null || { echo "SINCE=$1: there is no such commit" >&2; exit 2; }
 
 marks_in() { grep -rhosE --include='*.cs' 'Slow\(Part\.\w+' "$1" | cut -d. -f2 | tr A-Z a-z || true; } # PATH
@@ -53,5 +54,4 @@ parts_of() { # FILE
 # The examples of the manual run on a cluster, so what concerns that part concerns them, too.
 with_manual() { sed 's/cluster/& manual/'; }
 
-{ git diff --name-only --no-renames "$1" --; git ls-files --others --exclude-standard; } |
-  while read -r file; do parts_of "$file"; done | with_manual | tr ' ' '\n' | sort -u | xargs
+changed_files "$1" | while read -r file; do parts_of "$file"; done | with_manual | tr ' ' '\n' | sort -u | xargs

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the gate's unit tests and its simulator with coverlet, and lists what they never enter. Other processes, such as
+# Runs CI's unit tests and its simulator with coverlet, and lists what they never enter. Other processes, such as
 # those of a lab or the container runtime, are not measured. The lists are in out/coverage.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -6,10 +6,7 @@ trap 'remove_labs "$work"/labs*; rm -rf "$work"' EXIT
 touch "$work"/{times,failures,counts,labs,close,missing}
 export ORC_TEST_LABS=$work/labs
 mkdir -p $results
-# Compilers and tests end too soon to gain from the profiling of the JIT compiler.
-export DOTNET_TieredPGO=0
-# They also call many methods only a few times, which are not worth a second compilation. The number is hexadecimal.
-export DOTNET_TC_CallCountThreshold=400
+short_lived
 
 # A suite that is interrupted or killed cannot remove its hosts, so lab.sh and machine.sh list them here.
 remove_labs() { # LIST...
@@ -96,7 +93,7 @@ tally() { # LOG
   read -r total errors failed skipped explicit _ \
     <<<"$(sed -nE 's/^ +Orchestrator[.A-Za-z]* +Total: //p' "$1" | tail -1 | tr -cd '0-9 ')"
   [ -n "$total" ] || fail "a suite has ended without a summary; $1 ends with:"$'\n'"$(tail -5 "$1")" || return
-  [ "$total" -gt 0 ] || fail "a suite has found no test: see $1" || return
+  [ "$total" -gt 0 ] || [ -n "${may_be_empty:-}" ] || fail "a suite has found no test: see $1" || return
   count $((total - failed - skipped - explicit)) $((errors + failed)) "$skipped"
   [ $((errors + failed)) -eq 0 ]
 }
@@ -110,8 +107,16 @@ check_skips() { # LOG
   [ -z "$unexpected" ] || fail "these skips are not in tests/expected-skips.txt:"$'\n'"$unexpected"
 }
 
+# Lets the summary also count the run before this one.
+add_earlier_results() {
+  cp $results/summary/{times,counts,close,missing} "$work/" && read -r SECONDS cpu_at_start <$results/summary/clock
+}
+
 # Times and failures are repeated at the end, because readers look for them there.
 summarize() {
+  mkdir -p $results/summary
+  cp "$work"/{times,counts,close,missing} $results/summary/
+  echo $SECONDS "$cpu_at_start" >$results/summary/clock
   if [ -s "$work/times" ]; then
     echo
     cat "$work/times"
